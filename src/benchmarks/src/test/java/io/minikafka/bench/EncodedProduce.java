@@ -47,9 +47,12 @@ final class EncodedProduce implements Load {
   }
 
   /** Requests that together carry one batch for each partition. */
-  static List<ByteBuffer> requests(String topic, int partitions, Optional<Certificate> tls) { return requests(topic, partitions, tls, BATCH); }
+  static List<ByteBuffer> requests(String topic, int partitions, Optional<Certificate> tls) {
+    return requests(topic, partitions, tls, BATCH);
+  }
 
-static List<ByteBuffer> requests(String topic, int partitions, Optional<Certificate> tls, MemoryRecords batch) {
+  static List<ByteBuffer> requests(
+      String topic, int partitions, Optional<Certificate> tls, MemoryRecords batch) {
     List<ByteBuffer> requests = new ArrayList<>();
     for (int first = 0; first < partitions; first += PARTITIONS_PER_REQUEST) {
       var data = new TopicProduceData().setName(topic);

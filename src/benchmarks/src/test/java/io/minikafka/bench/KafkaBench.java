@@ -25,7 +25,8 @@ import picocli.CommandLine.Command;
       RetainedData.class,
       ClusterRestart.class,
       CompareClusterIds.class,
-      BucketCost.class, ValidationCost.class,
+      BucketCost.class,
+      ValidationCost.class,
       BucketClusterCosts.class
     })
 final class KafkaBench {

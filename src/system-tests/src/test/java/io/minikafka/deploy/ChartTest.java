@@ -83,7 +83,10 @@ class ChartTest {
     assertEquals("a: \"{{ b }}\" #c", variable(brokers, "TEXT"));
     assertEquals(
         "quotas:\n- produce: 1099511627776",
-        resources.get("ConfigMap/minikafka-apply").at("/data/minikafka.yaml").asText()); assertEquals("{\"type\": \"int\"}", resources.get("ConfigMap/minikafka-apply").at("/data/a.avsc").asText());
+        resources.get("ConfigMap/minikafka-apply").at("/data/minikafka.yaml").asText());
+    assertEquals(
+        "{\"type\": \"int\"}",
+        resources.get("ConfigMap/minikafka-apply").at("/data/a.avsc").asText());
   }
 
   @Test

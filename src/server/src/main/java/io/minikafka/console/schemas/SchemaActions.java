@@ -1,8 +1,5 @@
 package io.minikafka.console.schemas;
 
-import java.util.List;
-import io.minikafka.security.Operation;
-import io.minikafka.security.ResourceType;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.SchemaDefinition;
 import io.minikafka.admin.v1.SchemaServiceDeleteRequest;
@@ -22,12 +19,11 @@ import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Url;
-import io.minikafka.registry.CompatibilityLevel;
-import io.minikafka.registry.SubjectAccess.Action;
-import io.minikafka.security.SubjectAcls;
+import io.minikafka.security.Operation;
+import io.minikafka.security.ResourceType;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Checks, registers and deletes schemas, and sets a subject's compatibility level. */
 public final class SchemaActions {
@@ -39,12 +35,17 @@ public final class SchemaActions {
     return SchemaServiceGrpc.newBlockingStub(request.admin());
   }
 
-  private static boolean may(Request request, Operation onTopic, Operation onCluster, String subject) {
- return request.access().allowsCluster(onCluster) || request.may(onTopic, ResourceType.TOPIC, subject.replaceFirst("(?<=.)-(key|value)$", "")); }
+  private static boolean may(
+      Request request, Operation onTopic, Operation onCluster, String subject) {
+    return request.access().allowsCluster(onCluster)
+        || request.may(
+            onTopic, ResourceType.TOPIC, subject.replaceFirst("(?<=.)-(key|value)$", ""));
+  }
 
   static void offer(Page page, Request request, int version) {
     String subject = request.query("subject");
-    String label = may(request, Operation.WRITE, Operation.ALTER, subject) ? "New version" : "Check a schema";
+    String label =
+        may(request, Operation.WRITE, Operation.ALTER, subject) ? "New version" : "Check a schema";
     page.action(Link.action(label, REGISTER.with("subject", subject)).primary());
     if (may(request, Operation.ALTER_CONFIGS, Operation.ALTER_CONFIGS, subject)) {
       page.action(
@@ -156,7 +157,9 @@ public final class SchemaActions {
                 .formatted(schema.getType())
             : "The schema can follow version %d at the level %s."
                 .formatted(result.getLatestVersion(), result.getCompatibility()));
-    return may(request, Operation.WRITE, Operation.ALTER, subject) ? dialog.submit("Register") : dialog;
+    return may(request, Operation.WRITE, Operation.ALTER, subject)
+        ? dialog.submit("Register")
+        : dialog;
   }
 
   public static Dialog askLevel(Request request) {
@@ -168,8 +171,10 @@ public final class SchemaActions {
             .filledWith(config(request, subject).getOwn().getCompatibility())
             .explained(
                 "BACKWARD: a new schema reads the previous version's records. FORWARD: the reverse. FULL: both. TRANSITIVE: for all versions.");
-    for (String name : List.of("BACKWARD", "FORWARD", "FULL")) { level.option(name, name).option(name + "_TRANSITIVE", name + "_TRANSITIVE"); }
-level.option("NONE", "NONE");
+    for (String name : List.of("BACKWARD", "FORWARD", "FULL")) {
+      level.option(name, name).option(name + "_TRANSITIVE", name + "_TRANSITIVE");
+    }
+    level.option("NONE", "NONE");
     return new Dialog("Compatibility of " + subject, origin(request))
         .add(level)
         .submit("Set compatibility");

@@ -1,15 +1,12 @@
 package io.minikafka.broker.deadletter;
 
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.minikafka.app.EngineBench.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
 import io.minikafka.app.EmbeddedBroker;
@@ -38,6 +35,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -45,6 +44,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -484,7 +484,6 @@ class DeadLetterQueuesTest {
     throw new AssertionError(result.get());
   }
 
-
   @Test
   @Slow
   void schemaValidationLosesNoLetter() throws Exception {
@@ -499,9 +498,16 @@ class DeadLetterQueuesTest {
     deleteRecords(1);
     try (var admin = broker.admin()) {
       var enable = new AlterConfigOp(new ConfigEntry(validation, "true"), AlterConfigOp.OpType.SET);
-      admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "t"), List.of(enable))).all().get();
+      admin
+          .incrementalAlterConfigs(
+              Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "t"), List.of(enable)))
+          .all()
+          .get();
     }
-    assertTrue(assertThrows(AssertionError.class, () -> redrive(true)).getMessage().contains("SCHEMA_NOT_REGISTERED"));
+    assertTrue(
+        assertThrows(AssertionError.class, () -> redrive(true))
+            .getMessage()
+            .contains("SCHEMA_NOT_REGISTERED"));
     assertEquals(List.of(0, 0, 1), redrive(false));
   }
 }

@@ -596,10 +596,15 @@ class ImportTest {
         .expect(1, "NO_CONNECTION", "of the source");
   }
 
-
   @Test
   void protectionIsCopiedButValidationNeedsTheSchemas() throws Exception {
-    source.createTopic(topic, 1, "deletion.protection.enable", "true", "confluent.value.schema.validation", "true");
+    source.createTopic(
+        topic,
+        1,
+        "deletion.protection.enable",
+        "true",
+        "confluent.value.schema.validation",
+        "true");
     run().expect(0, "confluent.value.schema.validation is not copied");
     assertEquals("true", targetConfig("deletion.protection.enable"));
     write(target, first, "a=1");

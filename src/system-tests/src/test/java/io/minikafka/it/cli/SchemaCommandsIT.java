@@ -1,23 +1,25 @@
 package io.minikafka.it.cli;
 
-import io.minikafka.suite.Slow;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Timeout;
-import java.io.IOException;
-import io.minikafka.console.Browser;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import java.nio.file.Path;
+
+import io.minikafka.console.Browser;
 import io.minikafka.it.fixture.CommandLineRig;
+import io.minikafka.suite.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The schema commands, apply and the console. Each test has its own subjects. */
 @Timeout(240)
 class SchemaCommandsIT {
-  private static final String USER = "{\"type\":\"record\",\"name\":\"User\",\"doc\":\"it's\",\"fields\":[{\"name\":\"%s\",\"type\":\"string\"}]}";
+  private static final String USER =
+      "{\"type\":\"record\",\"name\":\"User\",\"doc\":\"it's\",\"fields\":[{\"name\":\"%s\",\"type\":\"string\"}]}";
 
   @TempDir static Path dir;
   private static CommandLineRig rig;
@@ -68,7 +70,13 @@ class SchemaCommandsIT {
     expect(2, "schema delete a", "--yes");
     expect(1, "schema delete a --permanent --yes", "soft-deleted");
     expect(0, "schema delete a 1 --yes");
-    assertEquals(4, rig.broker().output().lines().filter(line -> line.contains("of subject 'a' for user")).count());
+    assertEquals(
+        4,
+        rig.broker()
+            .output()
+            .lines()
+            .filter(line -> line.contains("of subject 'a' for user"))
+            .count());
   }
 
   @Test
@@ -82,7 +90,8 @@ class SchemaCommandsIT {
 
   @Test
   void applyChecksAgainstItsOwnEarlierSteps() throws Exception {
-    String file = """
+    String file =
+        """
         schemas:
           - {subject: b, file: name.avsc}
           - {subject: b, file: email.avsc%s}
@@ -100,7 +109,9 @@ class SchemaCommandsIT {
 
   @Test
   void anExportRestoresReferencesToOlderVersionsUnderOtherNumbers() throws Exception {
-    write("c.yaml", """
+    write(
+        "c.yaml",
+        """
         schemas:
           - subject: order
             schema: syntax = 'proto3'; import 'm.proto'; message Order { Money total = 1; }
@@ -109,7 +120,8 @@ class SchemaCommandsIT {
           - {subject: money, compatibility: full, schema: "syntax = 'proto3'; message Money { int64 cents = 1; string unit = 2; }"}
           - {subject: user, file: name.avsc}
           - {subject: large, schema: '{"type": "object", "title": "größe %s"}'}
-        """.formatted("x".repeat(140_000)));
+        """
+            .formatted("x".repeat(140_000)));
     expect(0, "apply -f ~/c.yaml", "large: version 1, JSON");
     write("export.yaml", expect(0, "export", "schema: |", "subject: user"));
     expect(0, "apply -f ~/export.yaml --prune", "no changes needed");
@@ -127,11 +139,32 @@ class SchemaCommandsIT {
   @Slow
   void theConsoleChecksRegistersAndDeletes() throws Exception {
     try (var browser = new Browser(dir, rig.broker().httpPort())) {
-      browser.open("/ui/schemas").press("Register schema").fill("subject", "<b>users-value").fill("schema", "{").press("Check").sees("Invalid schema");
-      browser.fill("schema", USER.formatted("name")).press("Check").sees("is valid").press("Register").sees("Registered version 1", "<b>users-value").screenshot("schema");
+      browser
+          .open("/ui/schemas")
+          .press("Register schema")
+          .fill("subject", "<b>users-value")
+          .fill("schema", "{")
+          .press("Check")
+          .sees("Invalid schema");
+      browser
+          .fill("schema", USER.formatted("name"))
+          .press("Check")
+          .sees("is valid")
+          .press("Register")
+          .sees("Registered version 1", "<b>users-value")
+          .screenshot("schema");
       browser.press("New version").sees("References").screenshot("schema-form");
-      browser.fill("schema", USER.formatted("email")).press("Check").sees("not BACKWARD compatible", "User.email").screenshot("schema-incompatible");
-      browser.press("Close").press("Set compatibility").choose("level", "NONE").press("Set compatibility").sees("Set the compatibility level", "NONE");
+      browser
+          .fill("schema", USER.formatted("email"))
+          .press("Check")
+          .sees("not BACKWARD compatible", "User.email")
+          .screenshot("schema-incompatible");
+      browser
+          .press("Close")
+          .press("Set compatibility")
+          .choose("level", "NONE")
+          .press("Set compatibility")
+          .sees("Set the compatibility level", "NONE");
       browser.press("Delete").press("Delete schema").sees("Deleted 1 version").assertNoErrors();
     }
   }

@@ -1,28 +1,29 @@
 package io.minikafka.it.cli;
 
-import io.minikafka.suite.Slow;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.Files;
-import java.net.InetSocketAddress;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.minikafka.security.TestCertificate;
-import java.nio.file.StandardOpenOption;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterEach;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.it.fixture.CommandLineRig;
+import io.minikafka.security.TestCertificate;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.minikafka.it.fixture.CommandLineRig;
-import java.util.List;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.stream.Stream;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpsServer;
-import com.sun.net.httpserver.HttpsConfigurator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Imports from a second broker, whose registry is read as any other. */
 @Timeout(240)
@@ -43,13 +44,20 @@ class SchemaImportIT {
 
   private String expect(int code, String line, String... parts) throws Exception {
     var result = target.run(line.split(" "));
-    assertTrue(result.exitCode() == code && Stream.of(parts).allMatch(result.toString()::contains), result::toString);
+    assertTrue(
+        result.exitCode() == code && Stream.of(parts).allMatch(result.toString()::contains),
+        result::toString);
     return result.out();
   }
 
   private String register(String subject, String name, String fieldType) throws IOException {
-    String schema = "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[{\"name\":\"f\",\"type\":\"%s\"}]}".formatted(name, fieldType);
-    return "schema register " + subject + " " + Files.writeString(dir.resolve("schema.avsc"), schema);
+    String schema =
+        "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[{\"name\":\"f\",\"type\":\"%s\"}]}"
+            .formatted(name, fieldType);
+    return "schema register "
+        + subject
+        + " "
+        + Files.writeString(dir.resolve("schema.avsc"), schema);
   }
 
   @Test
@@ -62,8 +70,15 @@ class SchemaImportIT {
       expect(0, register("z/item", "Item", "long") + atSource);
       expect(0, register("t-value", "Order", "Item") + " --reference Item=z/item@1" + atSource);
       expect(0, register("t-value", "Order", "Item") + " --reference Item=z/item@2" + atSource);
-      for (String line : List.of("schema delete t-value 1 --yes", "schema delete z/item 1 --yes", "schema alter z/item --compatibility full --mode readonly",
-          "schema alter --default --compatibility forward", "topic create t", "log append t --value older", "topic alter t --config confluent.value.schema.validation=true")) {
+      for (String line :
+          List.of(
+              "schema delete t-value 1 --yes",
+              "schema delete z/item 1 --yes",
+              "schema alter z/item --compatibility full --mode readonly",
+              "schema alter --default --compatibility forward",
+              "topic create t",
+              "log append t --value older",
+              "topic alter t --config confluent.value.schema.validation=true")) {
         expect(0, line + atSource);
       }
       expect(0, all + " --dry-run", "0 copied, 4 missing");
@@ -71,7 +86,8 @@ class SchemaImportIT {
 
       Path out = dir.resolve("follower");
       Process follower = target.background(out, (all + " --follow").split(" "));
-      CommandLineRig.await(out, () -> CommandLineRig.text(CommandLineRig.errors(out)).contains("caught up;"));
+      CommandLineRig.await(
+          out, () -> CommandLineRig.text(CommandLineRig.errors(out)).contains("caught up;"));
       expect(1, register("local", "Local", "int"), "IMPORT mode");
       expect(0, register("late", "Late", "int") + atSource);
       while (source.status("/schemas/ids/5") != target.broker().status("/schemas/ids/5")) {
@@ -83,7 +99,12 @@ class SchemaImportIT {
       expect(1, schemas + " --verify", "deleted only on the source");
       expect(0, all, "0 copied, 0 missing");
       expect(0, all + " --verify", "compared 1 record");
-      for (String line : List.of("schema list --versions", "schema describe t-value", "schema configs z/item", "schema configs")) {
+      for (String line :
+          List.of(
+              "schema list --versions",
+              "schema describe t-value",
+              "schema configs z/item",
+              "schema configs")) {
         assertEquals(expect(0, line + atSource), expect(0, line));
       }
       expect(1, "log append t --value plain", "schema ID");
@@ -105,11 +126,14 @@ class SchemaImportIT {
     server.start();
     try {
       Path file = Files.writeString(dir.resolve("client.properties"), "");
-      String line = "import --timeout 60 --from-registry https://127.0.0.1:%d --from-config %s".formatted(server.getAddress().getPort(), file);
+      String line =
+          "import --timeout 60 --from-registry https://127.0.0.1:%d --from-config %s"
+              .formatted(server.getAddress().getPort(), file);
       expect(1, line, "failed TLS");
       Files.writeString(file, "schema.registry.ssl.truststore.location=" + ca.cert());
       expect(1, line, "HTTP 401");
-      Files.writeString(file, "\nspring.kafka.properties.basic.auth.user.info=a:b", StandardOpenOption.APPEND);
+      Files.writeString(
+          file, "\nspring.kafka.properties.basic.auth.user.info=a:b", StandardOpenOption.APPEND);
       expect(1, line, "ruleSet of version 3 of s", "compatibilityGroup of s", ".crm", "0 copied");
       expect(1, line + " --skip schema-rules,schema-contexts", "1 copied", "--skip schema-guids");
       expect(0, line + " --skip schema-rules,schema-contexts,schema-guids --verify", "skipped:");
@@ -120,13 +144,15 @@ class SchemaImportIT {
   }
 
   private static void respond(HttpExchange exchange) throws IOException {
-    String body = switch (exchange.getRequestURI().getPath()) {
-      case "/subjects" -> "['s', ':.crm:s']";
-      case "/subjects/s/versions" -> "[3]";
-      case "/subjects/s/versions/3" -> "{'id': 100001, 'guid': 'other', 'schema': '\\'int\\'', 'ruleSet': {'domainRules': [{'type': 'ENCRYPT'}]}}";
-      case "/config/s" -> "{'compatibilityGroup': 'major'}";
-      default -> "{}";
-    };
+    String body =
+        switch (exchange.getRequestURI().getPath()) {
+          case "/subjects" -> "['s', ':.crm:s']";
+          case "/subjects/s/versions" -> "[3]";
+          case "/subjects/s/versions/3" ->
+              "{'id': 100001, 'guid': 'other', 'schema': '\\'int\\'', 'ruleSet': {'domainRules': [{'type': 'ENCRYPT'}]}}";
+          case "/config/s" -> "{'compatibilityGroup': 'major'}";
+          default -> "{}";
+        };
     boolean known = "Basic YTpi".equals(exchange.getRequestHeaders().getFirst("Authorization"));
     try (exchange) {
       exchange.sendResponseHeaders(!known ? 401 : body.equals("{}") ? 404 : 200, 0);

@@ -1,53 +1,54 @@
 package io.minikafka.frontend.kafka.data;
 
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import io.minikafka.registry.format.SchemaType;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import io.minikafka.client.ServerAddress;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerSettings;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import org.apache.kafka.common.message.ProduceResponseData;
-import io.minikafka.registry.StoredSchema;
-import java.util.Random;
+import io.minikafka.client.ServerAddress;
+import io.minikafka.codec.Bytes;
+import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.record.Header;
 import io.minikafka.registry.RegistryWrites;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import io.minikafka.registry.Schema;
+import io.minikafka.registry.StoredSchema;
+import io.minikafka.registry.SubjectAccess;
+import io.minikafka.registry.format.SchemaType;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Timeout;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
-import io.minikafka.frontend.kafka.KafkaWire;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import io.minikafka.registry.SubjectAccess;
-import io.minikafka.app.EmbeddedBroker;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import java.nio.ByteBuffer;
-import org.apache.kafka.common.config.ConfigResource;
-import java.nio.file.Path;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.ExecutionException;
-import java.util.Map;
-import io.minikafka.registry.Schema;
-import io.minikafka.client.Producer;
-import io.minikafka.record.Header;
-import io.minikafka.codec.Bytes;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.clients.admin.Admin;
-import java.util.concurrent.Future;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class SchemaValidationTest {
@@ -62,6 +63,7 @@ class SchemaValidationTest {
   private byte[] value;
   private byte[] guid;
 
+  @SuppressWarnings("ArrayRecordComponent") // Cases are never compared.
   private record Case(byte[] key, byte[] value, List<byte[]> idHeaders, String refusal) {}
 
   @BeforeEach
@@ -70,7 +72,12 @@ class SchemaValidationTest {
     key = prefix(register("t-key", "\"long\"").id());
     StoredSchema stored = register("t-value", "\"string\"");
     value = prefix(stored.id());
-    guid = ByteBuffer.allocate(17).put((byte) 1).putLong(stored.guid().getMostSignificantBits()).putLong(stored.guid().getLeastSignificantBits()).array();
+    guid =
+        ByteBuffer.allocate(17)
+            .put((byte) 1)
+            .putLong(stored.guid().getMostSignificantBits())
+            .putLong(stored.guid().getLeastSignificantBits())
+            .array();
   }
 
   @AfterEach
@@ -83,7 +90,8 @@ class SchemaValidationTest {
   }
 
   private StoredSchema register(String subject, String text) {
-    return write(it -> it.register(subject, new Schema(SchemaType.AVRO, text, List.of()), false)).stored();
+    return write(it -> it.register(subject, new Schema(SchemaType.AVRO, text, List.of()), false))
+        .stored();
   }
 
   private static byte[] prefix(int id) {
@@ -94,13 +102,18 @@ class SchemaValidationTest {
     byte[] otherGuid = guid.clone();
     otherGuid[1]++;
     return List.of(
-        new Case(key, PLAIN, List.of(), "the value of record 0 of the batch does not begin with a schema ID"),
+        new Case(
+            key,
+            PLAIN,
+            List.of(),
+            "the value of record 0 of the batch does not begin with a schema ID"),
         new Case(key, value, List.of(), ""),
         new Case(PLAIN, value, List.of(), "the key of record 0"),
         new Case(null, value, List.of(), ""),
         new Case(key, new byte[0], List.of(), "does not begin"),
         new Case(key, null, List.of(PLAIN), ""),
-        new Case(key, key, List.of(), "schema ID 1, which is not registered under subject 't-value'"),
+        new Case(
+            key, key, List.of(), "schema ID 1, which is not registered under subject 't-value'"),
         new Case(key, new byte[4], List.of(), "does not begin"),
         new Case(key, PLAIN, List.of(otherGuid, guid), ""),
         new Case(key, value, List.of(guid, otherGuid), "schema GUID"),
@@ -133,14 +146,24 @@ class SchemaValidationTest {
   }
 
   private static io.minikafka.client.ProducerRecord toNative(Case one) {
-    var record = one.value == null ? io.minikafka.client.ProducerRecord.tombstone("t", one.key)
-        : one.key == null ? io.minikafka.client.ProducerRecord.of("t", one.value) : io.minikafka.client.ProducerRecord.of("t", one.key, one.value);
-    return record.withHeaders(one.idHeaders.stream().map(id -> new Header(HEADER, Optional.of(Bytes.of(id)))).toList());
+    var record =
+        one.value == null
+            ? io.minikafka.client.ProducerRecord.tombstone("t", one.key)
+            : one.key == null
+                ? io.minikafka.client.ProducerRecord.of("t", one.value)
+                : io.minikafka.client.ProducerRecord.of("t", one.key, one.value);
+    return record.withHeaders(
+        one.idHeaders.stream().map(id -> new Header(HEADER, Optional.of(Bytes.of(id)))).toList());
   }
 
   private PartitionProduceResponse produce(MemoryRecords records) throws IOException {
     var request = new ProduceRequestData().setAcks((short) -1);
-    request.topicData().add(new TopicProduceData().setName("t").setPartitionData(List.of(new PartitionProduceData().setRecords(records))));
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setName("t")
+                .setPartitionData(List.of(new PartitionProduceData().setRecords(records))));
     try (var wire = new KafkaWire(broker.port())) {
       ProduceResponseData response = wire.call(request, 11);
       return response.responses().iterator().next().partitionResponses().getFirst();
@@ -166,13 +189,15 @@ class SchemaValidationTest {
     for (String codec : List.of("none", "gzip", "snappy", "lz4", "zstd")) {
       var result = produce(MemoryRecords.withRecords(Compression.of(codec).build(), records));
       assertEquals(Errors.INVALID_RECORD.code(), result.errorCode(), codec);
-      assertEquals(invalid, result.recordErrors().stream().map(error -> error.batchIndex()).toList(), codec);
+      assertEquals(
+          invalid, result.recordErrors().stream().map(error -> error.batchIndex()).toList(), codec);
     }
     assertEquals(0, produce(idempotent(0)).baseOffset());
   }
 
   private MemoryRecords idempotent(int sequence) {
-    return MemoryRecords.withIdempotentRecords(Compression.NONE, 7, (short) 0, sequence, new SimpleRecord(1, value));
+    return MemoryRecords.withIdempotentRecords(
+        Compression.NONE, 7, (short) 0, sequence, new SimpleRecord(1, value));
   }
 
   @Test
@@ -205,15 +230,30 @@ class SchemaValidationTest {
     broker.restart("schema-registry.url", "http://127.0.0.1:1");
     assertTrue(produce(idempotent(0)).errorMessage().contains("minikafka.schema-registry.url"));
     try (var admin = broker.admin()) {
-      assertRefused(admin.createTopics(List.of(new NewTopic("u", 1, (short) 1).configs(Map.of(VALUES, "true")))).all(), "needs the built-in");
+      assertRefused(
+          admin
+              .createTopics(
+                  List.of(new NewTopic("u", 1, (short) 1).configs(Map.of(VALUES, "true"))))
+              .all(),
+          "needs the built-in");
       set(admin, VALUES, "false").get();
       assertRefused(set(admin, VALUES, "true"), "needs the built-in");
-      assertRefused(set(admin, "confluent.value.subject.name.strategy", "io.confluent.kafka.serializers.subject.RecordNameStrategy"), "TopicNameStrategy");
+      assertRefused(
+          set(
+              admin,
+              "confluent.value.subject.name.strategy",
+              "io.confluent.kafka.serializers.subject.RecordNameStrategy"),
+          "TopicNameStrategy");
     }
     assertEquals(0, produce(idempotent(0)).baseOffset());
   }
 
   private static Future<?> set(Admin admin, String name, String value) {
-    return admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "t"), List.of(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)))).all();
+    return admin
+        .incrementalAlterConfigs(
+            Map.of(
+                new ConfigResource(ConfigResource.Type.TOPIC, "t"),
+                List.of(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET))))
+        .all();
   }
 }
