@@ -1,12 +1,13 @@
 package io.minikafka.topic;
 
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * The heap that topics and their partitions may use. It limits only what clients add: existing
  * topics always open, and internal topics can always be created.
  */
-record MetadataLimit(long maxBytes) {
+record MetadataLimit(LongSupplier maxBytes) {
   /** Measured: 3.6 KB for an open partition that has been written to. */
   private static final int PARTITION_BYTES = 4 << 10;
 
@@ -19,7 +20,7 @@ record MetadataLimit(long maxBytes) {
 
   /** Why so many topics and partitions do not fit; empty if they do. */
   Optional<String> error(long topics, long partitions) {
-    long capacity = Math.max(0, maxBytes - topics * TOPIC_BYTES) / PARTITION_BYTES;
+    long capacity = Math.max(0, maxBytes.getAsLong() - topics * TOPIC_BYTES) / PARTITION_BYTES;
     return partitions <= capacity
         ? Optional.empty()
         : Optional.of(

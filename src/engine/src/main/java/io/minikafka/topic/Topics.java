@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -73,6 +74,7 @@ public final class Topics {
   private final MetadataLimit memory;
   private final boolean acceptMissingCatalog;
   private final int maxBatchBytes;
+  private volatile LongSupplier sharedBytes = () -> 0;
   private final AtomicInteger opened = new AtomicInteger();
 
   private final AtomicReference<Optional<SchemaIds>> schemaIds =
@@ -112,7 +114,7 @@ public final class Topics {
     this.opener = new PartitionOpener(stores, around, listener::onVisible, start.parallelOpens);
     this.acceptMissingCatalog = start.acceptMissingCatalog;
     this.maxBatchBytes = start.maxBatchBytes;
-    this.memory = new MetadataLimit(start.metadataBytes);
+    this.memory = new MetadataLimit(() -> start.metadataBytes - sharedBytes.getAsLong());
     this.queue = new ChangeQueue(around.worker());
     this.deletions = new Deletions(stores, around.worker(), this::forget, () -> stopping);
     this.staged = new StagedTopics(this, deletions, around.worker());
@@ -229,6 +231,11 @@ public final class Topics {
   /** All of them, internal ones too, by name. */
   public List<Topic> topics() {
     return registry.topics();
+  }
+
+  /** New topics and partitions get only the heap that this other user leaves. */
+  public void shareMemoryWith(LongSupplier usedBytes) {
+    sharedBytes = usedBytes;
   }
 
   /** The estimated heap use of all topics and their partitions. */

@@ -15,7 +15,9 @@ import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.registry.BuiltInRegistry.Presence;
+import io.minikafka.result.Result;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.topic.Fixtures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -115,6 +117,18 @@ class RegistryStorageTest {
       assertRefused(
           RegistryError.NOT_PERMITTED, "has been used", () -> sim.importAs(id, "b", schema(2)));
     }
+  }
+
+  @Test
+  void schemasTakeTheirMemoryFromNewTopics() {
+    sim.topics.shareMemoryWith(
+        () -> Fixtures.START.metadataBytes() - (16 << 10) + sim.registry.heapBytes());
+    sim.register("a", schema(0));
+    assertInstanceOf(Result.Done.class, sim.topics.create("t", 1, List.of(), true).join());
+    for (int i = 0; i < 30; i++) {
+      sim.register("s" + i, schema(i));
+    }
+    assertInstanceOf(Result.Refused.class, sim.topics.create("t", 1, List.of(), true).join());
   }
 
   @Test

@@ -76,6 +76,7 @@ final class SchemaRegistrySetup {
                 threads.registryWriter()),
             logs.restoreState().wasEverRestored()
                 || resources.settings().storage().acceptMissingCatalog());
+    topics.shareMemoryWith(registry::heapBytes);
     budget.lendUnused(
         MemoryBudget.Share.METADATA, () -> topics.memoryBytes() + registry.heapBytes());
     EngineGauges.registerSchemaRegistry(resources.around().registry(), registry::usage);

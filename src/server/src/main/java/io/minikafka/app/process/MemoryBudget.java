@@ -27,7 +27,10 @@ public final class MemoryBudget {
 
   /** What the heap is used for. */
   public enum Share {
-    /** Topics and open partitions; sized so that a 128 MiB heap holds 10,000 partitions. */
+    /**
+     * Topics and open partitions; sized so that a 128 MiB heap holds 10,000 partitions. The schema
+     * registry's index may take a third.
+     */
     METADATA(38),
     /** The key map of the running compaction. With less memory it needs more passes. */
     COMPACTION(2, 8),
@@ -49,7 +52,9 @@ public final class MemoryBudget {
     ADMIN(4),
     /** Running searches and their responses. */
     SEARCHES(1, 2),
-    /** Cached schemas from the schema registry. */
+    /**
+     * Parsed schemas for decoding. Each queue of the built-in registry may briefly hold as much.
+     */
     SCHEMAS(1),
     /** Open calls of the HTTP port, with their requests and unsent metrics pages. */
     HTTP_CALLS(5),
