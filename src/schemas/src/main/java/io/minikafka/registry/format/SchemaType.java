@@ -18,7 +18,7 @@ public enum SchemaType {
    * short. Parsing and comparing two schemas takes up to about 50 bytes of heap per unit of weight.
    */
   public static long weight(String text) {
-    long symbols = text.chars().filter(c -> "{[<,;=".indexOf(c) >= 0).count();
+    long symbols = text.chars().filter(c -> "{}[<>,;=".indexOf(c) >= 0).count();
     // A descriptor in base64 has none but its padding.
     return symbols <= 2 && !text.contains("{")
         ? 2L * text.length()

@@ -116,7 +116,7 @@ class LimitsTest {
     String documented = "{'type':'int','a':1,'doc':'" + "word ".repeat(100) + "'}";
 
     assertEquals(documented.length(), SchemaType.weight(documented));
-    assertEquals(3_200, SchemaType.weight("{},".repeat(100)));
+    assertEquals(4_800, SchemaType.weight("{},".repeat(100)));
     assertEquals(800, SchemaType.weight("IgAi".repeat(100)));
   }
 
