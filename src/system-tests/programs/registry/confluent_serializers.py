@@ -46,15 +46,17 @@ def deserialize(topic: str, value: bytes) -> dict:
 def write() -> None:
     order = json.load(sys.stdin)
     producer = Producer({"bootstrap.servers": address})
+    errors = []
     for topic in topics:
-        producer.produce(topic, serialize(topic, order), partition=0)
-    assert producer.flush(60) == 0
+        producer.produce(topic, serialize(topic, order), partition=0, on_delivery=lambda error, _: errors.append(error))
+    assert producer.flush(60) == 0 and not any(errors), errors
 
 
 def read() -> None:
     consumer = Consumer({"bootstrap.servers": address, "group.id": "python"})
     consumer.assign([TopicPartition(topic, 0, OFFSET_BEGINNING) for topic in topics])
-    for message in consumer.consume(len(topics), 60):
+    for _ in topics:
+        message = consumer.poll(60)
         order = deserialize(message.topic(), message.value())
         print(message.topic(), json.dumps(order, ensure_ascii=False, separators=(",", ":")))
     consumer.close()
