@@ -80,7 +80,8 @@ public final class SchemaMatcher {
   /** For the rest of a call that stores nothing, this version counts as the subject's newest. */
   void assume(String subject, int version, Candidate candidate) {
     assumedChars +=
-        candidate.schema().text().length() + new Imports(candidate.schema().references()).chars;
+        SchemaType.weight(candidate.schema().text())
+            + new Imports(candidate.schema().references()).weight;
     if (assumedChars > (long) MAX_ASSUMED_PARSES * maxChars) {
       throw RegistryError.LIMIT_REACHED.exception(
           "The new references are too large to check together; register some of them first");
@@ -197,10 +198,15 @@ public final class SchemaMatcher {
         live.isEmpty() || level(subject).isTransitive() ? live : live.subList(0, 1));
   }
 
-  /** Those with the first version that has any. */
+  /** Those with the first version that has any. Refuses a schema that may only be imported. */
   List<Incompatibility> incompatibilities(
       String subject, Candidate candidate, List<VersionEntry> versions) {
     reads.store.requireIntact();
+    try {
+      candidate.parsed().checkNew();
+    } catch (InvalidSchemaException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
     CompatibilityLevel level = level(subject);
     long startNanos = timers.nanoTime();
     List<Incompatibility> found = new ArrayList<>();
@@ -263,7 +269,7 @@ public final class SchemaMatcher {
     final List<SchemaText> texts = new ArrayList<>();
     private final Set<Reference> visited = new HashSet<>();
     private final Set<String> names = new HashSet<>();
-    private int chars;
+    private long weight;
 
     Imports(List<Reference> references) {
       references.forEach(this::add);
@@ -282,15 +288,15 @@ public final class SchemaMatcher {
       if (isNewName) {
         String text = text(version).text();
         requireFits(text);
-        chars += text.length();
+        weight += SchemaType.weight(text);
         texts.add(new SchemaText(reference.name(), text));
       }
     }
 
     void requireFits(String text) {
-      if (text.length() > maxChars - chars) {
+      if (SchemaType.weight(text) > maxChars - weight) {
         throw RegistryError.SCHEMA_TOO_LARGE.exception(
-            "The schema and its references have over %d characters; the limit grows with the heap (-Xmx)"
+            "The schema and its references have over %d characters or too many elements; the limit grows with the heap (-Xmx)"
                 .formatted(maxChars));
       }
     }

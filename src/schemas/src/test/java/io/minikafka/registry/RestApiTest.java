@@ -26,15 +26,24 @@ class RestApiTest {
   private static final String B = "{'type':'record','name':'ZB','fields':[{'name':'a','type':%s}]}";
   private static final Map<String, String> SCHEMAS =
       Map.of(
-          "$EMPTY", field(A.formatted("")),
-          "$SPACED", field(A.formatted(" ")),
-          "$OPTIONAL", field(A.formatted("{'name':'x','type':'int','default':1}")),
-          "$REQUIRED", field(A.formatted("{'name':'x','type':'int'}")),
-          "$INLINED", field(B.formatted(A.formatted(""))),
-          "$HUGE", field(A.formatted(" ".repeat(200_000))),
+          "$EMPTY",
+          field(A.formatted("")),
+          "$SPACED",
+          field(A.formatted(" ")),
+          "$OPTIONAL",
+          field(A.formatted("{'name':'x','type':'int','default':1}")),
+          "$REQUIRED",
+          field(A.formatted("{'name':'x','type':'int'}")),
+          "$INLINED",
+          field(B.formatted(A.formatted(""))),
+          "$HUGE",
+          field(A.formatted(" ".repeat(200_000))),
+          "$DENSE",
+          field("{'type':'int','x':[" + "{},".repeat(10_000) + "1]}"),
+          "$BAD_DEFAULT",
+          field(A.formatted("{'name':'x','type':'int','default':null}")),
           "$REFERRER",
-              field(B.formatted("'ZA'"))
-                  + ",'references':[{'name':'ZA','subject':'zz','version':1}]");
+          field(B.formatted("'ZA'")) + ",'references':[{'name':'ZA','subject':'zz','version':1}]");
 
   private final SimRegistry sim = new SimRegistry(new SimDisk(1));
   private SubjectAccess who = SubjectAccess.ALL;
@@ -117,6 +126,7 @@ class RestApiTest {
         POST /subjects/a/versions {$EMPTY,'version':2} -> 42201
         POST /subjects/a/versions {$REFERRER} -> 42201
         POST /subjects/a/versions {$HUGE} -> 42209
+        POST /subjects/a/versions {$DENSE} -> 42209
         POST /subjects/a/versions {$EMPTY,'ruleSet':{'domainRules':[{'name':'encrypt'}]}} -> 422
         POST /subjects/:.crm:a/versions {$EMPTY} -> 42208
         POST /subjects/a%0A/versions {$EMPTY} -> 42208
@@ -128,6 +138,19 @@ class RestApiTest {
         GET /associations/resources/-/a -> 404
         """);
     assertFalse(sim.registry.isUsed());
+  }
+
+  @Test
+  void anInvalidAvroDefaultCanOnlyBeImported() {
+    run(
+        """
+        POST /subjects/a/versions {$BAD_DEFAULT} -> 42201
+        PUT /mode {'mode':'IMPORT'} -> IMPORT
+        POST /subjects/a/versions {$BAD_DEFAULT,'id':7} -> 'id':7
+        PUT /mode {'mode':'READWRITE'} -> READWRITE
+        POST /subjects/a/versions {$BAD_DEFAULT} -> 'id':7
+        POST /subjects/a/versions {$OPTIONAL} -> 'version':2
+        """);
   }
 
   @Test

@@ -32,27 +32,33 @@ record Program(List<String> command) {
   /** Skips the test unless the comma-separated modules are installed. */
   static Program python(String script, String modules) throws InterruptedException {
     return python(PYTHON, script, modules);
-}
+  }
 
-private static Program python(String interpreter, String script, String modules) throws InterruptedException {
-assumeSucceeds(interpreter, "-c", "import " + modules); return new Program(List.of(interpreter, "-B", "-Xutf8", SOURCES.resolve(script).toString()));
+  private static Program python(String interpreter, String script, String modules)
+      throws InterruptedException {
+    assumeSucceeds(interpreter, "-c", "import " + modules);
+    return new Program(List.of(interpreter, "-B", "-Xutf8", SOURCES.resolve(script).toString()));
   }
 
   /** Uses the conda environment on the PATH, whose packages are newer than Debian's. */
-static Program condaPython(String script, String modules) throws InterruptedException {
-  Path interpreter = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1)).map(Path::of)
-     .filter(bin -> Files.isDirectory(bin.resolveSibling("conda-meta")))
-     .reduce((_, last) -> last).orElse(Path.of("")).resolve("python3");
-  return python(interpreter.toString(), script, modules);
-}
+  static Program condaPython(String script, String modules) throws InterruptedException {
+    Path interpreter =
+        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .map(Path::of)
+            .filter(bin -> Files.isDirectory(bin.resolveSibling("conda-meta")))
+            .reduce((_, last) -> last)
+            .orElse(Path.of(""))
+            .resolve("python3");
+    return python(interpreter.toString(), script, modules);
+  }
 
-/** Skips the test unless buf is installed. */
-static Program buf() throws InterruptedException {
-  assumeSucceeds("buf", "--version");
-  return new Program(List.of("buf"));
-}
+  /** Skips the test unless buf is installed. */
+  static Program buf() throws InterruptedException {
+    assumeSucceeds("buf", "--version");
+    return new Program(List.of("buf"));
+  }
 
-/** Skips the test unless the module is on NODE_PATH. */
+  /** Skips the test unless the module is on NODE_PATH. */
   static Program node(String script, String module) throws InterruptedException {
     assumeSucceeds("node", "-e", "require.resolve('" + module + "')");
     return new Program(List.of("node", SOURCES.resolve(script).toString()));

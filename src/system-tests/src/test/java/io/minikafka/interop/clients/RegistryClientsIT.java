@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Interop
 class RegistryClientsIT {
-  private static final String ORDER = "{\"customer\":{\"name\":\"Café Zürich\"},\"items\":{\"tea\":2}}";
+  private static final String ORDER =
+      "{\"customer\":{\"name\":\"Café Zürich\"},\"items\":{\"tea\":2}}";
 
   @TempDir static Path dir;
   private static BrokerProcess broker;
@@ -53,13 +54,15 @@ class RegistryClientsIT {
   /** It writes Protobuf without message indexes, which Confluent's clients expect. */
   @Test
   void kafkaJsReadsWhatItWrites() throws Exception {
-    Program kafkaJs = Program.node("registry/kafkajs-registry.js", "@kafkajs/confluent-schema-registry");
+    Program kafkaJs =
+        Program.node("registry/kafkajs-registry.js", "@kafkajs/confluent-schema-registry");
 
     roundTrip("kafkajs", kafkaJs, kafkaJs);
   }
 
   private static Program python() throws InterruptedException {
-    return Program.condaPython("registry/confluent_serializers.py", "confluent_kafka, fastavro, httpx");
+    return Program.condaPython(
+        "registry/confluent_serializers.py", "confluent_kafka, fastavro, httpx");
   }
 
   private static Program javaScript() throws InterruptedException {
@@ -68,9 +71,20 @@ class RegistryClientsIT {
 
   private static void roundTrip(String name, Program writer, Program... readers) throws Exception {
     String descriptors = dir.resolve(name + ".binpb").toString();
-    run(Program.buf().with("build", "src/system-tests/programs/registry", "--config", "{\"version\":\"v1\"}", "--as-file-descriptor-set", "-o", descriptors));
-    List<String> topics = Stream.of("AVRO", "JSON", "PROTOBUF").map(type -> name + "-" + type).toList();
-    List<String> common = List.of("127.0.0.1:" + broker.port(), "http://127.0.0.1:" + broker.httpPort(), descriptors);
+    run(
+        Program.buf()
+            .with(
+                "build",
+                "src/system-tests/programs/registry",
+                "--config",
+                "{\"version\":\"v1\"}",
+                "--as-file-descriptor-set",
+                "-o",
+                descriptors));
+    List<String> topics =
+        Stream.of("AVRO", "JSON", "PROTOBUF").map(type -> name + "-" + type).toList();
+    List<String> common =
+        List.of("127.0.0.1:" + broker.port(), "http://127.0.0.1:" + broker.httpPort(), descriptors);
 
     run(writer.with(common).with("write").with(topics));
 
@@ -82,7 +96,8 @@ class RegistryClientsIT {
   }
 
   private static List<String> run(Program program) throws Exception {
-    var child = new ChildProcess(program, List.of(ORDER), Files.createTempDirectory(dir, "process-"));
+    var child =
+        new ChildProcess(program, List.of(ORDER), Files.createTempDirectory(dir, "process-"));
     try {
       return child.output();
     } finally {
