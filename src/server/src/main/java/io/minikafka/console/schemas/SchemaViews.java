@@ -79,12 +79,7 @@ public final class SchemaViews {
     try {
       content.run();
     } catch (StatusRuntimeException e) {
-      if (meansNoRegistry(e)) {
-        page.add(
-            new EmptyState(
-                "No schema registry",
-                "Set minikafka.schema-registry.url to browse schemas, and to read and write Avro, Protobuf and JSON Schema records."));
-      } else if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
+if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
           || CallFailedException.brokersReason(e).equals("REGISTRY_UNAVAILABLE")) {
         page.add(new Alert(Tone.BAD, Problem.of(e).message()));
       } else {

@@ -239,8 +239,8 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
     if (resource.replace) {
       Set<String> given = changes.stream().map(SettingChange::key).collect(Collectors.toSet());
       Arrays.stream(SettingKey.values())
-          // A tool that does not know this config must not remove it by omission.
-          .filter(key -> key != SettingKey.DELETION_PROTECTION_ENABLE)
+          // A tool that does not know these configs must not remove them by omission.
+          .filter(key -> key != SettingKey.DELETION_PROTECTION_ENABLE && !Configs.isConfluents(key))
           .map(SettingKey::key)
           .filter(key -> !given.contains(key))
           .forEach(key -> changes.add(SettingChange.reset(key)));

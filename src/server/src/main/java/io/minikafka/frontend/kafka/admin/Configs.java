@@ -86,7 +86,7 @@ final class Configs {
         || isConfluents(key);
   }
 
-  private static boolean isConfluents(SettingKey key) {
+  static boolean isConfluents(SettingKey key) {
     return key.key().startsWith("confluent.");
   }
 

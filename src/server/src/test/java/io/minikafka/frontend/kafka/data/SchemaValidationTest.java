@@ -1,5 +1,8 @@
 package io.minikafka.frontend.kafka.data;
 
+import io.minikafka.suite.Slow;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -212,7 +215,7 @@ class SchemaValidationTest {
   }
 
   @Test
-  void aTransactionIsAbortedAndTheNextOneCommitsAfterARestart() throws Exception {
+  @Slow void aTransactionIsAbortedAndTheNextOneCommitsAfterARestart() throws Exception {
     broker.restart();
     try (var producer = broker.producer("transactional.id", "x")) {
       producer.initTransactions();
@@ -246,6 +249,17 @@ class SchemaValidationTest {
           "TopicNameStrategy");
     }
     assertEquals(0, produce(idempotent(0)).baseOffset());
+  }
+
+  @Test
+  @Slow void aToolThatOmitsReadOnlyConfigsDoesNotEndValidation() throws IOException {
+    var request = new AlterConfigsRequestData();
+    request.resources().add(new AlterConfigsRequestData.AlterConfigsResource().setResourceType(ConfigResource.Type.TOPIC.id()).setResourceName("t"));
+    try (var wire = new KafkaWire(broker.port())) {
+      AlterConfigsResponseData response = wire.call(request, 2);
+      assertEquals(0, response.responses().getFirst().errorCode());
+    }
+    assertEquals(Errors.INVALID_RECORD.code(), produce(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, PLAIN))).errorCode());
   }
 
   private static Future<?> set(Admin admin, String name, String value) {
