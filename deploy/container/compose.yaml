@@ -4,33 +4,18 @@ services:
     image: minikafka-kafka:0.5.0-SNAPSHOT
     ports:
       - 127.0.0.1:9092:9092
-      - 127.0.0.1:9080:8080 # the console
+      - 127.0.0.1:9080:8080 # the console and the schema registry
     environment:
       KAFKA_LISTENERS: HOST://:9092,SERVICES://:19092
       KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,SERVICES://kafka:19092
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:PLAINTEXT,SERVICES:PLAINTEXT
       MINIKAFKA_TOPICS: orders:3
-      # Only for the console and for search, which then decode records.
-      MINIKAFKA_SCHEMA_REGISTRY_URL: http://schema-registry:8081
     volumes:
       - kafka-data:/var/lib/kafka/data
     healthcheck:
       test: [CMD, minikafka-ready]
       interval: 1s
       start_period: 1m
-
-  # Optional. It keeps its schemas in the topic _schemas.
-  schema-registry:
-    image: docker.io/confluentinc/cp-schema-registry:8.1.0
-    ports:
-      - 127.0.0.1:8081:8081
-    environment:
-      SCHEMA_REGISTRY_HOST_NAME: schema-registry
-      SCHEMA_REGISTRY_LISTENERS: http://0.0.0.0:8081
-      SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: kafka:19092
-    depends_on:
-      kafka:
-        condition: service_healthy
 
   # Stands for your application.
   client:

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts the broker of the Compose example with its variables. The registry is not started. */
+/** Starts the broker of the Compose example with its variables. */
 @Timeout(120)
 class ComposeIT {
   @Test
-  void theRegistryAndTheBrokerHaveEachOthersAddress(@TempDir Path dir) throws Exception {
+  void otherServicesReachTheBrokerAndItsRegistry(@TempDir Path dir) throws Exception {
     int servicesPort = FreePorts.next();
     var compose =
         ComposeFile.read(
@@ -27,21 +27,18 @@ class ComposeIT {
             yaml ->
                 yaml.replace("19092", "" + servicesPort)
                     .replace("://:", "://127.0.0.1:")
-                    .replaceAll(
-                        "\\b(kafka|schema-registry|0\\.0\\.0\\.0):(?=\\d{4})", "localhost:"));
+                    .replaceAll("\\bkafka:(?=\\d{4})", "localhost:"));
     List<String> prefix = new ArrayList<>(List.of("env"));
     compose.environment("kafka").forEach((name, value) -> prefix.add(name + "=" + value));
-    Map<String, String> registry = compose.environment("schema-registry");
-    String bootstrap = registry.get("SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS");
 
-    try (var _ = BrokerProcess.startBy(prefix, dir.resolve("data"), "--kafka-env");
+    String bootstrap = "localhost:" + servicesPort;
+
+    try (var process = BrokerProcess.startBy(prefix, dir.resolve("data"), "--kafka-env");
         Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       Node broker = admin.describeCluster().nodes().get().iterator().next();
       assertEquals(bootstrap, broker.host() + ":" + broker.port());
       assertEquals(Set.of("orders"), admin.listTopics().names().get());
+      assertEquals("[]", process.body("/subjects"));
     }
-    assertEquals(
-        registry.get("SCHEMA_REGISTRY_LISTENERS"),
-        compose.environment("kafka").get("MINIKAFKA_SCHEMA_REGISTRY_URL"));
   }
 }

@@ -71,7 +71,7 @@ class OperationsIT {
     assertTrue(pages.contains(Path.of("docs/operate/grpcurl.md")), pages::toString);
     // These pages have tests that start their own brokers.
     BucketGuideIT.EXAMPLES.forEach(pages::removeAll);
-    pages.remove(SchemaGuideIT.PAGE);
+
     pages.remove(UndoGuideIT.PAGE);
     String only = System.getProperty("page");
     pages.removeIf(page -> only != null && !page.endsWith(only + ".md"));

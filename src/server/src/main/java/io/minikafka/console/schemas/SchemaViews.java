@@ -14,7 +14,6 @@ import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
-import io.minikafka.console.ui.EmptyState;
 import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Link;
@@ -79,7 +78,7 @@ public final class SchemaViews {
     try {
       content.run();
     } catch (StatusRuntimeException e) {
-if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
+      if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
           || CallFailedException.brokersReason(e).equals("REGISTRY_UNAVAILABLE")) {
         page.add(new Alert(Tone.BAD, Problem.of(e).message()));
       } else {

@@ -108,6 +108,7 @@ class SchemaCommandsIT {
   }
 
   @Test
+  @Slow
   void anExportRestoresReferencesToOlderVersionsUnderOtherNumbers() throws Exception {
     write(
         "c.yaml",

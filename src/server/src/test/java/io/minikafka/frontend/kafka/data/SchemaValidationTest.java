@@ -1,8 +1,5 @@
 package io.minikafka.frontend.kafka.data;
 
-import io.minikafka.suite.Slow;
-import org.apache.kafka.common.message.AlterConfigsResponseData;
-import org.apache.kafka.common.message.AlterConfigsRequestData;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,6 +17,7 @@ import io.minikafka.registry.Schema;
 import io.minikafka.registry.StoredSchema;
 import io.minikafka.registry.SubjectAccess;
 import io.minikafka.registry.format.SchemaType;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -39,6 +37,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -215,7 +215,8 @@ class SchemaValidationTest {
   }
 
   @Test
-  @Slow void aTransactionIsAbortedAndTheNextOneCommitsAfterARestart() throws Exception {
+  @Slow
+  void aTransactionIsAbortedAndTheNextOneCommitsAfterARestart() throws Exception {
     broker.restart();
     try (var producer = broker.producer("transactional.id", "x")) {
       producer.initTransactions();
@@ -252,14 +253,23 @@ class SchemaValidationTest {
   }
 
   @Test
-  @Slow void aToolThatOmitsReadOnlyConfigsDoesNotEndValidation() throws IOException {
+  @Slow
+  void aToolThatOmitsReadOnlyConfigsDoesNotEndValidation() throws IOException {
     var request = new AlterConfigsRequestData();
-    request.resources().add(new AlterConfigsRequestData.AlterConfigsResource().setResourceType(ConfigResource.Type.TOPIC.id()).setResourceName("t"));
+    request
+        .resources()
+        .add(
+            new AlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName("t"));
     try (var wire = new KafkaWire(broker.port())) {
       AlterConfigsResponseData response = wire.call(request, 2);
       assertEquals(0, response.responses().getFirst().errorCode());
     }
-    assertEquals(Errors.INVALID_RECORD.code(), produce(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, PLAIN))).errorCode());
+    assertEquals(
+        Errors.INVALID_RECORD.code(),
+        produce(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, PLAIN)))
+            .errorCode());
   }
 
   private static Future<?> set(Admin admin, String name, String value) {
