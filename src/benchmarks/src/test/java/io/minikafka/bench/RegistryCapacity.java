@@ -2,6 +2,7 @@ package io.minikafka.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.bench.model.Usage;
 import io.minikafka.it.fixture.RegistryHttp;
 import io.minikafka.it.smallpod.MemoryCgroup;
 import java.io.IOException;
@@ -57,16 +58,20 @@ final class RegistryCapacity implements Callable<Integer> {
         ExecutorService clients = Executors.newFixedThreadPool(connections)) {
       RegistryHttp http = RegistryHttp.at(side.broker().http().toString());
       int[] ids = fill(http);
-      System.out.println("| Run | Lookups/s | Anonymous memory, MiB |\n|---|---|---|");
+      System.out.println(
+          "| Run | Lookups/s | Broker CPU, µs per lookup | Anonymous memory, MiB |\n|---|---|---|---|");
       for (int rep = 1; rep <= reps; rep++) {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         Callable<Long> client = () -> lookUp(http.url(), ids, endNanos);
+        Usage before = side.usage();
         long lookups = 0;
         for (Future<Long> count : clients.invokeAll(Collections.nCopies(connections, client))) {
           lookups += count.get();
         }
+        double cpuMicros = side.usage().since(before).cpuNanos().orElse(Double.NaN) / 1e3;
         System.out.printf(
-            "| %d | %,d | %d |%n", rep, lookups / seconds, cgroup.anonymousBytes() >> 20);
+            "| %d | %,d | %.0f | %d |%n",
+            rep, lookups / seconds, cpuMicros / lookups, cgroup.anonymousBytes() >> 20);
       }
       fetch(http.url() + "/q/metrics")
           .lines()

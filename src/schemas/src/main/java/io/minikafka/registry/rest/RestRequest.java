@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A request, with its path and query decoded. */
-public final class RestRequest {
+final class RestRequest {
   private static final int MAX_URI_CHARS = 4096;
   private static final int MAX_PARTS = 16;
+  private static final Pattern OUTER_SLASHES = Pattern.compile("^/+|/$");
   private static final String DEFAULT_CONTEXT = ":.:";
   private static final String ALL_CONTEXTS = ":*:";
 
@@ -33,7 +35,7 @@ public final class RestRequest {
    * @param uri the path and the query, as they were sent
    * @throws RegistryException if that is malformed
    */
-  public RestRequest(String method, String uri, byte[] body, SubjectAccess who) {
+  RestRequest(String method, String uri, byte[] body, SubjectAccess who) {
     this.method = method;
     this.body = body;
     this.who = who;
@@ -42,7 +44,7 @@ public final class RestRequest {
     }
     String[] parts = uri.split("\\?", 2);
     // A base URL that ends with a slash doubles the first one.
-    for (String segment : parts[0].replaceAll("^/+|/$", "").split("/", MAX_PARTS)) {
+    for (String segment : OUTER_SLASHES.matcher(parts[0]).replaceAll("").split("/", MAX_PARTS)) {
       path.add(decode(segment.replace("+", "%2B")));
     }
     for (String parameter : parts.length == 1 ? new String[0] : parts[1].split("&", MAX_PARTS)) {
