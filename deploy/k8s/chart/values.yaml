@@ -24,6 +24,7 @@ resources:
 # A single broker's volume. A cluster ignores these values.
 persistence:
   # Without a volume, each new pod restores from the bucket, and a killed pod loses about a minute.
+  # Prefer a cluster with the backend "bucket", which needs no volume either and loses nothing.
   enabled: true
   size: 10Gi
   storageClass: ""
@@ -40,11 +41,14 @@ bucket:
   existingSecret: ""
   # The role to assume with webIdentity.
   roleArn: ""
-  # Whether a single broker with an empty volume restores from the bucket.
+  # Whether a single broker with an empty volume restores from the bucket. Also set it to install
+  # a cluster on a bucket on a prefix that has data.
   restore: false
 
 cluster:
   enabled: false
+  # Where the log is: bookkeeper runs storage nodes with volumes, and bucket needs only bucket.url.
+  backend: bookkeeper
   id: minikafka
   brokers: 2
   # Each broker's cache on its node's disk. The pod requests twice as much.
@@ -53,6 +57,7 @@ cluster:
   antiAffinity: true
   # The lowest minikafka.cluster.settings-version. helm upgrade raises that setting by itself.
   settingsVersion: 0
+  # The remaining values are only for the backend bookkeeper.
   # Mutual TLS within the cluster uses the Secrets NAME-broker-tls and NAME-storage-tls. Helm
   # generates them if they are missing.
   tls:

@@ -3,7 +3,20 @@
 {{- end }}
 
 {{- define "minikafka.mode" -}}
-{{ if .Values.cluster.enabled }}cluster{{ else if .Values.persistence.enabled }}single{{ else }}no-volume{{ end }}
+{{- if .Values.cluster.enabled -}}
+{{ if eq .Values.cluster.backend "bucket" }}bucket-cluster{{ else }}cluster{{ end }}
+{{- else -}}
+{{ if .Values.persistence.enabled }}single{{ else }}no-volume{{ end }}
+{{- end }}
+{{- end }}
+
+{{- define "minikafka.hasStorageNodes" -}}
+{{ if eq (include "minikafka.mode" .) "cluster" }}true{{ end }}
+{{- end }}
+
+{{/* Whether the bucket has the only copy. An empty prefix is then an error, except at the first start. */}}
+{{- define "minikafka.startsFromBucket" -}}
+{{ if has (include "minikafka.mode" .) (list "no-volume" "bucket-cluster") }}true{{ end }}
 {{- end }}
 
 {{/*

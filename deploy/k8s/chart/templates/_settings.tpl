@@ -64,13 +64,12 @@ AWS_WEB_IDENTITY_TOKEN_FILE: /etc/minikafka/bucket/token
 {{- end }}
 {{- if $bucket.restore }}
 MINIKAFKA_BUCKET_RESTORE: true
+{{- else if include "minikafka.startsFromBucket" . }}
+MINIKAFKA_BUCKET_RESTORE: ${BOOTSTRAP_RESTORE:true}
 {{- end }}
 {{- end }}
 
 {{- if eq (include "minikafka.mode" .) "no-volume" }}
-{{- if not $bucket.restore }}
-MINIKAFKA_BUCKET_RESTORE: ${BOOTSTRAP_RESTORE:true}
-{{- end }}
 MINIKAFKA_BUCKET_REQUIRE_OWNERSHIP: true
 MINIKAFKA_SHUTDOWN_FLUSH_TIMEOUT_MS: 60000
 MINIKAFKA_BUCKET_CACHE_BYTES: 2GiB
@@ -81,12 +80,20 @@ MINIKAFKA_CLUSTER_ID: {{ quote .Values.cluster.id }}
 {{- end }}
 
 {{- if .Values.cluster.enabled }}
+{{- if include "minikafka.hasStorageNodes" . }}
 MINIKAFKA_CLUSTER_PEERS: {{ range until 3 }}{{ if . }},{{ end }}{{ $name }}-storage-{{ . }}.{{ $name }}-storage{{ end }}
 MINIKAFKA_CLUSTER_TLS_CERT_FILE: /etc/minikafka/cluster/tls.crt
 MINIKAFKA_CLUSTER_TLS_KEY_FILE: /etc/minikafka/cluster/tls.key
 MINIKAFKA_CLUSTER_TLS_CA_FILE: /etc/minikafka/cluster/ca.crt
+{{- else }}
+MINIKAFKA_CLUSTER_PEERS: {{ quote $bucket.url }}
+{{- end }}
 MINIKAFKA_CLUSTER_ADMIN_ADDRESS: ${POD_NAME}.{{ $name }}-headless.${POD_NAMESPACE}.svc:8080
 MINIKAFKA_CLUSTER_CACHE_BYTES: {{ .Values.cluster.cacheGiB }}GiB
+{{- if $bucket.url }}
+{{- /* A quarter of the cache volume. The broker sees the node's disk, not the volume's limit. */}}
+MINIKAFKA_BUCKET_CACHE_BYTES: {{ mul 512 .Values.cluster.cacheGiB }}MiB
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -1,5 +1,5 @@
 {{- /*
-Storage nodes form a new cluster, and a broker without a volume starts empty, only while the
+Storage nodes form a new cluster, and brokers without volumes accept an empty prefix, only while the
 bootstrap ConfigMap exists. Hooks create it for the first start and delete it afterwards, so that
 lost data is never replaced by an empty log. The next upgrade completes an interrupted install.
 */}}
@@ -42,7 +42,7 @@ kind: Job
 spec:
   activeDeadlineSeconds: 1800
   template:
-    {{- $script := printf "until minikafka %s status --check; do sleep 5; done" (eq $mode "cluster" | ternary "cluster" "bucket") }}
+    {{- $script := printf "until minikafka %s status --check; do sleep 5; done" (.Values.cluster.enabled | ternary "cluster" "bucket") }}
     {{- include "minikafka.jobPod" (dict "root" . "name" "wait" "script" $script) | nindent 4 }}
 ---
 # Helm deletes the ConfigMap to create this hook, so no Job needs access to Kubernetes' API.

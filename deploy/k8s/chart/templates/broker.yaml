@@ -61,7 +61,7 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
-            {{- if eq $mode "no-volume" }}
+            {{- if include "minikafka.startsFromBucket" . }}
             - name: BOOTSTRAP_RESTORE
               valueFrom:
                 configMapKeyRef: {name: {{ $name }}-bootstrap, key: restore, optional: true}
@@ -101,7 +101,7 @@ spec:
             {{- if .Values.auth.enabled }}
             - {name: admin, mountPath: /etc/minikafka/admin, readOnly: true}
             {{- end }}
-            {{- if $cluster.enabled }}
+            {{- if eq $mode "cluster" }}
             - {name: cluster-tls, mountPath: /etc/minikafka/cluster, readOnly: true}
             {{- end }}
             {{- if has $credentials (list "secret" "webIdentity") }}
@@ -128,6 +128,8 @@ spec:
         {{- if $cluster.enabled }}
         - name: data
           emptyDir: {sizeLimit: {{ $cacheSize }}}
+        {{- end }}
+        {{- if eq $mode "cluster" }}
         - name: cluster-tls
           secret:
             secretName: {{ $name }}-broker-tls

@@ -22,7 +22,7 @@ spec:
   ipAddresses: {{- uniq $addresses | toYaml | nindent 4 }}
 {{- end }}
 
-{{- if and .Values.cluster.enabled .Values.cluster.tls.issuerRef }}
+{{- if and (include "minikafka.hasStorageNodes" .) .Values.cluster.tls.issuerRef }}
 {{- range list "broker" "storage" }}
 ---
 apiVersion: cert-manager.io/v1

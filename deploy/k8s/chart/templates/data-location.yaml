@@ -7,12 +7,16 @@ stops when Kubernetes refuses to change an immutable ConfigMap.
 {{- $mode := include "minikafka.mode" . }}
 {{- $storage := .Values.cluster.storage }}
 {{- $records := dict
-  "mode" (.Values.cluster.enabled | ternary (print "cluster " .Values.cluster.id) $mode)
+  "mode" (.Values.cluster.enabled | ternary (print $mode " " .Values.cluster.id) $mode)
   "bucket" (trimSuffix "/" .Values.bucket.url) }}
 {{- range $key, $wanted := $records }}
 {{- $suffix := print "-data-" $key }}
 {{- $recorded := include "minikafka.lookup" (list $ "v1" "ConfigMap" (print $name $suffix)) | fromJson | dig "data" $key "" }}
 {{- if and $recorded (ne $recorded $wanted) }}
+{{- $modes := list (splitList " " $recorded | first) $mode | sortAlpha | join " " }}
+{{- if and (eq $key "mode") (has $modes (list "bucket-cluster single" "bucket-cluster no-volume")) }}
+{{- fail (printf "changing the mode from %q to %q needs a clean stop, and nothing was changed. %s" $recorded $wanted (include "minikafka.conversionSteps" $)) }}
+{{- end }}
 {{- fail (printf "changing the %s from %q to %q would strand this release's data; see docs/operate/helm.md#refused-changes. If that data is no longer needed, uninstall the release and run: kubectl -n %s delete configmap %s%s" $key $recorded $wanted $.Release.Namespace $name $suffix) }}
 {{- end }}
 ---
@@ -28,15 +32,15 @@ data:
 {{- end }}
 
 {{- /* Kubernetes would refuse another claim template only after Helm has changed other resources. */}}
-{{- $set := .Values.cluster.enabled | ternary (print $name "-storage") $name }}
+{{- $set := eq $mode "cluster" | ternary (print $name "-storage") $name }}
 {{- $live := include "minikafka.lookup" (list . "apps/v1" "StatefulSet" $set) | fromJson }}
-{{- $volume := .Values.cluster.enabled | ternary $storage .Values.persistence }}
+{{- $volume := eq $mode "cluster" | ternary $storage .Values.persistence }}
 {{- $wanted := print $volume.size " " $volume.storageClass | trim }}
 {{- $current := dig "metadata" "annotations" "minikafka/volume" $wanted $live }}
 {{- if ne $current $wanted }}
 {{- fail (printf "the volumes of StatefulSet %s cannot change from %q to %q in an upgrade; follow docs/operate/kubernetes.md#grow-a-volume" $set $current $wanted) }}
 {{- end }}
 
-{{- if and .Values.cluster.enabled (lt (int $storage.nodes) (dig "spec" "replicas" 0 $live | int)) }}
+{{- if and (eq $mode "cluster") (lt (int $storage.nodes) (dig "spec" "replicas" 0 $live | int)) }}
 {{- fail "lowering cluster.storage.nodes would strand the data of the removed nodes; follow docs/recover/cluster.md#remove-a-node" }}
 {{- end }}

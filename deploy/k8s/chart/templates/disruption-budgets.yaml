@@ -1,5 +1,9 @@
 {{- if .Values.cluster.enabled }}
-{{- range $suffix, $labels := dict "" "minikafka.brokerLabels" "-storage" "minikafka.storageLabels" }}
+{{- $budgets := dict "" "minikafka.brokerLabels" }}
+{{- if include "minikafka.hasStorageNodes" . }}
+{{- $_ := set $budgets "-storage" "minikafka.storageLabels" }}
+{{- end }}
+{{- range $suffix, $labels := $budgets }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

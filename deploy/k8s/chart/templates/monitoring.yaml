@@ -37,7 +37,7 @@ spec:
             name: {{ include "minikafka.tlsSecret" . | quote }}
             key: {{ .Values.monitoring.caKey }}
       {{- end }}
-{{- if .Values.cluster.enabled }}
+{{- if include "minikafka.hasStorageNodes" . }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

@@ -74,8 +74,13 @@ spec:
   egress:
     - to:
         - podSelector: {{ $brokers }}
+        {{- if include "minikafka.hasStorageNodes" . }}
         - podSelector: {{ $storage }}
+        {{- end }}
     - ports: {{ $dns }}
+{{- end }}
+
+{{- if include "minikafka.hasStorageNodes" . }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -4,7 +4,7 @@ release, so no upgrade, rollback or uninstall touches it.
 */}}
 {{- $name := include "minikafka.name" . }}
 {{- $needsPassword := and .Values.auth.enabled (not .Values.auth.existingSecret) }}
-{{- $needsCertificates := and .Values.cluster.enabled (not .Values.cluster.tls.issuerRef) }}
+{{- $needsCertificates := and (include "minikafka.hasStorageNodes" .) (not .Values.cluster.tls.issuerRef) }}
 {{- if include "minikafka.canLookUp" . }}
 
 {{- if and $needsPassword (not (include "minikafka.lookup" (list . "v1" "Secret" (print $name "-admin")) | fromJson)) }}

@@ -1,4 +1,4 @@
-{{- if .Values.cluster.enabled }}
+{{- if include "minikafka.hasStorageNodes" . }}
 {{- $name := include "minikafka.name" . }}
 {{- $storage := .Values.cluster.storage }}
 {{- $selector := include "minikafka.storageLabels" . | fromYaml }}

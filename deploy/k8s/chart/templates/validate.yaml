@@ -25,8 +25,25 @@
 {{- fail "bucket.url needs bucket.region or bucket.endpoint" }}
 {{- else if eq (empty .roleArn) (eq .credentials "webIdentity") }}
 {{- fail "bucket.credentials=webIdentity and bucket.roleArn need each other" }}
-{{- else if and .restore $.Values.cluster.enabled }}
-{{- fail "bucket.restore is only for a single broker; docs/recover/restore-archive.md shows how to restore a cluster" }}
+{{- else if and .restore (include "minikafka.hasStorageNodes" $) }}
+{{- fail "bucket.restore is not for a cluster with storage nodes; docs/recover/restore-archive.md shows how to restore one" }}
+{{- end }}
+{{- end }}
+
+{{- $onBucket := eq .Values.cluster.backend "bucket" }}
+{{- if $onBucket }}
+{{- $memory := .Values.resources.limits.memory }}
+{{- $unit := regexFind "[A-Za-z]+" $memory }}
+{{- $mebibytes := get (dict "M" 0.9536 "Mi" 1 "G" 953.6 "Gi" 1024) $unit | default 1e6 | mulf (trimSuffix $unit $memory) }}
+{{- $storage := .Values.cluster.storage }}
+{{- if not .Values.cluster.enabled }}
+{{- fail "cluster.backend=bucket needs cluster.enabled=true" }}
+{{- else if not .Values.bucket.url }}
+{{- fail "cluster.backend=bucket needs bucket.url" }}
+{{- else if lt $mebibytes 512.0 }}
+{{- fail "cluster.backend=bucket needs a resources.limits.memory of at least 512Mi" }}
+{{- else if or .Values.cluster.tls.issuerRef $storage.storageClass $storage.extraEnv (ne (print $storage.nodes " " $storage.size) "3 50Gi") }}
+{{- fail "cluster.backend=bucket has no storage nodes, so remove cluster.storage and cluster.tls; tls.enabled also covers the connections between brokers" }}
 {{- end }}
 {{- end }}
 
@@ -54,5 +71,9 @@
 {{- range $variables }}
 {{- if hasKey $reserved . }}
 {{- fail (printf "%s cannot be set directly: %s" . (get $reserved .)) }}
+{{- else if and $onBucket (regexMatch "^MINIKAFKA_(CLUSTER_(REPLICAS|LEDGERS_PATH|CONNECT_TIMEOUT_MS|TLS_.*)|BUCKET_REQUIRE_OWNERSHIP)$" .) }}
+{{- fail (printf "%s does not apply with cluster.backend=bucket; remove it" .) }}
+{{- else if and (not $onBucket) (eq . "MINIKAFKA_CLUSTER_WRITE_INTERVAL_MS") }}
+{{- fail (printf "%s needs cluster.backend=bucket" .) }}
 {{- end }}
 {{- end }}

@@ -5,8 +5,10 @@ kind: Component
 resources:
   - storage-service.yaml
   - storage.yaml
-  - disruption-budgets.yaml
-  - network-policies.yaml
+  - disruption-budget.yaml
+  - network-policy.yaml
+components:
+  - ../standby
 configMapGenerator:
   - name: minikafka-settings
     behavior: merge
@@ -15,9 +17,15 @@ configMapGenerator:
       - MINIKAFKA_CLUSTER_TLS_CERT_FILE=/etc/minikafka/cluster/tls.crt
       - MINIKAFKA_CLUSTER_TLS_KEY_FILE=/etc/minikafka/cluster/tls.key
       - MINIKAFKA_CLUSTER_TLS_CA_FILE=/etc/minikafka/cluster/ca.crt
-      # A standby reaches the leader by this name.
-      - MINIKAFKA_CLUSTER_ADMIN_ADDRESS=${POD_NAME}.minikafka-headless.${POD_NAMESPACE}.svc:8080
-      # Half of the cache volume: segments cannot be evicted until a snapshot has archived them.
-      - MINIKAFKA_CLUSTER_CACHE_BYTES=4GiB
 patches:
   - path: broker.yaml
+  - target:
+      kind: NetworkPolicy
+      name: minikafka-brokers
+    patch: |-
+      - op: add
+        path: /spec/egress/0/to/-
+        value:
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: minikafka-storage

@@ -1,5 +1,6 @@
 # A single broker without a persistent volume. Each new pod restores from the bucket, so a pod that
 # is killed loses about a minute of records. Needs components/bucket; see docs/operate/kubernetes.md#without-a-persistent-volume.
+# Prefer components/bucket-cluster, which loses nothing.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 configMapGenerator:

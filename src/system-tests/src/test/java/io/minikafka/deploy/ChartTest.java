@@ -20,6 +20,7 @@ class ChartTest {
   private static final String BOOTSTRAP = "ConfigMap/minikafka-bootstrap";
   private static final String BUCKET = "bucket.url=s3://b/p,bucket.region=r";
   private static final String CLUSTER = "cluster.enabled=true,cluster.tls.issuerRef.name=ca";
+  private static final String BUCKET_CLUSTER = BUCKET + ",cluster.enabled=true,cluster.backend=bucket";
   private static final String GENERATED_SECRETS = "cluster.enabled=true,auth.enabled=true";
   private static final String UPGRADE = "--is-upgrade";
 
@@ -65,6 +66,68 @@ class ChartTest {
           """)
   void refusesWrongValues(String values, String message) throws Exception {
     Chart.offline(dir).assertRefuses(values, message);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock =
+          """
+          cluster.backend=s3                    | backend
+          cluster.enabled=false                 | needs cluster.enabled=true
+          bucket.url=,bucket.region=            | needs bucket.url
+          resources.limits.memory=512M          | at least 512Mi
+          resources.limits.memory=0.25Gi        | at least 512Mi
+          cluster.storage.size=100Gi            | has no storage nodes
+          cluster.tls.issuerRef.name=ca         | has no storage nodes
+          settings.MINIKAFKA_CLUSTER_REPLICAS=3 | does not apply
+          cluster.backend=bookkeeper,settings.MINIKAFKA_CLUSTER_WRITE_INTERVAL_MS=100 | needs cluster.backend=bucket
+          """)
+  void refusesWrongValuesForAClusterOnABucket(String values, String message) throws Exception {
+    Chart.offline(dir).assertRefuses(BUCKET_CLUSTER + "," + values, message);
+  }
+
+  @Test
+  void aClusterOnABucketHasOnlyBrokersAndStartsEmptyOnlyOnce() throws Exception {
+    String values = valuesFile(ManualPage.block("operate/bucket-cluster", "With Helm", "yaml"));
+    var live = Chart.seeing(Map.of(), dir).render("", values);
+    assertEquals(List.of(), secrets(live));
+    live.keySet().forEach(name -> assertFalse(name.contains("storage"), name));
+    assertEquals("s3://my-bucket/prod", variable(live.get(BROKERS), "MINIKAFKA_CLUSTER_PEERS"));
+    assertEquals("${BOOTSTRAP_RESTORE:true}", variable(live.get(BROKERS), "MINIKAFKA_BUCKET_RESTORE"));
+    assertEquals("false", live.remove(BOOTSTRAP).at("/data/restore").asText());
+    assertFalse(Chart.seeing(live, dir).render("", values).containsKey(BOOTSTRAP));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BUCKET, BUCKET + ",persistence.enabled=false"})
+  void aSingleBrokerBecomesAClusterOnABucketAndBackOnlyAfterAStop(String single) throws Exception {
+    var live = install(single);
+    live.remove(BOOTSTRAP);
+    for (String values : List.of(BUCKET_CLUSTER, single)) {
+      Chart.seeing(live, dir).assertRefuses(values, values.equals(single) ? "scale statefulset minikafka" : "delete statefulset minikafka");
+      live.remove(BROKERS);
+      live.remove("ConfigMap/minikafka-data-mode");
+      live = Chart.seeing(live, dir).render(values + ",bucket.restore=true", UPGRADE);
+      assertEquals("true", variable(live.get(BROKERS), "MINIKAFKA_BUCKET_RESTORE"));
+    }
+  }
+
+  @Test
+  void aClusterKeepsItsBackend() throws Exception {
+    var live = install(BUCKET + "," + CLUSTER);
+    Chart.seeing(live, dir).assertRefuses(BUCKET_CLUSTER, "would strand");
+    Chart.seeing(install(BUCKET_CLUSTER), dir).assertRefuses(BUCKET + "," + CLUSTER, "would strand");
+    var reused = Chart.seeing(live, dir).render(BUCKET + "," + CLUSTER + ",cluster.backend=null", UPGRADE);
+    assertEquals(live.get(BROKERS), reused.get(BROKERS), "--reuse-values of an older chart");
+  }
+
+  /** Kubernetes evicts a pod that exceeds the limit. */
+  @ParameterizedTest
+  @ValueSource(strings = {BUCKET_CLUSTER, BUCKET + "," + CLUSTER})
+  void bothCachesFitIntoTheirVolume(String values) throws Exception {
+    JsonNode brokers = Chart.offline(dir).render(values + ",cluster.cacheGiB=2").get(BROKERS);
+    assertEquals("4Gi", brokers.findValuesAsText("sizeLimit").getLast());
+    assertEquals("2GiB", variable(brokers, "MINIKAFKA_CLUSTER_CACHE_BYTES"));
+    assertEquals("1024MiB", variable(brokers, "MINIKAFKA_BUCKET_CACHE_BYTES"));
   }
 
   @Test

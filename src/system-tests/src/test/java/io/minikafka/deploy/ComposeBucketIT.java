@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the services and health checks of the bucket's Compose example as local processes. */
+/** Runs the services and health checks of the bucket's Compose examples as local processes. */
 @Interop
 @Timeout(600)
 class ComposeBucketIT {
@@ -49,9 +49,38 @@ class ComposeBucketIT {
     }
   }
 
-  private ComposeFile compose(boolean restore) throws Exception {
-    return ComposeFile.read(
-        "compose-bucket.yaml",
+  @Test
+  void theClustersSecondBrokerHasWhatTheFirstOneAcknowledged() throws Exception {
+    Tools.require("weed");
+    ComposeFile cluster = compose("compose-bucket-cluster.yaml", false);
+    ComposeFile extended = compose(cluster.service("s3").at("/extends/file").asText(), false);
+    Process server = startServer(extended);
+    try {
+      awaitSuccess(List.of("sh", "-c", extended.service("s3").at("/healthcheck/test/1").asText()), server);
+      try (var first = BrokerProcess.startBy(environment(cluster, "broker1"), dir.resolve("first"));
+          var second = BrokerProcess.launchBy(environment(cluster, "broker2"), dir.resolve("second"))) {
+        List<String> check = words(cluster.service("broker2").at("/healthcheck/test"));
+        awaitSuccess(command(second, check.subList(2, check.size())), server);
+        Tools.run(new ProcessBuilder(command(second, List.of("topic", "create", "orders"))), 0);
+        first.kill();
+        awaitSuccess(command(second, List.of("topic", "describe", "orders")), server);
+      }
+    } finally {
+      server.destroyForcibly().waitFor();
+    }
+  }
+
+  private List<String> environment(ComposeFile compose, String service) {
+    Map<String, String> variables = S3Server.environment(s3Port);
+    variables.put("AWS_REGION", "");
+    variables.putAll(compose.environment(service));
+    return S3Server.env(variables);
+  }
+
+  private ComposeFile compose(boolean restore) throws Exception { return compose("compose-bucket.yaml", restore); }
+
+  private ComposeFile compose(String file, boolean restore) throws Exception {
+    return ComposeFile.read(file,
         yaml ->
             yaml.replace("${RESTORE:-false}", "" + restore)
                 .replace("s3:8333", "127.0.0.1:" + s3Port)
@@ -84,10 +113,7 @@ class ComposeBucketIT {
 
   private BrokerProcess startBroker(
       ComposeFile compose, String name, Process server, String... flags) throws Exception {
-    Map<String, String> variables = S3Server.environment(s3Port);
-    variables.put("AWS_REGION", "");
-    variables.putAll(compose.environment("broker"));
-    var broker = BrokerProcess.startBy(S3Server.env(variables), dir.resolve(name), flags);
+var broker = BrokerProcess.startBy(environment(compose, "broker"), dir.resolve(name), flags);
     List<String> check = words(compose.service("broker").at("/healthcheck/test"));
     try {
       awaitSuccess(command(broker, check.subList(2, check.size())), server);

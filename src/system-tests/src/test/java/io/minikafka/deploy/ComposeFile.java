@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -18,7 +19,8 @@ record ComposeFile(JsonNode root) {
    */
   static ComposeFile read(String name, UnaryOperator<String> localize) throws IOException {
     String yaml = localize.apply(Files.readString(Path.of("deploy/container", name)));
-    Object parsed = new Load(LoadSettings.builder().build()).loadFromString(yaml);
+    // This schema has merge keys.
+    Object parsed = new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(yaml);
     return new ComposeFile(new ObjectMapper().valueToTree(parsed));
   }
 

@@ -1,16 +1,6 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: minikafka
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: minikafka
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
   name: minikafka-storage
 spec:
   # Data has two copies, however many nodes there are.

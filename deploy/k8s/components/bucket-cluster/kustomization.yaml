@@ -1,0 +1,13 @@
+# Two brokers that keep all data in a bucket. Needs components/bucket and two machines; see
+# docs/operate/kubernetes.md#cluster-on-a-bucket.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+components:
+  - ../standby
+configMapGenerator:
+  - name: minikafka-settings
+    behavior: merge
+    literals:
+      # Set it to s3://NAME/PREFIX. This value stops the start, where none would start a single
+      # broker without a volume.
+      - MINIKAFKA_CLUSTER_PEERS=s3://
