@@ -9,11 +9,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -35,6 +37,8 @@ public final class BucketProxy implements AutoCloseable {
   private final AtomicLong requests = new AtomicLong();
   private final Map<String, Long> requestsByKind = new ConcurrentHashMap<>();
   private final AtomicLong responseBytes = new AtomicLong();
+  private final AtomicLong lostResponses = new AtomicLong();
+  private volatile BooleanSupplier losesResponse = () -> false;
   private volatile State state = State.FORWARDING;
   private volatile Duration delay = Duration.ZERO;
 
@@ -75,8 +79,19 @@ public final class BucketProxy implements AutoCloseable {
     state = State.STALLED;
   }
 
-  /** Ends a stop, a stall and a delay. */
+  /** Lets the server process every request, but closes the connection instead of some responses. */
+  public void loseResponses(int oneIn, long seed) {
+    Random random = new Random(seed);
+    losesResponse = () -> random.nextInt(oneIn) == 0;
+  }
+
+  public long lostResponses() {
+    return lostResponses.get();
+  }
+
+  /** Ends every fault and the delay. */
   public void resume() {
+    losesResponse = () -> false;
     delay = Duration.ZERO;
     state = State.FORWARDING;
   }
@@ -128,7 +143,10 @@ public final class BucketProxy implements AutoCloseable {
       InputStream in = from.getInputStream();
       for (int count = in.read(block); count >= 0; count = in.read(block)) {
         if (!isRequest) {
-          responded.set(true);
+          if (!responded.getAndSet(true) && losesResponse.getAsBoolean()) {
+            lostResponses.incrementAndGet();
+            return;
+          }
           responseBytes.addAndGet(count);
         } else if (responded.getAndSet(false)) {
           count(new String(block, 0, Math.min(count, 200), ISO_8859_1));

@@ -58,8 +58,11 @@ class ChartAgreementTest {
 
   @Test
   void aSecuredClusterOnABucket() throws Exception {
-    assertAgree(PRODUCTION + "cluster.enabled=true,cluster.backend=bucket,resources.limits.memory=512Mi",
-        "overlays/production", List.of("bucket", "bucket-cluster"), UNUSED_MONITOR,
+    assertAgree(
+        PRODUCTION + "cluster.enabled=true,cluster.backend=bucket,resources.limits.memory=512Mi",
+        "overlays/production",
+        List.of("bucket", "bucket-cluster"),
+        UNUSED_MONITOR,
         // Users of Kustomize set these themselves.
         " env (MINIKAFKA_CLUSTER_PEERS|MINIKAFKA_BUCKET_RESTORE|BOOTSTRAP_RESTORE) ");
   }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the chart adds to the Kustomize files; skipped where there is no helm. */
 class ChartTest {
@@ -20,7 +21,8 @@ class ChartTest {
   private static final String BOOTSTRAP = "ConfigMap/minikafka-bootstrap";
   private static final String BUCKET = "bucket.url=s3://b/p,bucket.region=r";
   private static final String CLUSTER = "cluster.enabled=true,cluster.tls.issuerRef.name=ca";
-  private static final String BUCKET_CLUSTER = BUCKET + ",cluster.enabled=true,cluster.backend=bucket";
+  private static final String BUCKET_CLUSTER =
+      BUCKET + ",cluster.enabled=true,cluster.backend=bucket";
   private static final String GENERATED_SECRETS = "cluster.enabled=true,auth.enabled=true";
   private static final String UPGRADE = "--is-upgrade";
 
@@ -69,7 +71,9 @@ class ChartTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock =
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
           """
           cluster.backend=s3                    | backend
           cluster.enabled=false                 | needs cluster.enabled=true
@@ -92,7 +96,8 @@ class ChartTest {
     assertEquals(List.of(), secrets(live));
     live.keySet().forEach(name -> assertFalse(name.contains("storage"), name));
     assertEquals("s3://my-bucket/prod", variable(live.get(BROKERS), "MINIKAFKA_CLUSTER_PEERS"));
-    assertEquals("${BOOTSTRAP_RESTORE:true}", variable(live.get(BROKERS), "MINIKAFKA_BUCKET_RESTORE"));
+    assertEquals(
+        "${BOOTSTRAP_RESTORE:true}", variable(live.get(BROKERS), "MINIKAFKA_BUCKET_RESTORE"));
     assertEquals("false", live.remove(BOOTSTRAP).at("/data/restore").asText());
     assertFalse(Chart.seeing(live, dir).render("", values).containsKey(BOOTSTRAP));
   }
@@ -103,7 +108,12 @@ class ChartTest {
     var live = install(single);
     live.remove(BOOTSTRAP);
     for (String values : List.of(BUCKET_CLUSTER, single)) {
-      Chart.seeing(live, dir).assertRefuses(values, values.equals(single) ? "scale statefulset minikafka" : "delete statefulset minikafka");
+      Chart.seeing(live, dir)
+          .assertRefuses(
+              values,
+              values.equals(single)
+                  ? "scale statefulset minikafka"
+                  : "delete statefulset minikafka");
       live.remove(BROKERS);
       live.remove("ConfigMap/minikafka-data-mode");
       live = Chart.seeing(live, dir).render(values + ",bucket.restore=true", UPGRADE);
@@ -115,8 +125,10 @@ class ChartTest {
   void aClusterKeepsItsBackend() throws Exception {
     var live = install(BUCKET + "," + CLUSTER);
     Chart.seeing(live, dir).assertRefuses(BUCKET_CLUSTER, "would strand");
-    Chart.seeing(install(BUCKET_CLUSTER), dir).assertRefuses(BUCKET + "," + CLUSTER, "would strand");
-    var reused = Chart.seeing(live, dir).render(BUCKET + "," + CLUSTER + ",cluster.backend=null", UPGRADE);
+    Chart.seeing(install(BUCKET_CLUSTER), dir)
+        .assertRefuses(BUCKET + "," + CLUSTER, "would strand");
+    var reused =
+        Chart.seeing(live, dir).render(BUCKET + "," + CLUSTER + ",cluster.backend=null", UPGRADE);
     assertEquals(live.get(BROKERS), reused.get(BROKERS), "--reuse-values of an older chart");
   }
 

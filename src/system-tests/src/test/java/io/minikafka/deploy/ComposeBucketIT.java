@@ -56,9 +56,12 @@ class ComposeBucketIT {
     ComposeFile extended = compose(cluster.service("s3").at("/extends/file").asText(), false);
     Process server = startServer(extended);
     try {
-      awaitSuccess(List.of("sh", "-c", extended.service("s3").at("/healthcheck/test/1").asText()), server);
-      try (var first = BrokerProcess.startBy(environment(cluster, "broker1"), dir.resolve("first"));
-          var second = BrokerProcess.launchBy(environment(cluster, "broker2"), dir.resolve("second"))) {
+      awaitSuccess(
+          List.of("sh", "-c", extended.service("s3").at("/healthcheck/test/1").asText()), server);
+      try (var first =
+              BrokerProcess.startBy(environment(cluster, "broker1"), dir.resolve("first"));
+          var second =
+              BrokerProcess.launchBy(environment(cluster, "broker2"), dir.resolve("second"))) {
         List<String> check = words(cluster.service("broker2").at("/healthcheck/test"));
         awaitSuccess(command(second, check.subList(2, check.size())), server);
         Tools.run(new ProcessBuilder(command(second, List.of("topic", "create", "orders"))), 0);
@@ -77,10 +80,13 @@ class ComposeBucketIT {
     return S3Server.env(variables);
   }
 
-  private ComposeFile compose(boolean restore) throws Exception { return compose("compose-bucket.yaml", restore); }
+  private ComposeFile compose(boolean restore) throws Exception {
+    return compose("compose-bucket.yaml", restore);
+  }
 
   private ComposeFile compose(String file, boolean restore) throws Exception {
-    return ComposeFile.read(file,
+    return ComposeFile.read(
+        file,
         yaml ->
             yaml.replace("${RESTORE:-false}", "" + restore)
                 .replace("s3:8333", "127.0.0.1:" + s3Port)
@@ -113,7 +119,7 @@ class ComposeBucketIT {
 
   private BrokerProcess startBroker(
       ComposeFile compose, String name, Process server, String... flags) throws Exception {
-var broker = BrokerProcess.startBy(environment(compose, "broker"), dir.resolve(name), flags);
+    var broker = BrokerProcess.startBy(environment(compose, "broker"), dir.resolve(name), flags);
     List<String> check = words(compose.service("broker").at("/healthcheck/test"));
     try {
       awaitSuccess(command(broker, check.subList(2, check.size())), server);

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** An example for Docker Compose, whose services a test runs as local processes. */
 record ComposeFile(JsonNode root) {
@@ -20,7 +20,8 @@ record ComposeFile(JsonNode root) {
   static ComposeFile read(String name, UnaryOperator<String> localize) throws IOException {
     String yaml = localize.apply(Files.readString(Path.of("deploy/container", name)));
     // This schema has merge keys.
-    Object parsed = new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(yaml);
+    Object parsed =
+        new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(yaml);
     return new ComposeFile(new ObjectMapper().valueToTree(parsed));
   }
 

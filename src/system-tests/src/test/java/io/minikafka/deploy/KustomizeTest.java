@@ -272,14 +272,18 @@ class KustomizeTest {
   @Test
   void theManualsClusterOnABucketHasTwoBrokersAndNoClaim() throws Exception {
     Path root = dir.toRealPath().relativize(Path.of("").toRealPath());
-    Files.writeString(dir.resolve("kustomization.yaml"),
-        ManualPage.block("operate/kubernetes", "Cluster on a bucket", "yaml").replace("../minikafka", root.toString()));
+    Files.writeString(
+        dir.resolve("kustomization.yaml"),
+        ManualPage.block("operate/kubernetes", "Cluster on a bucket", "yaml")
+            .replace("../minikafka", root.toString()));
     List<HasMetadata> resources = Manifests.resources(build(dir));
     List<StatefulSet> sets = only(StatefulSet.class, resources);
     assertEquals(List.of(2), sets.stream().map(set -> set.getSpec().getReplicas()).toList());
     assertEquals(List.of(), sets.getFirst().getSpec().getVolumeClaimTemplates());
     assertEquals(1, only(PodDisruptionBudget.class, resources).size());
-    assertEquals("s3://my-bucket/prod", settings(broker(resources), resources).get("MINIKAFKA_CLUSTER_PEERS"));
+    assertEquals(
+        "s3://my-bucket/prod",
+        settings(broker(resources), resources).get("MINIKAFKA_CLUSTER_PEERS"));
   }
 
   @Test

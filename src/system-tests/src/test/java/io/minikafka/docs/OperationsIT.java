@@ -71,6 +71,7 @@ class OperationsIT {
     assertTrue(pages.contains(Path.of("docs/operate/grpcurl.md")), pages::toString);
     // These pages have tests that start their own brokers.
     BucketGuideIT.EXAMPLES.forEach(pages::removeAll);
+    pages.remove(BucketClusterGuideIT.PAGE);
 
     pages.remove(UndoGuideIT.PAGE);
     String only = System.getProperty("page");

@@ -4,6 +4,7 @@ import io.minikafka.interop.clients.Bank;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** Feeds the {@link Bank}'s Streams application, which is never restarted. */
 public final class StreamsTotals implements Workload {
@@ -11,14 +12,17 @@ public final class StreamsTotals implements Workload {
   private final Background feeding;
   private volatile boolean stopped;
 
-  public StreamsTotals(Map<String, Object> config, Path dir) throws Exception {
+  public StreamsTotals(Map<String, Object> config, Path dir, String... moreSettings)
+      throws Exception {
     bank = new Bank(config, dir);
-    bank.startApplication(
-        "request.timeout.ms=3000",
-        "socket.connection.setup.timeout.ms=1000",
-        "socket.connection.setup.timeout.max.ms=1000",
-        // Also how long a JoinGroup request waits for a silent broker.
-        "max.poll.interval.ms=15000");
+    Stream<String> settings =
+        Stream.of(
+            "request.timeout.ms=3000",
+            "socket.connection.setup.timeout.ms=1000",
+            "socket.connection.setup.timeout.max.ms=1000",
+            // Also how long a JoinGroup request waits for a silent broker.
+            "max.poll.interval.ms=15000");
+    bank.startApplication(Stream.concat(settings, Stream.of(moreSettings)).toArray(String[]::new));
     feeding = new Background("transfers", this::feed);
   }
 

@@ -122,7 +122,6 @@ abstract class ConfigScenarios extends Scenarios {
         "max.message.bytes=2147483648",
         "max.message.bytes=-1",
         "local.retention.ms=-3",
-        "remote.storage.enable=true",
         "cleanup.policy=compact,",
         "cleanup.policy=,",
         "retention.ms=soon",
@@ -264,6 +263,16 @@ abstract class ConfigScenarios extends Scenarios {
   }
 
   @Test
+  void remoteStorageNeedsABucket() throws Exception {
+    if (broker.hasBucket()) {
+      createTopic(1);
+      assertError(Errors.NONE, alter(false, OpType.SET, "remote.storage.enable=true"));
+    } else {
+      invalidConfigIsRejectedEverywhere("remote.storage.enable=true");
+    }
+  }
+
+  @Test
   void fixedBrokerConfigsDescribeTheFeatures() throws Exception {
     Config config = describe(new ConfigResource(ConfigResource.Type.BROKER, "" + NODE_ID));
     var expected =
@@ -279,7 +288,7 @@ abstract class ConfigScenarios extends Scenarios {
             "group.share.heartbeat.interval.ms=5000",
             "group.consumer.heartbeat.interval.ms=5000",
             "log.cleaner.enable=true",
-            "remote.log.storage.system.enable=false",
+            "remote.log.storage.system.enable=" + broker.hasBucket(),
             "transaction.two.phase.commit.enable=false");
     assertAll(
         expected.keySet().stream()
