@@ -8,6 +8,6 @@ configMapGenerator:
   - name: minikafka-settings
     behavior: merge
     literals:
-      # Set it to s3://NAME/PREFIX. This value stops the start, where none would start a single
-      # broker without a volume.
-      - MINIKAFKA_CLUSTER_PEERS=s3://
+      # The broker expands the variable. The invalid default stops the start, where an empty one
+      # would start a single broker without a volume.
+      - MINIKAFKA_CLUSTER_PEERS=${MINIKAFKA_BUCKET_URL:s3://}

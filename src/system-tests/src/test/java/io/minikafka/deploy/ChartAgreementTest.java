@@ -63,15 +63,14 @@ class ChartAgreementTest {
         "overlays/production",
         List.of("bucket", "bucket-cluster"),
         UNUSED_MONITOR,
-        // Users of Kustomize set these themselves.
+        // The component takes the URL from a variable, and its users turn the restore on.
         " env (MINIKAFKA_CLUSTER_PEERS|MINIKAFKA_BUCKET_RESTORE|BOOTSTRAP_RESTORE) ");
   }
 
   @Test
   void aBrokerWithWebIdentityAndWithoutAVolume() throws Exception {
     assertAgree(
-        PRODUCTION
-            + "bucket.credentials=webIdentity,bucket.roleArn=a,persistence.enabled=false,bucket.restore=true",
+        PRODUCTION + "bucket.credentials=webIdentity,bucket.roleArn=a,persistence.enabled=false",
         "overlays/production",
         List.of("bucket", "bucket-web-identity", "no-volume"),
         UNUSED_MONITOR,

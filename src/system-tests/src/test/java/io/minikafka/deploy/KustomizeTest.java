@@ -282,7 +282,9 @@ class KustomizeTest {
     assertEquals(List.of(), sets.getFirst().getSpec().getVolumeClaimTemplates());
     assertEquals(1, only(PodDisruptionBudget.class, resources).size());
     assertEquals(
-        "s3://my-bucket/prod",
+        "s3://my-bucket/prod", settings(broker(resources), resources).get("MINIKAFKA_BUCKET_URL"));
+    assertEquals(
+        "${MINIKAFKA_BUCKET_URL:s3://}",
         settings(broker(resources), resources).get("MINIKAFKA_CLUSTER_PEERS"));
   }
 
@@ -320,7 +322,9 @@ class KustomizeTest {
     StatefulSet set = only(StatefulSet.class, resources).getFirst();
     assertEquals(List.of(), set.getSpec().getVolumeClaimTemplates());
     assertNull(volume(set, "data").getEmptyDir().getSizeLimit());
-    assertEquals("true", settings(broker(resources), resources).get("MINIKAFKA_BUCKET_RESTORE"));
+    assertEquals(
+        "${BOOTSTRAP_RESTORE:true}",
+        settings(broker(resources), resources).get("MINIKAFKA_BUCKET_RESTORE"));
     var settings = settings(broker(resources), resources);
     assertEquals("true", settings.get("MINIKAFKA_BUCKET_REQUIRE_OWNERSHIP"));
     // The base's 60 s are enough for the other steps of a shutdown.
