@@ -365,6 +365,25 @@ class ClusterLogTest {
     assertEquals(offsets(65).subList(10, 65), all(bench.open()));
   }
 
+  @Test
+  void inABucketNewAndRolledSegmentsShareTheirRequests() throws IOException {
+    MemoryBucket bucket = new MemoryBucket();
+    bench = new StoreBench(ClusterStack.on(bucket));
+    List<PartitionStore> stores = openPartitions(50);
+    for (int segment = 1; segment <= 3; segment++) {
+      long before = bucket.requests().requests();
+      appendToEach(stores, 5);
+      bench.process.forcer.runAll();
+      long requests = bucket.requests().requests() - before;
+      assertTrue(requests < 10, requests + " requests for segment " + segment);
+      assertEquals(5 * segment, stores.getLast().snapshot().durable());
+    }
+    bench.restart();
+    for (PartitionStore store : openPartitions(50)) {
+      assertEquals(offsets(15), all(store));
+    }
+  }
+
   private static ScrubStore scrubStore(MemoryBucket bucket) {
     return new BucketStorage(bucket, 0, Runnable::run).ledgers().scrubStore();
   }

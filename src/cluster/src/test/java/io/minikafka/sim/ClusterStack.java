@@ -11,6 +11,7 @@ import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.partition.PartitionStores;
+import io.minikafka.cluster.ledger.StorageProfile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +44,8 @@ final class ClusterStack implements Stack {
   Function<Path, ReplicaSettings> settings =
       data -> new ReplicaSettings(data, 4_000, 3_000, 12_000, 3_500, 0, 4 << 20);
 
+  private StorageProfile profile = StorageProfile.UNBATCHED;
+
   /** The step that fails, if any. */
   String failing = "";
 
@@ -57,6 +60,13 @@ final class ClusterStack implements Stack {
   ClusterStack(UnaryOperator<Ledgers> changeLedgers, UnaryOperator<Disk> changeDisk) {
     this.changeLedgers = changeLedgers;
     this.changeDisk = changeDisk;
+  }
+
+  /** The log behaves as it does on a bucket, with fewer fsyncs. */
+  static ClusterStack batched() {
+    ClusterStack stack = new ClusterStack();
+    stack.profile = new StorageProfile(4 << 20, 0, 3_000);
+    return stack;
   }
 
   /** The same with the ledgers in a bucket. */
@@ -76,7 +86,9 @@ final class ClusterStack implements Stack {
   }
 
   Disk takeOver(Process process) throws IOException {
-    MemoryStorage.Client client = storage.connect();
+    MemoryStorage.Client client = storage.new Client() {
+ @Override public StorageProfile profile() { return profile; }
+};
     client.observe(
         step -> {
           steps.merge(step, 1, Integer::sum);

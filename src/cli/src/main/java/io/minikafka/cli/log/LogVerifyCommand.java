@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
     description = "Read logs in full and verify every checksum.",
     footer = {
       "",
-      "In a cluster, it first reads every copy on the storage nodes and repairs bad",
+      "In a cluster, it first reads every stored copy of the data and repairs bad",
       "ones. Exits with status 1 on corruption that remains, an offline partition, a",
       "read error or a storage node that does not respond.",
       "",
@@ -79,7 +79,7 @@ final class LogVerifyCommand extends AdminCommand {
     } else {
       printResult(
           json.put("checkedCopyBytes", copyBytes).put("repairedLedgerCount", repairs),
-          "%s of copies on the storage nodes read, %s repaired"
+          "%s of stored copies read, %s repaired"
               .formatted(Counted.grouped(copyBytes, "byte"), Counted.of(repairs, "ledger")),
           logs);
     }
@@ -107,7 +107,7 @@ final class LogVerifyCommand extends AdminCommand {
 
   private static String progress(LogServiceVerifyResponse part) {
     if (part.getTopic().isEmpty()) {
-      return "%,d MiB of copies on the storage nodes".formatted(part.getCheckedCopyBytes() / MIB);
+      return "%,d MiB of stored copies".formatted(part.getCheckedCopyBytes() / MIB);
     }
     return "%,d of %,d MiB, %d of %d partitions, at %s-%d"
         .formatted(

@@ -172,11 +172,11 @@ final class ObjectStore {
         }
         return result;
       } catch (BucketException e) {
+        if (failures == QUIET_ATTEMPTS && !failing.getAndSet(true)) {
+          LOG.log(Level.WARNING, "Writes are waiting for the bucket: " + e.getMessage());
+        }
         if (awaitClose(retryMs << Math.min(failures, MAX_DOUBLINGS))) {
           throw e;
-        }
-        if (failures >= QUIET_ATTEMPTS && !failing.getAndSet(true)) {
-          LOG.log(Level.WARNING, "Writes are waiting for the bucket: " + e.getMessage());
         }
       }
     }

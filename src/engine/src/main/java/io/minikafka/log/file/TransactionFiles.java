@@ -135,8 +135,7 @@ public record TransactionFiles(Disk disk, Path directory) {
   }
 
   public void write(Snapshot snapshot) throws IOException {
-    AtomicFile.replace(
-        disk, directory.resolve(SNAPSHOT), SNAPSHOT_ENVELOPE.encode(0, BODY, snapshot));
+    replace(directory.resolve(SNAPSHOT), SNAPSHOT_ENVELOPE.encode(0, BODY, snapshot));
   }
 
   /** Empty if the file is missing, corrupt or incomplete. Ignores entries that were added later. */
@@ -150,7 +149,7 @@ public record TransactionFiles(Disk disk, Path directory) {
   public Chunk writeChunk(List<Aborted> aborted) throws IOException {
     long first = aborted.stream().mapToLong(Aborted::firstOffset).min().orElseThrow();
     Chunk chunk = new Chunk(aborted.getFirst().lastOffset, first, aborted.getLast().lastOffset);
-    AtomicFile.replace(disk, path(chunk), CHUNK_ENVELOPE.encode(0, ABORTED, aborted));
+    replace(path(chunk), CHUNK_ENVELOPE.encode(0, ABORTED, aborted));
     return chunk;
   }
 
@@ -167,6 +166,15 @@ public record TransactionFiles(Disk disk, Path directory) {
   /** The caller fsyncs the directory. */
   public void deleteSnapshot() throws IOException {
     disk.delete(directory.resolve(SNAPSHOT));
+  }
+
+  /** The log can rebuild these files, so no acknowledgement depends on them. */
+  private void replace(Path file, ByteBuffer content) throws IOException {
+    if (disk.omitsOrderingFsyncs()) {
+      AtomicFile.replaceName(disk, file, content);
+    } else {
+      AtomicFile.replace(disk, file, content);
+    }
   }
 
   private Path path(Chunk chunk) {

@@ -68,6 +68,13 @@ public record LogContext(
     }
   }
 
+  /** Like {@link #forceDirectory}, for names that only later changes to this disk depend on. */
+  public void orderNames(Path directory, String what) throws IOException {
+    if (!disk.omitsOrderingFsyncs()) {
+      forceDirectory(directory, what);
+    }
+  }
+
   /** Like {@link Disk#createDirectoriesIn}. A failed fsync or a missing data directory is fatal. */
   public void createDirectories(Path directory, String what) throws IOException {
     try {
@@ -82,7 +89,8 @@ public record LogContext(
 
   /** The new name is not durable yet; it is fsynced before the first segment is created. */
   public void createPartitionDirectory(Path directory, String what) throws IOException {
-    createDirectories(directory.resolveSibling(""), what);
+Path topic = directory.resolveSibling("");
+if (!disk.omitsOrderingFsyncs() || !disk.isDirectory(topic)) { createDirectories(topic, what); }
     try {
       // The lock of createDirectories would serialize the fsyncs of all new partitions.
       disk.createDirectory(directory);

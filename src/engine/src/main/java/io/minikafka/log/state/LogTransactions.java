@@ -96,7 +96,7 @@ public final class LogTransactions implements TransactionIndex {
         files().createFlag();
         // After a truncation it describes offsets that will be reused.
         files().deleteSnapshot();
-        log.context().forceDirectory(log.directory(), log.id().toString());
+        log.context().orderNames(log.directory(), log.id().toString());
         files().retainChunks(List.of());
       }
       var recovered = new TransactionTracker(saved.orElse(Snapshot.empty(now.start())));

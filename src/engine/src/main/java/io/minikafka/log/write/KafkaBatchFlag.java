@@ -57,6 +57,6 @@ public final class KafkaBatchFlag {
     if (!log.disk().exists(file)) {
       log.disk().open(file, Disk.Mode.CREATE).close();
     }
-    log.context().forceDirectory(log.directory(), log.id().toString());
+    log.context().orderNames(log.directory(), log.id().toString());
   }
 }

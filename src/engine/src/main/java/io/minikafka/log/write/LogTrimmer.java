@@ -156,7 +156,7 @@ public final class LogTrimmer {
     if (!gone.isEmpty()) {
       // The name of what stays must not be lost when those of what goes may not be yet: the oldest
       // segment would then be the newest, and end where nobody expects it.
-      log.context().forceDirectory(log.directory(), log.id().toString());
+      log.context().orderNames(log.directory(), log.id().toString());
       if (gone.getFirst().remote() != null) {
         log.segments()
             .saveManifest(

@@ -205,8 +205,8 @@ public final class LogWriter {
     Path topic = LogFiles.topic(context.data(), log.id().topicId());
     String what = log.id().toString();
     context.createPartitionDirectory(log.directory(), what);
-    context.forceDirectory(topic, what);
-    context.forceDirectory(context.data(), what);
+    context.orderNames(topic, what);
+    context.orderNames(context.data(), what);
   }
 
   /**

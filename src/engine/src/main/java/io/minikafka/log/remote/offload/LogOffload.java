@@ -131,7 +131,7 @@ final class LogOffload {
           return 0;
         }
         // Recovery expects a segment to begin where the remote ones end.
-        log.context().forceDirectory(log.directory(), log.id().toString());
+        log.context().orderNames(log.directory(), log.id().toString());
         upload.commit(plan.originals(), uploaded, List.of());
       }
       mayExtend = true;
