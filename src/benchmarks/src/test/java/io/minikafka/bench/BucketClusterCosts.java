@@ -132,8 +132,8 @@ final class BucketClusterCosts implements Callable<Integer> {
         measureLatency("default producer", Map.of());
         measureLatency("linger.ms=60", Map.of("linger.ms", 60));
         measureLatency(
-            "no idempotence, 100 in flight",
-            Map.of("enable.idempotence", false, "max.in.flight.requests.per.connection", 100));
+            "no idempotence, 1,000 in flight",
+            Map.of("enable.idempotence", false, "max.in.flight.requests.per.connection", 1_000));
       }
       case FAILOVER -> {
         measureFailover(Signal.KILL);

@@ -206,6 +206,14 @@ public final class LedgerReplica implements Replica {
     Objects.requireNonNull(maintenance, "this replica has not taken over").shrinkCache();
   }
 
+  @Override
+  public void beginHandover() {
+    SharedLog leading = log;
+    if (leading != null) {
+      leading.stopPacing();
+    }
+  }
+
   private void requireStandby() throws IOException {
     lifecycle.check();
     if (log != null) {

@@ -68,6 +68,9 @@ public interface Replica extends Closeable {
    */
   void shrinkCache() throws IOException;
 
+  /** Lifts any limit on the rate of fsyncs, which would delay the engine's stop. Never blocks. */
+  void beginHandover();
+
   /** Any thread; never blocks. */
   ReplicaStatus status();
 

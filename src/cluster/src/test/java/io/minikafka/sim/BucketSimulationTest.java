@@ -70,7 +70,7 @@ class BucketSimulationTest {
         Scale.of(3, 500),
         seed -> {
           BucketStack stack = new BucketStack(seed).withFaults();
-          ClusterStack cluster = new ClusterStack();
+          ClusterStack cluster = seed % 3 == 0 ? ClusterStack.batched() : new ClusterStack();
           if (seed % 2 == 1) {
             // With space in the cache, snapshots wait for the offloads.
             cluster.settings =

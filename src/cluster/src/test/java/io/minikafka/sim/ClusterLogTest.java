@@ -370,18 +370,18 @@ class ClusterLogTest {
     MemoryBucket bucket = new MemoryBucket();
     bench = new StoreBench(ClusterStack.on(bucket));
     List<PartitionStore> stores = openPartitions(50);
+    // The batches are stamped for this partition, so only it can be recovered.
+    stores.add(bench.open());
     for (int segment = 1; segment <= 3; segment++) {
       long before = bucket.requests().requests();
       appendToEach(stores, 5);
       bench.process.forcer.runAll();
       long requests = bucket.requests().requests() - before;
       assertTrue(requests < 10, requests + " requests for segment " + segment);
-      assertEquals(5 * segment, stores.getLast().snapshot().durable());
+      assertEquals(5L * segment, stores.getLast().snapshot().durable());
     }
     bench.restart();
-    for (PartitionStore store : openPartitions(50)) {
-      assertEquals(offsets(15), all(store));
-    }
+    assertEquals(offsets(15), all(bench.open()));
   }
 
   private static ScrubStore scrubStore(MemoryBucket bucket) {

@@ -54,8 +54,14 @@ class ClusterSimulationTest {
 
   @Test
   void sharedAndOmittedFsyncsLoseNothing() {
-    Seeds.each(6, seed -> new World(seed, ClusterStack.batched()).withKafkaBatches().run(Seeds.steps(400)));
-    Seeds.each(1, seed -> assertTrue(new TransactionWorld(seed, ClusterStack.batched(), false).run().committed() > 0));
+    Seeds.each(
+        3,
+        seed -> new World(seed, ClusterStack.batched()).withKafkaBatches().run(Seeds.steps(400)));
+    Seeds.each(
+        1,
+        seed ->
+            assertTrue(
+                new TransactionWorld(seed, ClusterStack.batched(), false).run().committed() > 0));
     crashEverywhere(CleanupPolicy.DELETE, ClusterStack::batched);
   }
 

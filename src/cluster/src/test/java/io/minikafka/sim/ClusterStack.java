@@ -9,9 +9,9 @@ import io.minikafka.cluster.bucket.SimBucket;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.cluster.ledger.RootStore;
+import io.minikafka.cluster.ledger.StorageProfile;
 import io.minikafka.disk.Disk;
 import io.minikafka.partition.PartitionStores;
-import io.minikafka.cluster.ledger.StorageProfile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,9 +86,13 @@ final class ClusterStack implements Stack {
   }
 
   Disk takeOver(Process process) throws IOException {
-    MemoryStorage.Client client = storage.new Client() {
- @Override public StorageProfile profile() { return profile; }
-};
+    MemoryStorage.Client client =
+        storage.new Client() {
+          @Override
+          public StorageProfile profile() {
+            return profile;
+          }
+        };
     client.observe(
         step -> {
           steps.merge(step, 1, Integer::sum);

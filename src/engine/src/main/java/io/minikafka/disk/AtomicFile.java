@@ -36,7 +36,9 @@ public final class AtomicFile {
     disk.delete(temporary);
     try (DiskFile out = disk.open(temporary, Disk.Mode.CREATE)) {
       out.write(content, 0);
-      if (!disk.omitsOrderingFsyncs()) {out.force();}
+      if (!disk.omitsOrderingFsyncs()) {
+        out.force();
+      }
     }
     disk.rename(temporary, file);
   }

@@ -139,7 +139,9 @@ public interface Disk {
   Optional<Replication> replication();
 
   /**
-   * Whether to omit an fsync that only keeps later changes on this disk from surviving earlier ones. A replicated disk keeps that order anyway, and one that limits its fsyncs would make each partition wait for its own.
+   * Whether to omit an fsync that only keeps later changes on this disk from surviving earlier
+   * ones. A replicated disk keeps that order anyway, and one that limits its fsyncs would make each
+   * partition wait for its own.
    */
   default boolean omitsOrderingFsyncs() {
     return replication().filter(Replication::limitsFsyncRate).isPresent();

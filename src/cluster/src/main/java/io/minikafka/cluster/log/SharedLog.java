@@ -69,7 +69,7 @@ public final class SharedLog {
   private boolean throttled;
 
   // Guarded by this, and used only for batched storage.
-  private final FlushPacer pacer;
+  private FlushPacer pacer;
   private long flushAtEntry;
   private long flushedEntries;
   private long flushPosition;
@@ -171,6 +171,14 @@ public final class SharedLog {
       send();
       await(() -> confirmedPosition >= position);
     }
+  }
+
+  /** From now on, every flush begins at once. */
+  public void stopPacing() {
+    synchronized (this) {
+      pacer = new FlushPacer(0, 0, timers.nanoTime());
+    }
+    send();
   }
 
   public boolean isBatched() {

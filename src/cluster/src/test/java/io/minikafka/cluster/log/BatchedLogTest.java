@@ -86,6 +86,15 @@ class BatchedLogTest {
   }
 
   @Test
+  void aHandoverDoesNotWait() throws Exception {
+    FutureTask<Void> waiting = fsync();
+    log.stopPacing();
+    waiting.get();
+    log.awaitConfirmed(add(1));
+    assertEquals(2, newObjects());
+  }
+
+  @Test
   void aThrottledLogSendsAMegabyteAtATime() throws IOException {
     add(2 << 20);
     log.throttle(true);

@@ -89,8 +89,10 @@ public record LogContext(
 
   /** The new name is not durable yet; it is fsynced before the first segment is created. */
   public void createPartitionDirectory(Path directory, String what) throws IOException {
-Path topic = directory.resolveSibling("");
-if (!disk.omitsOrderingFsyncs() || !disk.isDirectory(topic)) { createDirectories(topic, what); }
+    Path topic = directory.resolveSibling("");
+    if (!disk.omitsOrderingFsyncs() || !disk.isDirectory(topic)) {
+      createDirectories(topic, what);
+    }
     try {
       // The lock of createDirectories would serialize the fsyncs of all new partitions.
       disk.createDirectory(directory);

@@ -549,6 +549,9 @@ public final class ClusterMember {
       routing.stop();
     }
     takenOver.complete(Optional.empty());
+    if (replica != null && failure.isEmpty()) {
+      replica.beginHandover();
+    }
     if (storage != null) {
       storage.beginStop();
     }
