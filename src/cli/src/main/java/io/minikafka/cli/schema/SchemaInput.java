@@ -57,7 +57,9 @@ public final class SchemaInput {
       return isJson ? "JSON" : "AVRO";
     } catch (JsonProcessingException _) {
       // Malformed JSON must get the error of a JSON parser.
-      return "{[\"".indexOf(text.strip().charAt(0)) >= 0 ? "AVRO" : "PROTOBUF";
+      return name.endsWith(".json") || "{[\"".indexOf(text.strip().charAt(0)) >= 0
+          ? "AVRO"
+          : "PROTOBUF";
     }
   }
 
