@@ -95,11 +95,8 @@ final class BucketClusterCosts implements Callable<Integer> {
       cluster = brokers;
       proxy.delay(Duration.ofMillis(delayMs));
       cluster.startBrokers(S3Server.url("cluster"));
-      long start = System.nanoTime();
       cluster.clients().create(TOPIC, partitions, Map.of());
-      writeToEveryPartition();
-      System.out.printf(
-          "Create and write to %d partitions: %.1f s%n", partitions, secondsSince(start));
+      countingRequests(this::firstWrite);
       for (Row row : EnumSet.copyOf(rows)) {
         measure(row);
       }
@@ -130,7 +127,7 @@ final class BucketClusterCosts implements Callable<Integer> {
         // Also uses up the burst of PUTs that an idle cluster has saved.
         produce(15 * MB, 1_000, MB, Map.of());
         measureLatency("default producer", Map.of());
-        measureLatency("linger.ms=60", Map.of("linger.ms", 60));
+        measureLatency("linger.ms=50", Map.of("linger.ms", 50));
         measureLatency(
             "no idempotence, 1,000 in flight",
             Map.of("enable.idempotence", false, "max.in.flight.requests.per.connection", 1_000));
@@ -146,6 +143,12 @@ final class BucketClusterCosts implements Callable<Integer> {
         }
       }
     }
+  }
+
+  private String firstWrite() throws IOException {
+    long start = System.nanoTime();
+    writeToEveryPartition();
+    return "First write to %d partitions: %.1f s".formatted(partitions, secondsSince(start));
   }
 
   private void fillTo(int mb) throws Exception {
