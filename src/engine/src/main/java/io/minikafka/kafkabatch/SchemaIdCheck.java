@@ -27,8 +27,8 @@ public final class SchemaIdCheck {
   /** The bytes of a field that must be in one piece: a GUID, or the name of an ID header. */
   static final int HEAD_BYTES = Math.max(GUID_BYTES, Role.VALUE.idHeader().length());
 
-  private static final byte[] KEY_HEADER = Role.KEY.idHeader().getBytes(UTF_8);
-  private static final byte[] VALUE_HEADER = Role.VALUE.idHeader().getBytes(UTF_8);
+  private static final HeaderName KEY_HEADER = HeaderName.of(Role.KEY);
+  private static final HeaderName VALUE_HEADER = HeaderName.of(Role.VALUE);
 
   enum Field {
     KEY,
@@ -115,20 +115,31 @@ public final class SchemaIdCheck {
       value.start(in, at, checksValues ? length : -1);
     } else if (field == Field.HEADER_NAME) {
       headerOwner =
-          matches(VALUE_HEADER, in, at, length)
+          VALUE_HEADER.matches(in, at, length)
               ? value
-              : matches(KEY_HEADER, in, at, length) ? key : null;
+              : KEY_HEADER.matches(in, at, length) ? key : null;
     } else if (headerOwner != null) {
       headerOwner.header.read(in, at, length);
     }
   }
 
-  private static boolean matches(byte[] name, ByteBuffer in, int at, int length) {
-    boolean same = length == name.length;
-    for (int i = 0; same && i < length; i++) {
-      same = in.get(at + i) == name[i];
+  /** A name of 9 to 17 bytes, which three reads cover. */
+  private record HeaderName(int bytes, long start, byte ninth, long end) {
+    static HeaderName of(Role role) {
+      ByteBuffer name = UTF_8.encode(role.idHeader());
+      return new HeaderName(
+          name.limit(),
+          name.getLong(0),
+          name.get(Long.BYTES),
+          name.getLong(name.limit() - Long.BYTES));
     }
-    return same;
+
+    boolean matches(ByteBuffer in, int at, int length) {
+      return length == bytes
+          && Id.bigEndianLong(in, at) == start
+          && in.get(at + Long.BYTES) == ninth
+          && Id.bigEndianLong(in, at + length - Long.BYTES) == end;
+    }
   }
 
   void endRecord(int index) {

@@ -198,6 +198,17 @@ class SchemaValidationTest {
     assertEquals(0, produce(idempotent(0)).baseOffset());
   }
 
+  @Test
+  void aKeyHasItsOwnHeader() throws IOException {
+    for (String name : List.of("__key_schema_id", "__key_schema_ID", "__KEY_schema_id")) {
+      var record = new SimpleRecord(1, PLAIN, value, new RecordHeaders().add(name, key).toArray());
+      assertEquals(
+          name.equals("__key_schema_id"),
+          produce(MemoryRecords.withRecords(Compression.NONE, record)).errorCode() == 0,
+          name);
+    }
+  }
+
   private MemoryRecords idempotent(int sequence) {
     return MemoryRecords.withIdempotentRecords(
         Compression.NONE, 7, (short) 0, sequence, new SimpleRecord(1, value));
