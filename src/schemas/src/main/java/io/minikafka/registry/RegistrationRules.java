@@ -50,7 +50,7 @@ final class RegistrationRules {
       throw SchemaMatcher.invalid(
           "the subject's next version is %d, not %d".formatted(number, version));
     }
-    requireLiveReferences(candidate);
+    matcher.requireValidAsNew(candidate);
     requireCompatible(candidate);
     Meaning meaning =
         index
@@ -108,14 +108,6 @@ final class RegistrationRules {
       throw RegistryError.NOT_PERMITTED.exception(
           "The ID %d has been used for another schema, and clients may have cached that one"
               .formatted(id));
-    }
-  }
-
-  void requireLiveReferences(Candidate candidate) {
-    for (Reference reference : candidate.schema().references()) {
-      if (matcher.target(reference).deleted()) {
-        throw SchemaMatcher.missing(reference);
-      }
     }
   }
 

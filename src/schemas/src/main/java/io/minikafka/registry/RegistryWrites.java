@@ -118,7 +118,7 @@ public final class RegistryWrites {
   /** Against the versions that the subject's level selects. */
   public List<Incompatibility> check(String subject, Schema schema, boolean normalize) {
     reads.require(Action.READ, subject);
-    return matcher.incompatibilities(subject, matcher.candidate(subject, schema, normalize));
+    return matcher.incompatibilities(subject, newCandidate(subject, schema, normalize));
   }
 
   /** Against one version. A subject without versions has a latest one that accepts anything. */
@@ -130,7 +130,13 @@ public final class RegistryWrites {
       throw RegistryReads.versionNotFound(version);
     }
     return matcher.incompatibilities(
-        subject, matcher.candidate(subject, schema, normalize), other.stream().toList());
+        subject, newCandidate(subject, schema, normalize), other.stream().toList());
+  }
+
+  private Candidate newCandidate(String subject, Schema schema, boolean normalize) {
+    Candidate candidate = matcher.candidate(subject, schema, normalize);
+    matcher.requireValidAsNew(candidate);
+    return candidate;
   }
 
   /** Returns the version's number. */

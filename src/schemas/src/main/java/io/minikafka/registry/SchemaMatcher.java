@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 public final class SchemaMatcher {
   static final int MAX_NAME_CHARS = 1000;
   private static final int TIME_LIMIT_S = 5;
+  private static final int MAX_REORDERED_PARSES = 5;
 
   /** The assumed versions of a call may cost as much as this many schemas of the largest size. */
   private static final int MAX_ASSUMED_PARSES = 32;
@@ -169,7 +170,38 @@ public final class SchemaMatcher {
     return versions.stream()
         .filter(version -> version.schema().fingerprint == candidate.fingerprint())
         .findFirst()
-        .or(() -> matchInlined(versions, candidate));
+        .or(() -> matchInlined(versions, candidate))
+        .or(() -> matchReordered(versions, candidate));
+  }
+
+  /** Avro libraries order a schema's attributes differently, which Confluent's registry ignores. */
+  private Optional<VersionEntry> matchReordered(List<VersionEntry> versions, Candidate candidate) {
+    if (candidate.schema().type() != SchemaType.AVRO || versions.isEmpty()) {
+      return Optional.empty();
+    }
+    long startNanos = timers.nanoTime();
+    String text = normalized(candidate.parsed());
+    // Reordering keeps the length, so few versions have to be parsed.
+    List<Integer> lengths = List.of(text.length(), candidate.parsed().canonical().length());
+    return versions.stream()
+        .filter(
+            version -> version.schema().hasText() && lengths.contains(version.schema().textChars))
+        .filter(version -> version.schema().references.equals(candidate.schema().references()))
+        .limit(MAX_REORDERED_PARSES)
+        .filter(
+            version -> {
+              ParsedSchema stored = parse(version, startNanos);
+              return stored.type() == SchemaType.AVRO && normalized(stored).equals(text);
+            })
+        .findFirst();
+  }
+
+  private static String normalized(ParsedSchema schema) {
+    try {
+      return schema.normalized();
+    } catch (InvalidSchemaException _) {
+      return schema.canonical();
+    }
   }
 
   /** A generated Avro class has its schema with all references inlined. */
@@ -186,6 +218,20 @@ public final class SchemaMatcher {
         .findFirst();
   }
 
+  /** The rules for a new version, which do not apply to an imported one. */
+  void requireValidAsNew(Candidate candidate) {
+    for (Reference reference : candidate.schema().references()) {
+      if (target(reference).deleted()) {
+        throw missing(reference);
+      }
+    }
+    try {
+      candidate.parsed().checkNew();
+    } catch (InvalidSchemaException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
+  }
+
   /** Against the versions that the subject's level selects. */
   List<Incompatibility> incompatibilities(String subject, Candidate candidate) {
     List<VersionEntry> live =
@@ -198,15 +244,11 @@ public final class SchemaMatcher {
         live.isEmpty() || level(subject).isTransitive() ? live : live.subList(0, 1));
   }
 
-  /** Those with the first version that has any. Refuses a schema that may only be imported. */
+  /** Those with the first version that has any. */
   List<Incompatibility> incompatibilities(
       String subject, Candidate candidate, List<VersionEntry> versions) {
     reads.store.requireIntact();
-    try {
-      candidate.parsed().checkNew();
-    } catch (InvalidSchemaException e) {
-      throw invalid(String.valueOf(e.getMessage()));
-    }
+
     CompatibilityLevel level = level(subject);
     long startNanos = timers.nanoTime();
     List<Incompatibility> found = new ArrayList<>();

@@ -43,14 +43,15 @@ public record Verification(
     assumeAll(matcher);
     Candidate candidate = candidate(matcher, subject, schema);
     var rules = new RegistrationRules(matcher, subject, 0, true);
-    if (id == 0) {
-      rules.requireLiveReferences(candidate);
-    } else {
+    if (id != 0) {
       reads.require(Action.REGISTER, "");
       rules.requireIdFits(candidate, id);
     }
     Optional<StoredSchema> registered =
         matcher.match(subject, candidate, Scope.LIVE).map(reads::stored);
+    if (id == 0 && registered.isEmpty()) {
+      matcher.requireValidAsNew(candidate);
+    }
     return new Outcome(
         registered.isPresent() ? List.of() : matcher.incompatibilities(subject, candidate),
         matcher.level(subject),

@@ -14,6 +14,7 @@ import io.minikafka.sim.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -150,6 +151,44 @@ class RestApiTest {
         PUT /mode {'mode':'READWRITE'} -> READWRITE
         POST /subjects/a/versions {$BAD_DEFAULT} -> 'id':7
         POST /subjects/a/versions {$OPTIONAL} -> 'version':2
+        """);
+  }
+
+  @Test
+  void theCheckBeforeAnImportAllowsAnInvalidAvroDefault() {
+    String text = A.formatted("{'name':'x','type':'int','default':null}").replace('\'', '"');
+    var schema = new Schema(SchemaType.AVRO, text, List.of());
+    var check = new Verification("a", schema, false, Optional.empty(), List.of(), 7);
+
+    assertTrue(
+        SimRegistry.value(sim.registry.write(who, 0, writes -> writes.verify(check)))
+            .incompatibilities()
+            .isEmpty());
+  }
+
+  @Test
+  void anAvroVersionIsFoundWhateverTheOrderOfItsAttributes() {
+    run(
+        """
+        POST /subjects/a/versions {%1$s} -> 'version':1
+        POST /subjects/a {%2$s} -> 'version':1
+        POST /subjects/a/versions?normalize=true {%1$s} -> 'version':1
+        POST /subjects/a/versions {%3$s} -> 'version':2
+        """
+            .formatted(
+                field("{'type':'int','z':1,'a':2}"),
+                field("{'type':'int','a':2,'z':1}"),
+                field("{'type':'int','a':1,'z':2}")));
+  }
+
+  @Test
+  void aCheckRefusesWhatARegistrationWould() {
+    run(
+        """
+        POST /compatibility/subjects/b/versions {$BAD_DEFAULT} -> 42201
+        POST /subjects/zz/versions {$EMPTY} -> 'id':1
+        DELETE /subjects/zz -> [1]
+        POST /compatibility/subjects/b/versions {$REFERRER} -> 42201
         """);
   }
 
