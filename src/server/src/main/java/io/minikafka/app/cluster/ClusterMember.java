@@ -303,7 +303,8 @@ public final class ClusterMember {
         standby = following(election);
         lastProblem = "";
         takeoverFailure = monitor.seesLeader() ? "" : takeoverFailure;
-        if (!announced && election.leader().isPresent()) {
+        // After a restart, the election may still name this broker's previous process.
+        if (!announced && election.leader().filter(one -> !one.equals(adminAddress)).isPresent()) {
           announced = true;
           standsBy.accept(election.leader().get());
         }
