@@ -7,7 +7,6 @@ import com.squareup.wire.schema.Field;
 import com.squareup.wire.schema.internal.parser.EnumConstantElement;
 import com.squareup.wire.schema.internal.parser.EnumElement;
 import com.squareup.wire.schema.internal.parser.ExtendElement;
-import com.squareup.wire.schema.internal.parser.ExtensionsElement;
 import com.squareup.wire.schema.internal.parser.FieldElement;
 import com.squareup.wire.schema.internal.parser.GroupElement;
 import com.squareup.wire.schema.internal.parser.MessageElement;
@@ -115,15 +114,17 @@ final class ProtoPrinter {
     String outer = scope;
     scope = ProtoNames.join(outer, message.getName());
     open("message " + message.getName());
-    section(reserved(message.getReserveds()), this::line);
+    section(reserved(message.getReserveds()), this::rangeStatement);
     section(options(message.getOptions()), this::optionStatement);
     fields(message.getFields());
     section(
         sorted(message.getOneOfs(), Comparator.comparingInt(ProtoPrinter::lowestTag)), this::oneOf);
     groups(message.getGroups());
     section(
-        ranges("extensions ", message.getExtensions().stream().map(ExtensionsElement::getValues)),
-        this::line);
+        ranges(
+            message.getExtensions().stream()
+                .map(one -> new Ranges("extensions ", one.getValues(), one.getOptions()))),
+        this::rangeStatement);
     extendBlocks(message.getExtendDeclarations());
     types(message.getNestedTypes());
     close("");
@@ -208,7 +209,7 @@ final class ProtoPrinter {
   private void enumeration(EnumElement type) {
     open("enum " + type.getName());
     line("");
-    reserved(type.getReserveds()).forEach(this::line);
+    reserved(type.getReserveds()).forEach(this::rangeStatement);
     options(type.getOptions()).forEach(this::optionStatement);
     var order =
         Comparator.comparingInt(EnumConstantElement::getTag)
@@ -220,27 +221,46 @@ final class ProtoPrinter {
     close("");
   }
 
-  private List<String> reserved(List<ReservedElement> statements) {
-    return ranges("reserved ", statements.stream().map(ReservedElement::getValues));
+  /**
+   * @param values numbers, ranges or reserved names
+   */
+  private record Ranges(String keyword, List<Object> values, List<OptionElement> options) {
+    Stream<Ranges> split() {
+      return values.stream().map(value -> new Ranges(keyword, List.of(value), options));
+    }
   }
 
-  private List<String> ranges(String keyword, Stream<List<Object>> statements) {
+  private List<Ranges> reserved(List<ReservedElement> statements) {
+    return ranges(
+        statements.stream().map(one -> new Ranges("reserved ", one.getValues(), List.of())));
+  }
+
+  private List<Ranges> ranges(Stream<Ranges> statements) {
+    if (names == null) {
+      return statements.toList();
+    }
     Comparator<Object> order =
         Comparator.<Object, String>comparing(value -> value instanceof String name ? name : "")
             .thenComparingInt(value -> value instanceof String ? 0 : ProtoRange.of(value).first());
-    Stream<List<Object>> printed =
-        names == null ? statements : statements.flatMap(List::stream).sorted(order).map(List::of);
-    return printed
-        .map(
-            values ->
-                values.stream()
-                    .map(ProtoPrinter::range)
-                    .collect(Collectors.joining(", ", keyword, ";")))
+    return statements
+        .flatMap(Ranges::split)
+        .sorted(Comparator.comparing(one -> one.values().getFirst(), order))
         .toList();
   }
 
-  private static String range(Object value) {
-    return value instanceof String name ? ProtoText.quote(name) : ProtoRange.of(value).source();
+  private void rangeStatement(Ranges ranges) {
+    write(
+        ranges.keyword()
+            + ranges.values().stream().map(this::range).collect(Collectors.joining(", ")));
+    endField(options(ranges.options()));
+  }
+
+  private String range(Object value) {
+    if (value instanceof String name) {
+      return ProtoText.quote(name);
+    }
+    ProtoRange range = ProtoRange.of(value);
+    return names == null && !(value instanceof Integer) ? range.withBothEnds() : range.source();
   }
 
   private void extendBlocks(List<ExtendElement> blocks) {

@@ -14,8 +14,10 @@ record ProtoRange(int first, int last) {
   }
 
   String source() {
-    return first == last
-        ? Integer.toString(first)
-        : first + " to " + (last >= MAX_FIELD_NUMBER ? "max" : last);
+    return first == last ? Integer.toString(first) : withBothEnds();
+  }
+
+  String withBothEnds() {
+    return first + " to " + (last >= MAX_FIELD_NUMBER ? "max" : last);
   }
 }

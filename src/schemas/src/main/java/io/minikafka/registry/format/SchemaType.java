@@ -15,7 +15,7 @@ public enum SchemaType {
 
   /**
    * The length of a text, or more if it is dense: parsing takes memory for each element, however
-   * short. Parsing and comparing two schemas takes up to about 50 bytes of heap per unit of weight.
+   * short. Parsing and comparing two schemas takes up to about 60 bytes of heap per unit of weight.
    */
   public static long weight(String text) {
     long symbols = text.chars().filter(c -> "{}[<>,;=".indexOf(c) >= 0).count();

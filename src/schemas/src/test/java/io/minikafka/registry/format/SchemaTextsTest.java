@@ -31,7 +31,8 @@ class SchemaTextsTest {
     "PROTOBUF,proto3.proto",
     "PROTOBUF,proto3.base64",
     "PROTOBUF,proto2.proto",
-    "PROTOBUF,groups.proto"
+    "PROTOBUF,groups.proto",
+    "PROTOBUF,ranges.proto"
   })
   void canonicalAndNormalizedTextsNeverChange(SchemaType type, String file) throws Exception {
     ParsedSchema schema = type.parse(read(file), List.of());
