@@ -124,8 +124,8 @@ final class BucketClusterCosts implements Callable<Integer> {
       }
       case THROUGHPUT -> fillTo(historyMb.getFirst());
       case LATENCY -> {
-        // Also uses up the burst of PUTs that an idle cluster has saved.
-        produce(15 * MB, 1_000, MB, Map.of());
+        // Outlasts the saved burst of PUTs, and the recovery point with the last row's data.
+        produce(seconds * 7L / 4 * MB, 1_000, MB, Map.of());
         measureLatency("default producer", Map.of());
         measureLatency("linger.ms=50", Map.of("linger.ms", 50));
         measureLatency(
