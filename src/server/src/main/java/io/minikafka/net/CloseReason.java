@@ -27,6 +27,7 @@ public enum CloseReason {
   TOKEN_EXPIRED("token expired"),
   BY_OPERATOR("closed by operator"),
   NO_LEASE("no lease"),
+  WRONG_BROKER("wrong broker"),
   STOPPING("stopping"),
   FAILED("failed");
 

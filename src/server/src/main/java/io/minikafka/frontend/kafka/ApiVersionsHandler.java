@@ -1,5 +1,6 @@
 package io.minikafka.frontend.kafka;
 
+import io.minikafka.net.CloseReason;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -28,7 +29,13 @@ final class ApiVersionsHandler implements KafkaHandler<ApiVersionsRequestData> {
       addFeature(response, "group.version", (short) 1);
       addFeature(response, "share.version", (short) 2);
     }
-    call.respond(response);
+    if (error == Errors.REBOOTSTRAP_REQUIRED) {
+      // Kafka's Java client 4.4 does not close a connection to its group coordinator after this
+      // error. It would wait on it, without heartbeats, and never look for the new coordinator.
+      call.respondAndClose(response, CloseReason.WRONG_BROKER);
+    } else {
+      call.respond(response);
+    }
   }
 
   /** Feature levels are fixed, so the only supported level is also the finalized one. */

@@ -155,6 +155,22 @@ class KafkaProtocolTest {
     assertThrows(BoundedReader.LimitException.class, () -> new MetadataRequestData(in, (short) 1));
   }
 
+  @ParameterizedTest
+  @CsvSource({"minikafka, 2", "other, 1"})
+  void aClientThatExpectsAnotherBrokerIsDisconnected(String cluster, int node) throws IOException {
+    var request =
+        new ApiVersionsRequestData()
+            .setClientSoftwareName("test")
+            .setClientSoftwareVersion("1")
+            .setClusterId(cluster)
+            .setNodeId(node);
+    try (var wire = new KafkaWire(broker.port())) {
+      ApiVersionsResponseData response = wire.call(request, 5);
+      assertEquals(Errors.REBOOTSTRAP_REQUIRED.code(), response.errorCode());
+      assertThrows(IOException.class, () -> wire.call(request, 5));
+    }
+  }
+
   @Test
   void aSettingTurnsTheProtocolOff(@TempDir Path other) throws IOException {
     try (var off = EmbeddedBroker.start(other, "kafka.enabled", "false");
