@@ -117,6 +117,8 @@ class BucketClusterChaosIT {
       // Streams needs much longer, because it rebuilds its state.
       awaitAll("progress after the fault", i % 5 == 4 ? workloads : topics, Workload::progress);
     }
+    // The checks need compacted and offloaded segments, which a run with few faults lacks so far.
+    runFor(faults.size() < 10 ? 45_000 : 0);
     awaitAll("the end of the traffic", workloads, Workload::finish);
     wipeBoth();
     cluster.restart();
