@@ -308,6 +308,8 @@ abstract class ShareScenarios extends Scenarios {
             CompressionType.NONE,
             new SimpleRecord(Batches.T0 + 1000, Batches.bytes("c"), Batches.bytes("last"))));
     eventually("1:kept", () -> contents(fetch(0)).getFirst());
+    // With slow appends, an earlier pass can have removed only the first record.
+    eventually(false, () -> contents(fetch(0)).contains("2:gone"));
     var worker = worker();
     assertEquals(List.of("kept#1", "new#1", "last#1"), names(take(worker, 3)));
     commit(worker);
