@@ -81,6 +81,33 @@
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-aarch_64</classifier>
     </dependency>
+    <!-- BoringSSL for the data port. The exclusions drop its jars for other platforms, where the JDK encrypts. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-classes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The message classes of the Kafka protocol, and its compression codecs. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -221,7 +248,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The native code of the compression libraries, as native/ARCH/libNAME.so for the launcher. -->
+      <!-- The native code of the compression libraries and BoringSSL, as native/ARCH/libNAME.so for the launcher. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -232,8 +259,8 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>zstd-jni,lz4-java,snappy-java</includeArtifactIds>
-              <includes>**/linux/amd64/*.so,**/Linux/x86_64/*.so,**/?inux/aarch64/*.so</includes>
+              <includeArtifactIds>zstd-jni,lz4-java,snappy-java,netty-tcnative-boringssl-static</includeArtifactIds>
+              <includes>**/linux/amd64/*.so,**/Linux/x86_64/*.so,**/?inux/aarch64/*.so,META-INF/native/*.so</includes>
               <fileMappers>
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
                   <pattern>^.*inux/(.+?)(-[0-9.-]+)?\.so$</pattern>
@@ -242,6 +269,10 @@
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
                   <pattern>^amd64</pattern>
                   <replacement>x86_64</replacement>
+                </fileMapper>
+                <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
+                  <pattern>^META-INF/native/(.+_linux_(x86_|aarch)_?(64)\.so)$</pattern>
+                  <replacement>$2$3/$1</replacement>
                 </fileMapper>
               </fileMappers>
               <outputDirectory>${launcher.directory}/quarkus-app/native</outputDirectory>
