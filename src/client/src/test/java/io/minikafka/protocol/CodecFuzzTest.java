@@ -103,15 +103,10 @@ class CodecFuzzTest {
 
   /** Whether the bytes were a value. Anything but a MalformedException fails the test. */
   private boolean read(Codec<?> codec, byte[] bytes, long seed) {
-    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    // Only the second read is measured, because the first may load classes.
+    boolean accepted = accepts(codec, bytes);
     long before = threads.getCurrentThreadAllocatedBytes();
-    boolean accepted;
-    try {
-      codec.readAll(in);
-      accepted = true;
-    } catch (MalformedException e) {
-      accepted = false;
-    }
+    accepts(codec, bytes);
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;
     long allowed = ALLOCATED_ANYWAY + (long) ALLOCATED_PER_BYTE * bytes.length;
     assertTrue(
@@ -120,6 +115,15 @@ class CodecFuzzTest {
             "seed %d: %d bytes made %s allocate %d"
                 .formatted(seed, bytes.length, codec.layout(), allocated));
     return accepted;
+  }
+
+  private static boolean accepts(Codec<?> codec, byte[] bytes) {
+    try {
+      codec.readAll(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
+      return true;
+    } catch (MalformedException e) {
+      return false;
+    }
   }
 
   private interface Round {
