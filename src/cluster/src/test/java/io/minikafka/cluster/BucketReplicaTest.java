@@ -121,6 +121,28 @@ class BucketReplicaTest {
     assertNames("root went back", broker(bucket, storage.watermark()).replica::takeOver);
   }
 
+  /** A standby that has caught up counts as one that could take over. */
+  @ParameterizedTest
+  @EnumSource
+  void aStandbyDoesNotCatchUpWhileTheRootIsLost(Loss loss) throws IOException {
+    SimBroker standby = broker(bucket, "");
+    standby.catchUp();
+    byte[] root = bucket.objects().get("root");
+    loss.apply(bucket, "root");
+    assertNames(
+        "root",
+        () -> {
+          for (int poll = 0; poll < 100; poll++) {
+            standby.catchUp();
+          }
+        });
+    assertNames("root", standby::catchUp);
+
+    bucket.objects().put("root", root);
+    standby.catchUp();
+    assertEquals(written, contents(standby.replica.takeOver(), DATA));
+  }
+
   @Test
   void aLostSealIsWrittenAgain() throws IOException {
     String seal = logObjects().getLast().replaceAll("11$", "12");

@@ -3,6 +3,7 @@ package io.minikafka.cluster.log;
 import io.minikafka.cluster.format.LogEntry;
 import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.format.Root;
+import io.minikafka.cluster.ledger.CorruptEntryException;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.NoSuchLedgerException;
@@ -79,6 +80,9 @@ public final class LogFollower {
   private int polls;
   private boolean entriesWereSmall;
 
+  /** No takeover can succeed without the root record, so no poll may until it is back. */
+  private boolean rootIsLost;
+
   /** The snapshot while it is being loaded. */
   private volatile Root.@Nullable Snapshot loading;
 
@@ -109,7 +113,7 @@ public final class LogFollower {
   /** Applies a few entries, and returns whether it reached the end of the log. */
   public boolean poll() throws IOException {
     try {
-      if (isRefreshDue()) {
+      if (rootIsLost || isRefreshDue()) {
         refresh();
       }
       if (chain.isEmpty()) {
@@ -168,7 +172,13 @@ public final class LogFollower {
   }
 
   private void refresh() throws IOException {
-    root.refresh();
+    try {
+      root.refresh();
+    } catch (CorruptEntryException e) {
+      rootIsLost = true;
+      throw e;
+    }
+    rootIsLost = false;
     extendChain();
   }
 
