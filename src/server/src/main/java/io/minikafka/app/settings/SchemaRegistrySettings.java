@@ -5,7 +5,10 @@ import java.util.Optional;
 
 /** The decoding and encoding of records, {@code minikafka.schema-registry.*}. */
 public interface SchemaRegistrySettings {
-  /** A Confluent-compatible registry, for [decoding and encoding](../develop/schemas.md). */
+  /**
+   * An [outside registry](../develop/schemas.md#use-an-outside-registry) to use instead of the
+   * built-in one.
+   */
   @WithDefault("")
   Optional<String> url();
 
