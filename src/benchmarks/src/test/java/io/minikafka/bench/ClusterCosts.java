@@ -136,7 +136,7 @@ final class ClusterCosts implements Callable<Integer> {
     return new EncodedProduce(
         new KafkaSocket(
             cluster.firstAddress(), Optional.empty(), EncodedProduce.MAX_RESPONSE_BYTES),
-        EncodedProduce.requests(topic, partitions, Optional.empty()),
+        EncodedProduce.requests(topic, partitions),
         0);
   }
 

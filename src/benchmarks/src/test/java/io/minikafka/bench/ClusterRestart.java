@@ -56,7 +56,7 @@ final class ClusterRestart implements Callable<Integer> {
   }
 
   private Work produce(String leader, long mb) throws IOException, InterruptedException {
-    var requests = EncodedProduce.requests(TOPIC, partitions, Optional.empty());
+    var requests = EncodedProduce.requests(TOPIC, partitions);
     List<Load> loads = new ArrayList<>();
     for (int i = 0; i < CONNECTIONS; i++) {
       var socket = new KafkaSocket(leader, Optional.empty(), EncodedProduce.MAX_RESPONSE_BYTES);

@@ -93,7 +93,7 @@ final class CompareClusterIds implements Callable<Integer> {
   /** Returns the MB/s of all the leaders together. */
   private double produce(List<Leader> leaders, Limit limit)
       throws IOException, InterruptedException {
-    var requests = EncodedProduce.requests(TOPIC, partitions, Optional.empty());
+    var requests = EncodedProduce.requests(TOPIC, partitions);
     List<Load> loads = new ArrayList<>();
     for (Leader leader : leaders) {
       var socket =

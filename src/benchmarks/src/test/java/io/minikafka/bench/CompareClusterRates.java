@@ -173,7 +173,7 @@ final class CompareClusterRates implements Callable<Integer> {
   private Saturation.Result run(
       Side side, Map<String, String> config, int count, long produce, long fetch, long latency)
       throws Exception {
-    return new Saturation(side, Optional.empty(), count, config)
+    return new Saturation(side, Optional.empty(), count, Payload.KILOBYTES, config)
         .run(
             new Limit(MILLISECONDS.toNanos(produce), produceMb * 1_000_000),
             MILLISECONDS.toNanos(fetch),

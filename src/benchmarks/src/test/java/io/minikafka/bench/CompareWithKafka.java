@@ -31,8 +31,6 @@ final class CompareWithKafka implements Callable<Integer> {
   /** Also the partition count of the TLS rows. */
   private static final int WARM_UP_PARTITIONS = 16;
 
-  private static final long CLIENT_BURST_BYTES = 256_000_000;
-
   enum Broker {
     KAFKA("kafka"),
     MINIKAFKA("minikafka"),
@@ -57,8 +55,11 @@ final class CompareWithKafka implements Callable<Integer> {
       split = ",",
       description =
           "clients: latency and top rate with client libraries. saturation: pre-encoded produce"
-              + " and fetch requests. tls: the same over TLS, at 16 partitions.")
+              + " and fetch requests. tls: the same with JSON over TLS, at 16 partitions.")
   List<Rows> rows = List.of(Rows.values());
+
+  @Option(names = "--codecs", split = ",", description = "Compression of the tls rows.")
+  List<String> codecs = List.of("none", "lz4", "zstd");
 
   @Option(names = "--partitions", split = ",", description = "Partition counts.")
   List<Integer> partitions = Point.Partitions.COUNTS;
@@ -89,25 +90,27 @@ final class CompareWithKafka implements Callable<Integer> {
   long warmUpMs = 12_000;
 
   @Option(names = "--produce-ms", description = "Time limit of a saturating produce phase.")
-  long produceMs = 8_000;
+  long produceMs = 30_000;
 
-  @Option(names = "--produce-mb", description = "Size limit of that phase.")
-  long produceMb = 3_000;
+  @Option(names = "--produce-mb", description = "Size limit of that phase, and of a top rate.")
+  long produceMb = 100_000;
 
   @Option(names = "--fetch-ms", description = "Time of a saturating fetch phase; 0 skips it.")
-  long fetchMs = 1_500;
+  long fetchMs = 30_000;
 
   @Option(names = "--latency-ms", description = "Time of single records after it; 0 skips it.")
   long latencyMs = 1_000;
 
   @Option(names = "--client-ms", description = "Time of a latency phase and of a top rate phase.")
-  long clientMs = 1_000;
+  long clientMs = 30_000;
 
   @Option(names = "--out", description = "Directory for results, logs and temporary data.")
   Path out = Path.of("bench-results");
 
   /** A broker with the config of its topics, and the tables that get its figures. */
   private record Variant(Side side, Map<String, String> topicConfig, List<Results> tables) {}
+
+  private record Load(String row, int partitions, Payload payload) {}
 
   private final Results results = new Results();
   private final Results bothFsync = new Results();
@@ -132,12 +135,25 @@ final class CompareWithKafka implements Callable<Integer> {
         measureClients(start(baseline.map(_ -> Broker.BASELINE)));
       }
       if (rows.contains(Rows.SATURATION)) {
-        saturate(start(Optional.of(Broker.LIMITED)), partitions);
+        saturate(
+            start(Optional.of(Broker.LIMITED)),
+            partitions.stream()
+                .map(count -> new Load(row(count), count, Payload.KILOBYTES))
+                .toList());
       }
       if (rows.contains(Rows.TLS)) {
         stopBrokers();
         tls = Optional.of(Certificate.create(out.resolve("tls")));
-        saturate(start(Optional.empty()), List.of(WARM_UP_PARTITIONS));
+        saturate(
+            start(Optional.empty()),
+            codecs.stream()
+                .map(
+                    codec ->
+                        new Load(
+                            "%d, TLS, %s".formatted(WARM_UP_PARTITIONS, codec),
+                            WARM_UP_PARTITIONS,
+                            Payload.json(codec)))
+                .toList());
       }
     } finally {
       // A failure late in a long run keeps the earlier figures.
@@ -189,7 +205,7 @@ final class CompareWithKafka implements Callable<Integer> {
 
   private void measureClients(List<Side> brokers) throws IOException, InterruptedException {
     long nanos = nanos(clientMs);
-    Effort effort = Effort.of(reps, nanos, nanos, nanos, CLIENT_BURST_BYTES);
+    Effort effort = Effort.of(reps, nanos, nanos(warmUpMs) / 6, nanos, produceMb * 1_000_000);
     List<Subject> subjects = new ArrayList<>();
     for (Side side : brokers) {
       List<Subject> own = side.subjects();
@@ -221,14 +237,19 @@ final class CompareWithKafka implements Callable<Integer> {
     }
   }
 
-  private void saturate(List<Side> brokers, List<Integer> counts) throws Exception {
+  private void saturate(List<Side> brokers, List<Load> loads) throws Exception {
     long latencyNanos = tls.isPresent() ? 0 : nanos(latencyMs);
     for (Side side : brokers) {
       // Small requests get the code per request compiled, and large ones the code per partition.
       long nanos = nanos(warmUpMs) / 6;
       long end = System.nanoTime() + nanos(warmUpMs);
       for (int round = 0; end - System.nanoTime() > 0; round++) {
-        new Saturation(side, tls, round % 2 == 0 ? 1 : WARM_UP_PARTITIONS, Map.of())
+        new Saturation(
+                side,
+                tls,
+                round % 2 == 0 ? 1 : WARM_UP_PARTITIONS,
+                loads.get(round % loads.size()).payload,
+                Map.of())
             .run(
                 new Limit(nanos, produceMb * 1_000_000),
                 fetchMs > 0 ? nanos / 2 : 0,
@@ -238,13 +259,14 @@ final class CompareWithKafka implements Callable<Integer> {
     Limit produce = new Limit(nanos(produceMs), produceMb * 1_000_000);
     List<Variant> variants = brokers.stream().flatMap(this::variants).toList();
     int first = 0;
-    for (int count : counts) {
+    for (Load load : loads) {
       for (int rep = 0; rep < reps; rep++, first++) {
         for (int i = 0; i < variants.size(); i++) {
           // Rotate the order, so that no side is always first.
           Variant variant = variants.get((first + i) % variants.size());
-          var workload = new Saturation(variant.side, tls, count, variant.topicConfig);
-          add(row(count), variant, workload.run(produce, nanos(fetchMs), latencyNanos));
+          var workload =
+              new Saturation(variant.side, tls, load.partitions, load.payload, variant.topicConfig);
+          add(load.row, variant, workload.run(produce, nanos(fetchMs), latencyNanos));
         }
       }
     }
@@ -279,8 +301,8 @@ final class CompareWithKafka implements Callable<Integer> {
         : results.markdown();
   }
 
-  private String row(int count) {
-    return String.format(Locale.ROOT, "%,d%s", count, tls.isPresent() ? ", TLS" : "");
+  private static String row(int count) {
+    return String.format(Locale.ROOT, "%,d", count);
   }
 
   private static long nanos(long millis) {

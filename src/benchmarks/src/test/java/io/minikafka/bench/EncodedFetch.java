@@ -4,7 +4,6 @@ import io.minikafka.bench.load.Load;
 import io.minikafka.bench.model.Limit;
 import io.minikafka.bench.model.Work;
 import java.io.IOException;
-import java.util.Optional;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -23,7 +22,7 @@ final class EncodedFetch implements Load {
   static final int MAX_RESPONSE_BYTES = (PARTITIONS_PER_REQUEST + 1) * PARTITION_BYTES;
 
   private final KafkaSocket socket;
-  private final Optional<Certificate> tls;
+  private final Payload payload;
   private final String topic;
   private final long[] offsets;
   private int nextPartition;
@@ -32,10 +31,9 @@ final class EncodedFetch implements Load {
    * @param start where to start, as a fraction of the partitions and of each one's records, so that
    *     readers do not share the processor's caches
    */
-  EncodedFetch(
-      KafkaSocket socket, Optional<Certificate> tls, String topic, long[] ends, double start) {
+  EncodedFetch(KafkaSocket socket, Payload payload, String topic, long[] ends, double start) {
     this.socket = socket;
-    this.tls = tls;
+    this.payload = payload;
     this.topic = topic;
     this.offsets = new long[ends.length];
     for (int i = 0; i < ends.length; i++) {
@@ -49,14 +47,14 @@ final class EncodedFetch implements Load {
     long began = System.nanoTime();
     long batches = 0;
     do {
-      socket.send(KafkaSocket.encode(nextRequest(), tls));
+      socket.send(KafkaSocket.encode(nextRequest()));
       var response = new FetchResponseData(socket.receive(), KafkaSocket.VERSION);
       Errors.forCode(response.errorCode()).maybeThrow();
       for (var partition : response.responses().getFirst().partitions()) {
         batches += advance(partition);
       }
     } while (!limit.isReached(began, System.nanoTime(), 0));
-    return EncodedProduce.work(batches, System.nanoTime() - began);
+    return payload.work(batches, System.nanoTime() - began);
   }
 
   private FetchRequestData nextRequest() {

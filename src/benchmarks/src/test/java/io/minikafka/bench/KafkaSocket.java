@@ -4,9 +4,9 @@ import io.minikafka.client.ServerAddress;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -16,51 +16,37 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** A blocking connection that sends encoded Kafka requests. Without TLS, it copies nothing. */
+/** A blocking connection that sends encoded Kafka requests. It copies nothing. */
 final class KafkaSocket implements AutoCloseable {
   /** The last version of both Produce and Fetch that names its topics. */
   static final short VERSION = 12;
 
   private static final short RESPONSE_HEADER_VERSION = 1;
-  private static final int HANDSHAKE_TIMEOUT_MS = 30_000;
 
-  private final SocketChannel channel;
-  private final Optional<Socket> secure;
+  private final ByteChannel channel;
   private final ByteBuffer response;
 
   KafkaSocket(String bootstrap, Optional<Certificate> tls, int maxResponseBytes)
       throws IOException {
     ServerAddress server = ServerAddress.parse(bootstrap);
-    channel = SocketChannel.open(new InetSocketAddress(server.host(), server.port()));
-    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    secure =
-        tls.isPresent()
-            ? Optional.of(
-                tls.get().trust().handshake(channel.socket(), server, HANDSHAKE_TIMEOUT_MS))
-            : Optional.empty();
-    response = allocate(maxResponseBytes, tls);
+    var socket = SocketChannel.open(new InetSocketAddress(server.host(), server.port()));
+    socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    channel = tls.isPresent() ? new TlsChannel(socket, tls.get()) : socket;
+    response = ByteBuffer.allocateDirect(maxResponseBytes);
   }
 
   /** A whole frame, which any number of connections may send. */
-  static ByteBuffer encode(ApiMessage request, Optional<Certificate> tls) {
+  static ByteBuffer encode(ApiMessage request) {
     var header = new RequestHeader(ApiKeys.forId(request.apiKey()), VERSION, "bench", 0);
     ByteBuffer body =
         RequestUtils.serialize(header.data(), header.headerVersion(), request, VERSION);
-    return allocate(Integer.BYTES + body.remaining(), tls)
+    return ByteBuffer.allocateDirect(Integer.BYTES + body.remaining())
         .putInt(body.remaining())
         .put(body)
         .flip();
   }
 
-  private static ByteBuffer allocate(int bytes, Optional<Certificate> tls) {
-    return tls.isPresent() ? ByteBuffer.allocate(bytes) : ByteBuffer.allocateDirect(bytes);
-  }
-
   void send(ByteBuffer frame) throws IOException {
-    if (secure.isPresent()) {
-      secure.get().getOutputStream().write(frame.array(), frame.arrayOffset(), frame.limit());
-      return;
-    }
     for (ByteBuffer rest = frame.duplicate(); rest.hasRemaining(); ) {
       channel.write(rest);
     }
@@ -75,15 +61,8 @@ final class KafkaSocket implements AutoCloseable {
 
   private ByteBuffer read(int bytes) throws IOException {
     response.clear().limit(bytes);
-    if (secure.isPresent()) {
-      response.position(
-          secure
-              .get()
-              .getInputStream()
-              .readNBytes(response.array(), response.arrayOffset(), bytes));
-    }
     while (response.hasRemaining()) {
-      if (secure.isPresent() || channel.read(response) < 0) {
+      if (channel.read(response) < 0) {
         throw new EOFException("the broker closed the connection");
       }
     }

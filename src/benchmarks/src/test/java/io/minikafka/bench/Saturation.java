@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toMap;
 import io.minikafka.bench.load.Crew;
 import io.minikafka.bench.load.Load;
 import io.minikafka.bench.model.Limit;
-import io.minikafka.bench.model.Work;
 import io.minikafka.bench.process.Writeback;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +28,11 @@ import org.apache.kafka.common.TopicPartition;
 
 /** One repetition of the saturation workload: fills a new topic, reads it and deletes it. */
 record Saturation(
-    Side side, Optional<Certificate> tls, int partitions, Map<String, String> topicConfig) {
+    Side side,
+    Optional<Certificate> tls,
+    int partitions,
+    Payload payload,
+    Map<String, String> topicConfig) {
   /** Makes Kafka fsync before each acknowledgement. */
   static final Map<String, String> KAFKA_FSYNC = Map.of("flush.messages", "1");
 
@@ -37,7 +40,10 @@ record Saturation(
   private static final int SMALL_BYTES = 100;
   private static final int SECTOR_BYTES = 512;
 
-  /** A rate in MB/s, with the broker's CPU seconds per GB. Both count the bytes of batches. */
+  /**
+   * A rate in MB/s, with the broker's CPU seconds per GB. Both count the bytes of batches. A
+   * produce phase lasts until its bytes are on disk.
+   */
   record Phase(double mbPerSecond, double cpuSecondsPerGb, long bytes) {}
 
   record Result(
@@ -80,21 +86,21 @@ record Saturation(
       endOffsets(admin, topic);
       Phase produced;
       double diskBytes;
-      List<ByteBuffer> requests = EncodedProduce.requests(topic, partitions, tls);
+      var requests = EncodedProduce.requests(topic, partitions, payload);
       try (Crew producers = producers(requests)) {
         // Kafka creates files with the topic and minikafka with the first batch. Neither is timed.
-        long once = requests.stream().mapToLong(ByteBuffer::limit).sum();
+        long once = requests.frames().stream().mapToLong(ByteBuffer::limit).sum();
         producers.run(new Limit(produce.nanos(), once));
         side.awaitBackgroundWork();
         double before = diskBytesAfterSync();
-        produced = measure(producers, produce);
+        produced = measure(producers, produce, Writeback::finish);
         diskBytes = diskBytesAfterSync() - before;
       }
       Optional<Phase> fetched = Optional.empty();
       if (fetchNanos > 0) {
         loadPageCache();
         try (Crew readers = readers(topic, endOffsets(admin, topic))) {
-          fetched = Optional.of(measure(readers, new Limit(fetchNanos, Long.MAX_VALUE)));
+          fetched = Optional.of(measure(readers, new Limit(fetchNanos, Long.MAX_VALUE), () -> {}));
         }
       }
       Optional<SingleRecords.Latency> latency = Optional.empty();
@@ -121,7 +127,7 @@ record Saturation(
     return all.stream().mapToLong(partition -> ends.get(partition).offset()).toArray();
   }
 
-  private Crew producers(List<ByteBuffer> requests) throws IOException {
+  private Crew producers(EncodedProduce.Requests requests) throws IOException {
     List<Load> loads = new ArrayList<>();
     for (int i = 0; i < CONNECTIONS; i++) {
       var socket = new KafkaSocket(side.bootstrap(), tls, EncodedProduce.MAX_RESPONSE_BYTES);
@@ -134,17 +140,21 @@ record Saturation(
     List<Load> loads = new ArrayList<>();
     for (int i = 0; i < CONNECTIONS; i++) {
       var socket = new KafkaSocket(side.bootstrap(), tls, EncodedFetch.MAX_RESPONSE_BYTES);
-      loads.add(new EncodedFetch(socket, tls, topic, ends, (double) i / CONNECTIONS));
+      loads.add(new EncodedFetch(socket, payload, topic, ends, (double) i / CONNECTIONS));
     }
     return new Crew(loads);
   }
 
-  private Phase measure(Crew crew, Limit limit) throws IOException, InterruptedException {
+  private Phase measure(Crew crew, Limit limit, Runnable finish)
+      throws IOException, InterruptedException {
     var before = side.usage();
-    Work work = crew.run(limit);
+    long began = System.nanoTime();
+    long bytes = crew.run(limit).wireBytes();
+    finish.run();
+    long nanos = System.nanoTime() - began;
     side.awaitBackgroundWork();
     double cpuNanos = side.usage().since(before).cpuNanos().orElse(Double.NaN);
-    return new Phase(work.wireMbPerSecond(), cpuNanos / work.wireBytes(), work.wireBytes());
+    return new Phase(bytes * 1e3 / nanos, cpuNanos / bytes, bytes);
   }
 
   /** What the data directory's block device has written, for any process; NaN if unknown. */

@@ -34,7 +34,7 @@ final class SingleRecords implements AutoCloseable {
       data.partitionData().add(new PartitionProduceData().setIndex(i).setRecords(batch));
       var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(60_000);
       request.topicData().add(data);
-      requests.add(KafkaSocket.encode(request, Optional.empty()));
+      requests.add(KafkaSocket.encode(request));
     }
     socket = new KafkaSocket(bootstrap, Optional.empty(), EncodedProduce.MAX_RESPONSE_BYTES);
   }

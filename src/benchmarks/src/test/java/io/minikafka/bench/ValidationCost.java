@@ -21,9 +21,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,7 +51,7 @@ final class ValidationCost implements Callable<Integer> {
   Path program = Path.of("target/minikafka");
 
   private record Workload(int valueBytes, String codec, boolean idInHeader) {
-    MemoryRecords batch() {
+    Payload payload() {
       var random = new Random(1);
       var records = new SimpleRecord[BATCH_BYTES / valueBytes];
       // A new registry gives its first schema the ID 1.
@@ -72,7 +70,7 @@ final class ValidationCost implements Callable<Integer> {
         }
         records[i] = new SimpleRecord(System.currentTimeMillis(), null, value, headers.toArray());
       }
-      return MemoryRecords.withRecords(Compression.of(codec).build(), records);
+      return Payload.of(codec, records);
     }
   }
 
@@ -112,7 +110,7 @@ final class ValidationCost implements Callable<Integer> {
     for (int rep = 0; rep <= reps; rep++) {
       for (int turn = 0; turn < 2; turn++) {
         int side = (rep + turn) % 2;
-        samples.get(side).add(measure(sides.get(side), side == 1, workload.batch()));
+        samples.get(side).add(measure(sides.get(side), side == 1, workload.payload()));
       }
     }
     double off = median(samples.get(0), Sample::mbPerSecond);
@@ -133,13 +131,13 @@ final class ValidationCost implements Callable<Integer> {
     return Spread.of(samples.stream().skip(1).mapToDouble(figure).toArray()).median();
   }
 
-  private Sample measure(OurSide side, boolean validates, MemoryRecords batch) throws Exception {
+  private Sample measure(OurSide side, boolean validates, Payload payload) throws Exception {
     new KafkaClients(side.bootstrap())
         .create(
             "t",
             PARTITIONS,
             Map.of("confluent.value.schema.validation", String.valueOf(validates)));
-    var requests = EncodedProduce.requests("t", PARTITIONS, Optional.empty(), batch);
+    var requests = EncodedProduce.requests("t", PARTITIONS, payload);
     List<Load> loads = new ArrayList<>();
     while (loads.size() < CONNECTIONS) {
       loads.add(
@@ -153,11 +151,11 @@ final class ValidationCost implements Callable<Integer> {
       crew.begin();
       Writeback.finish();
       var before = side.usage();
-      // The load counts 16,000 bytes of values for each batch, as all of these have.
       Work work =
           crew.run(
               new Limit(
-                  TimeUnit.MINUTES.toNanos(1), mb * 1_000_000 / BATCH_BYTES * batch.sizeInBytes()));
+                  TimeUnit.MINUTES.toNanos(1),
+                  mb * 1_000_000 / BATCH_BYTES * payload.batch().sizeInBytes()));
       return new Sample(
           work.valueBytes() * 1e3 / work.nanos(),
           side.usage().since(before).cpuNanos().orElse(Double.NaN) / work.valueBytes());
