@@ -33,12 +33,23 @@ public record TestCertificate(Path cert, Path key) {
 
   /** Valid for localhost and these IP addresses. */
   public TestCertificate issue(String name, int days, List<String> addresses) throws IOException {
+    return issue(name, days, addresses, EC);
+  }
+
+  /** With another kind of key than {@link #EC}. */
+  public TestCertificate issue(String name, String keyType) throws IOException {
+    return issue(name, 1, List.of("127.0.0.1"), keyType);
+  }
+
+  private TestCertificate issue(String name, int days, List<String> addresses, String keyType)
+      throws IOException {
     Path dir = cert.getParent();
     Files.writeString(
         dir.resolve("names"), "subjectAltName=DNS:localhost,IP:" + String.join(",IP:", addresses));
     openssl(
         dir,
-        "req -nodes -newkey %2$s -subj /CN=%1$s -keyout %1$s.key -out request".formatted(name, EC));
+        "req -nodes -newkey %2$s -subj /CN=%1$s -keyout %1$s.key -out request"
+            .formatted(name, keyType));
     openssl(
         dir,
         "x509 -req -in request -CA %s -CAkey %s -CAcreateserial -extfile names -days %d -out %s.crt"
@@ -78,6 +89,13 @@ public record TestCertificate(Path cert, Path key) {
             .getKeyManagers(),
         Pem.read(ca.cert, Files::newInputStream).trust().getTrustManagers(),
         null);
+    return context;
+  }
+
+  /** Trusts this certificate, and presents none. */
+  public SSLContext trustingContext() throws IOException, GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, Pem.read(cert, Files::newInputStream).trust().getTrustManagers(), null);
     return context;
   }
 

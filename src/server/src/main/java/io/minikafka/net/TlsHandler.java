@@ -32,6 +32,8 @@ final class TlsHandler extends SslHandler {
     super(engine);
     this.refuse = refuse;
     setCloseNotifyFlushTimeoutMillis(CLOSE_TIMEOUT_MS);
+    // TlsWriter has sized the chunks, and all records of one then share a buffer.
+    setWrapDataSize(0);
   }
 
   @Override

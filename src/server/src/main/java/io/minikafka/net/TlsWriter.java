@@ -32,8 +32,8 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
   private final NetMemory memory;
   private final Queue<Part> parts = new ArrayDeque<>();
 
-  /** Bytes of the first part that are already copied. */
-  private int copied;
+  /** Bytes of the first part that are already in a chunk. */
+  private int consumed;
 
   private long queuedBytes;
   private long sentBytes;
@@ -80,18 +80,28 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
   }
 
   private ChannelFuture sendChunk(ChannelHandlerContext context) {
+    Part first = parts.element();
+    int firstBytes = first.length - consumed;
+    // A large buffer is encrypted where it lies. Small parts are copied, to share a TLS record.
+    ByteBuf source =
+        firstBytes >= SMALL_CHUNK_BYTES && first.content instanceof ByteBuf buffer ? buffer : null;
     int length =
         (int)
             Math.min(
-                queuedBytes,
+                source == null ? queuedBytes : firstBytes,
                 memory.isShort() || memory.hasManyAnswers() ? SMALL_CHUNK_BYTES : CHUNK_BYTES);
     List<Part> finished = new ArrayList<>();
     ByteBuf chunk = null;
     ChannelFuture sent;
     memory.addAnswers(length);
     try {
-      chunk = context.alloc().directBuffer(length, length);
-      fill(chunk, finished);
+      if (source == null) {
+        chunk = context.alloc().directBuffer(length, length);
+        fill(chunk, finished);
+      } else {
+        chunk = source.readRetainedSlice(length);
+        advance(length, finished);
+      }
       sent = context.writeAndFlush(chunk);
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       LOG.log(Level.WARNING, "Closing a connection: cannot send a response", e);
@@ -113,25 +123,29 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
   private void fill(ByteBuf chunk, List<Part> finished) throws IOException {
     do {
       Part part = parts.element();
-      int length = Math.min(chunk.writableBytes(), part.length - copied);
+      int length = Math.min(chunk.writableBytes(), part.length - consumed);
       if (part.content instanceof SliceRegion region) {
-        region.copyTo(chunk, copied, length);
+        region.copyTo(chunk, consumed, length);
       } else {
         chunk.writeBytes((ByteBuf) part.content, length);
       }
-      copied += length;
-      queuedBytes -= length;
-      if (copied == part.length) {
-        finished.add(removeFirst());
-      }
+      advance(length, finished);
     } while (chunk.isWritable());
+  }
+
+  private void advance(int length, List<Part> finished) {
+    consumed += length;
+    queuedBytes -= length;
+    if (consumed == parts.element().length) {
+      finished.add(removeFirst());
+    }
   }
 
   private Part removeFirst() {
     Part part = parts.remove();
     ReferenceCountUtil.release(part.content);
-    queuedBytes -= part.length - copied;
-    copied = 0;
+    queuedBytes -= part.length - consumed;
+    consumed = 0;
     return part;
   }
 

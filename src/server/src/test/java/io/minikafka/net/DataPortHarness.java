@@ -126,7 +126,7 @@ public abstract class DataPortHarness {
     return false;
   }
 
-  private SSLEngine newEngine() {
+  SSLEngine newEngine() {
     SSLEngine engine = tls.createSSLEngine();
     engine.setUseClientMode(false);
     engine.setWantClientAuth(true);

@@ -16,8 +16,10 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -50,6 +52,7 @@ public final class TlsFiles extends BaseTlsConfiguration {
       Content content,
       SSLOptions options,
       SSLContext context,
+      Supplier<SSLEngine> engines,
       X509Certificate certificate,
       Instant expiry,
       Optional<Instant> clientCaExpiry) {}
@@ -113,12 +116,27 @@ public final class TlsFiles extends BaseTlsConfiguration {
           content,
           options,
           context,
+          engines(content, identity, context),
           content.chain.certificates().getFirst(),
           expiry,
           clientCaExpiry);
     } catch (GeneralSecurityException e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  private static Supplier<SSLEngine> engines(
+      Content content, KeyManagerFactory identity, SSLContext jdk) throws IOException {
+    Optional<String> limitation =
+        BoringSsl.limitation(
+            content.chain.certificates().getFirst().getPublicKey(), content.clientCas != null);
+    LOG.log(
+        Level.INFO,
+        "The data port encrypts with "
+            + limitation.map(reason -> "the JDK, because " + reason).orElse("BoringSSL"));
+    return limitation.isPresent()
+        ? jdk::createSSLEngine
+        : BoringSsl.engines(identity, List.of(jdk.getDefaultSSLParameters().getCipherSuites()));
   }
 
   /** Returns whether the files have changed and are now in use. Blocks. */
@@ -162,7 +180,7 @@ public final class TlsFiles extends BaseTlsConfiguration {
 
   /** For one connection of the data port. Its listener decides about client certificates. */
   SSLEngine newEngine() {
-    SSLEngine engine = createSSLContext().createSSLEngine();
+    SSLEngine engine = loaded.engines.get();
     engine.setUseClientMode(false);
     engine.setEnabledProtocols(
         PROTOCOLS.stream().sorted(Comparator.reverseOrder()).toArray(String[]::new));

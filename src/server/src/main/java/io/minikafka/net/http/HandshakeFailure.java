@@ -16,7 +16,8 @@ public final class HandshakeFailure {
       return explain(failure.getCause());
     }
     String detail = Printable.of("%.300s".formatted(failure));
-    if (detail.matches(".*Received fatal alert: .*(certificate|unknown_ca).*")) {
+    // The JDK and BoringSSL word a received alert differently.
+    if (detail.matches("(?i).*(Received fatal alert: |_ALERT_).*(certificate|unknown_ca).*")) {
       return "The client rejected the broker's certificate: check its expiry, its host names and the client's CAs (%s)."
           .formatted(detail);
     }

@@ -14,4 +14,8 @@ public final class TestEngines {
       throws IOException {
     return TlsSetup.load(settings, kafka)::newEngine;
   }
+
+  public static SSLEngine newEngine(TlsFiles files) {
+    return files.newEngine();
+  }
 }
