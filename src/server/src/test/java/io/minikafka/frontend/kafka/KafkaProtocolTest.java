@@ -63,8 +63,12 @@ class KafkaProtocolTest {
                 List.of(
                     new SampleRequests("t", id, number),
                     new SampleRequests("", Uuid.ZERO_UUID, number))) {
-              assertEquals(
-                  api.id, wire.<ApiMessage>call(samples.of(api, version), version).apiKey());
+              ApiMessage request = samples.of(api, version);
+              if (request instanceof ApiVersionsRequestData handshake) {
+                // Naming another broker would close the connection.
+                handshake.setClusterId(null).setNodeId(-1);
+              }
+              assertEquals(api.id, wire.<ApiMessage>call(request, version).apiKey());
             }
           }
         }
