@@ -44,7 +44,7 @@ final class JsonCompatibility {
     if (reader.isCompoundTypeList() != writer.isCompoundTypeList()) {
       comparison.report(
           path,
-          "only one of the reader and the writer has a list of types with both a limit and a keyword such as format or oneOf");
+          "only one of the reader and the writer has a list of types with both a limit and another constraint, such as format, const or oneOf");
     } else if (reader.isCombination() && writer.isCombination()) {
       comparison.once(
           List.of("parts", reader, writer), () -> compareCombinations(path, reader, writer));

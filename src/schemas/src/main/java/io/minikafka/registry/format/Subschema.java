@@ -3,6 +3,8 @@ package io.minikafka.registry.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -203,15 +205,45 @@ final class Subschema {
     };
   }
 
-  /** The parts as Confluent counts them. In recent drafts, each constraint of a part is one. */
+  /**
+   * The parts as Confluent counts them. In recent drafts, each constraint of a part is one. Equal
+   * parts count once.
+   */
   List<Subschema> flatParts() {
+    Set<Object> seen = new HashSet<>();
     return parts().stream()
         .flatMap(
             part ->
                 isRecent() && part.kind == Kind.ALL_OF && part.keyword.isEmpty()
                     ? part.parts().stream()
                     : Stream.of(part))
+        .filter(part -> seen.add(part.content()))
         .toList();
+  }
+
+  /** Equal for two constraints that have the same type and limits, wherever they stand. */
+  private Object content() {
+    if (isCombination() || kind == Kind.REF) {
+      return this;
+    }
+    Map<String, Object> content = new HashMap<>();
+    if (kind == Kind.NOTHING || types().contains(kind)) {
+      content.put("type", kind);
+    }
+    for (String name : keywords(kind)) {
+      if (constrains(name) && !(name.equals("uniqueItems") && !get(name).asBoolean())) {
+        content.put(name, get(name));
+      }
+    }
+    return content;
+  }
+
+  private static List<String> keywords(Kind kind) {
+    return KEYWORDS.getOrDefault(kind == Kind.INTEGER ? Kind.NUMBER : kind, List.of());
+  }
+
+  private boolean limits(Kind type) {
+    return keywords(type).stream().anyMatch(this::constrains);
   }
 
   boolean hasOnePart() {
@@ -229,22 +261,23 @@ final class Subschema {
 
   /** In recent drafts, Confluent compares such a list of types only with another like it. */
   boolean isCompoundTypeList() {
-    return isRecent()
-        && keyword.equals("type")
-        && Stream.of(
-                "format",
-                "readOnly",
-                "writeOnly",
-                "contains",
-                "if",
-                "not",
-                "allOf",
-                "anyOf",
-                "oneOf")
-            .anyMatch(this::has)
-        && Stream.of(Kind.STRING, Kind.NUMBER, Kind.ARRAY, Kind.OBJECT)
-            .flatMap(type -> KEYWORDS.getOrDefault(type, List.of()).stream())
-            .anyMatch(this::constrains);
+    if (!isRecent() || !keyword.equals("type")) {
+      return false;
+    }
+    return (limits(Kind.ARRAY) && limits(Kind.OBJECT))
+        || (Stream.of(
+                    "const",
+                    "format",
+                    "readOnly",
+                    "writeOnly",
+                    "contains",
+                    "if",
+                    "not",
+                    "allOf",
+                    "anyOf",
+                    "oneOf")
+                .anyMatch(this::has)
+            && Stream.of(Kind.STRING, Kind.NUMBER, Kind.ARRAY, Kind.OBJECT).anyMatch(this::limits));
   }
 
   /** In recent drafts, Confluent ignores a default that is null or stands beside a $ref. */
@@ -263,7 +296,15 @@ final class Subschema {
   }
 
   boolean has(String name) {
-    return json.has(name) && documents.draft(json).has(name);
+    return json.has(name) && documents.draft(json).has(name) && !isOverriddenByItems(name);
+  }
+
+  /** Beside one schema for all items, {@code "additionalItems": false} forbids nothing. */
+  private boolean isOverriddenByItems(String name) {
+    return name.equals("additionalItems")
+        && json.path(name).isBoolean()
+        && json.has("items")
+        && !json.path("items").isArray();
   }
 
   JsonNode get(String name) {

@@ -4,6 +4,7 @@ import static io.minikafka.registry.format.SchemaType.AVRO;
 import static io.minikafka.registry.format.SchemaType.JSON;
 import static io.minikafka.registry.format.SchemaType.PROTOBUF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -89,6 +90,34 @@ class CompatibilityTest {
              'anyOf':[{'type':'null'},{'type':'string'%s}]}""",
             "",
             ",'enum':['a']"));
+  }
+
+  /** These lose no record, but a subject must stay acceptable to Confluent's registry. */
+  @Test
+  void refusesSafeChangesThatConfluentRefuses() throws Exception {
+    String recent = "{'$schema':'https://json-schema.org/draft/2020-12/schema',";
+
+    assertNotEquals(
+        "",
+        problems(
+            JSON,
+            recent + "'minLength':1,'const':'a','type':%s}",
+            "'string'",
+            "['string','null']"));
+    assertNotEquals(
+        "",
+        problems(
+            JSON,
+            recent + "'maxProperties':3,'type':%s}",
+            "'object'",
+            "['array','object'],'minItems':1"));
+    assertNotEquals(
+        "",
+        problems(
+            JSON,
+            recent + "'anyOf':[{'type':'string','const':'a'},{'type':'string','const':'b'%s}]}",
+            ",'maxLength':4",
+            ""));
   }
 
   /** The first property passes by its second alternative, after b was compared within a. */
