@@ -97,11 +97,11 @@ public final class RegistryReads {
         .toList();
   }
 
-  /** The IDs of the live schemas that refer to a version directly. */
-  public List<Integer> referencedBy(String subject, int version) {
+  /** The IDs of the schemas that refer to a version directly. */
+  public List<Integer> referencedBy(String subject, int version, Scope scope) {
     require(Action.READ, subject);
     return index.referrers(subject, entry(subject, version, Scope.ALL).number()).stream()
-        .filter(referrer -> referrer.isUsed(Scope.LIVE) && visibility.hasId(referrer.id))
+        .filter(referrer -> referrer.isUsed(scope) && visibility.hasId(referrer.id))
         .map(referrer -> referrer.id)
         .sorted()
         .toList();

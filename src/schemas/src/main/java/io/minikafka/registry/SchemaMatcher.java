@@ -211,11 +211,25 @@ public final class SchemaMatcher {
       return Optional.empty();
     }
     long startNanos = timers.nanoTime();
-    String text = candidate.parsed().canonical();
     return versions.stream()
         .filter(version -> !version.schema().references.isEmpty())
-        .filter(version -> parse(version, startNanos).formatted("resolved").equals(text))
+        .filter(version -> isSameAvro(parse(version, startNanos).formatted("resolved"), candidate))
         .findFirst();
+  }
+
+  private static boolean isSameAvro(String text, Candidate candidate) {
+    String canonical = candidate.parsed().canonical();
+    if (text.equals(canonical)) {
+      return true;
+    }
+    String normalized = normalized(candidate.parsed());
+    try {
+      return (text.length() == canonical.length() || text.length() == normalized.length())
+          && normalized(SchemaType.AVRO.parse(text, List.of())).equals(normalized);
+    } catch (InvalidSchemaException _) {
+      // The version has another format.
+      return false;
+    }
   }
 
   /** The rules for a new version, which do not apply to an imported one. */

@@ -142,6 +142,38 @@ class RestApiTest {
   }
 
   @Test
+  void refusesOptionsThatItWouldOtherwiseIgnore() {
+    run(
+        """
+        PUT /config {'compatibility':'FULL','validateNewSchemas':null,'validateFields':false} -> FULL
+        PUT /config {'validateNewSchemas':false} -> 422
+        DELETE /mode?recursive=false -> READWRITE
+        DELETE /mode?recursive=true -> 422
+        """);
+  }
+
+  @Test
+  void pagesTheContexts() {
+    run(
+        """
+        GET /contexts -> ['.']
+        GET /contexts?offset=1 -> []
+        """);
+  }
+
+  @Test
+  void listsSoftDeletedReferrersOnRequest() {
+    run(
+        """
+        POST /subjects/zz/versions {$EMPTY} -> 'id':1
+        POST /subjects/b/versions {$REFERRER} -> 'id':2
+        DELETE /subjects/b -> [1]
+        GET /subjects/zz/versions/1/referencedby -> []
+        GET /subjects/zz/versions/1/referencedby?deleted=true -> [2]
+        """);
+  }
+
+  @Test
   void anInvalidAvroDefaultCanOnlyBeImported() {
     run(
         """
@@ -179,6 +211,24 @@ class RestApiTest {
                 field("{'type':'int','z':1,'a':2}"),
                 field("{'type':'int','a':2,'z':1}"),
                 field("{'type':'int','a':1,'z':2}")));
+  }
+
+  @Test
+  void anAvroVersionIsFoundWithItsReferencesInlinedAndItsAttributesReordered() {
+    String outer = "{'type':'record','name':'ZB','fields':[{'name':'a','type':%s}],%s}";
+    run(
+        """
+        POST /subjects/zz/versions {$EMPTY} -> 'id':1
+        POST /subjects/b/versions?normalize=true {%1$s,'references':[%2$s]} -> 'id':2
+        POST /subjects/b?normalize=true {%3$s} -> 'id':2
+        POST /subjects/b/versions {%3$s} -> 'id':2
+        POST /subjects/b {%4$s} -> 40403
+        """
+            .formatted(
+                field(outer.formatted("'ZA'", "'z':1,'y':2")),
+                "{'name':'ZA','subject':'zz','version':1}",
+                field(outer.formatted(A.formatted(""), "'z':1,'y':2")),
+                field(outer.formatted(A.formatted(""), "'z':2,'y':1"))));
   }
 
   @Test

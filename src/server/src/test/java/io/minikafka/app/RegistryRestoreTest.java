@@ -111,7 +111,7 @@ class RegistryRestoreTest {
       assertEquals(
           List.of("address", "json", "person", "proto"),
           read(broker, reads -> reads.subjects("", "", Scope.LIVE).toList()));
-      assertEquals(List.of(2), read(broker, reads -> reads.referencedBy("address", 1)));
+      assertEquals(List.of(2), read(broker, reads -> reads.referencedBy("address", 1, Scope.LIVE)));
       assertTrue(read(broker, reads -> reads.byId(5, "")).deleted());
       assertEquals(6, read(broker, RegistryReads::highestId));
       assertEquals(Mode.READONLY, read(broker, reads -> reads.mode("json")));

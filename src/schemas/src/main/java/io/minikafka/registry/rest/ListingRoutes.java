@@ -27,7 +27,8 @@ final class ListingRoutes {
 
   static RestResponse referencedBy(RestRequest request, RegistryReads reads) {
     return RestResponse.numbers(
-        request.page(reads.referencedBy(request.subject(1), request.version(3)).stream()));
+        request.page(
+            reads.referencedBy(request.subject(1), request.version(3), request.scope()).stream()));
   }
 
   static RestResponse schemas(RestRequest request, RegistryReads reads) {

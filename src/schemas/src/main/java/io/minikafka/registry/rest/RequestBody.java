@@ -96,6 +96,11 @@ final class RequestBody {
 
   Config config() {
     refuseOthers(Set.of("compatibility", "compatibilityLevel", "normalize"));
+    // Unlike the other options, this one is on by default.
+    if (json.path("validateNewSchemas").isBoolean()) {
+      throw RegistryError.UNSUPPORTED.exception(
+          "This registry always validates new schemas; only IMPORT mode takes others");
+    }
     JsonNode normalize = json.path("normalize");
     if (!normalize.isBoolean() && !isUnset(normalize)) {
       throw wrongType("normalize", "true or false");

@@ -59,7 +59,7 @@ public final class RestApi {
     get(
         "schemas/types",
         (_, _) -> RestResponse.names(Stream.of(SchemaType.values()).map(Enum::name)));
-    get("contexts", (_, _) -> RestResponse.names(Stream.of(".")));
+    get("contexts", (r, _) -> RestResponse.names(r.page(Stream.of("."))));
     get("subjects", ListingRoutes::subjects);
     get("subjects/*/versions", ListingRoutes::versions);
     add("GET", "subjects/*/versions/*", r -> json(r, byVersion(r)));

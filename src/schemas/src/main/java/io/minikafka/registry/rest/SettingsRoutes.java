@@ -40,6 +40,10 @@ final class SettingsRoutes {
   }
 
   static RestResponse deleteMode(RestRequest request, RegistryWrites writes) {
+    if (request.flag("recursive") && request.subject(1).isEmpty()) {
+      throw RegistryError.UNSUPPORTED.exception(
+          "This registry does not support recursive; delete the mode of each subject");
+    }
     return json(writes.deleteMode(request.subject(1)));
   }
 
