@@ -42,6 +42,16 @@ enum JsonDraft {
     };
   }
 
+  /** Whether a validator of this draft is expected to know the format. */
+  boolean hasFormat(String format) {
+    return switch (format) {
+      case "date-time", "email", "hostname", "ipv4", "ipv6", "uri" -> true;
+      case "json-pointer", "uri-reference", "uri-template" -> atLeast(V6);
+      case "date", "time", "regex", "relative-json-pointer" -> atLeast(V7);
+      default -> false;
+    };
+  }
+
   boolean atLeast(JsonDraft other) {
     return compareTo(other) >= 0;
   }

@@ -227,15 +227,24 @@ final class Subschema {
       return this;
     }
     Map<String, Object> content = new HashMap<>();
-    if (kind == Kind.NOTHING || types().contains(kind)) {
+    if (json.isBoolean() || types().contains(kind)) {
       content.put("type", kind);
     }
     for (String name : keywords(kind)) {
-      if (constrains(name) && !(name.equals("uniqueItems") && !get(name).asBoolean())) {
+      if (constrains(name) && !hasNoEffect(name)) {
         content.put(name, get(name));
       }
     }
     return content;
+  }
+
+  private boolean hasNoEffect(String name) {
+    return switch (name) {
+      case "format" -> !documents.draft(json).hasFormat(get(name).asText());
+      case "uniqueItems" -> !get(name).asBoolean();
+      case "additionalItems", "additionalProperties" -> get(name).asBoolean();
+      default -> false;
+    };
   }
 
   private static List<String> keywords(Kind kind) {

@@ -118,6 +118,20 @@ class CompatibilityTest {
             recent + "'anyOf':[{'type':'string','const':'a'},{'type':'string','const':'b'%s}]}",
             ",'maxLength':4",
             ""));
+    assertNotEquals(
+        "",
+        problems(
+            JSON,
+            "{'oneOf':[{'type':'array'},{'type':'array','additionalItems':%s}]}",
+            "false",
+            "true"));
+    assertNotEquals(
+        "",
+        problems(
+            JSON,
+            "{'oneOf':[{'type':'string'},{'type':'string','format':'unknown'%s}]}",
+            ",'maxLength':6",
+            ""));
   }
 
   /** The first property passes by its second alternative, after b was compared within a. */
