@@ -84,6 +84,16 @@ class ClusterPrefixTest {
     assertFails("has newer data", () -> rig.start("first"));
   }
 
+  /** Of two brokers that convert a prefix at once, the loser has already reserved a generation. */
+  @Test
+  void retiringTheClusterDeletesTheGenerationOfAFailedRestore() throws Exception {
+    marker().with(State.STOPPED).write(rig.bucket);
+    rig.bucket.put(ClusterMarker.leaseKey(2), new byte[1]);
+    rig.restore("second", CLAIM);
+    assertEquals(List.of(), ClusterMarker.generations(rig.bucket));
+    assertEquals(2, marker().generation());
+  }
+
   private ClusterMarker marker() throws IOException {
     return ClusterMarker.read(rig.bucket).orElseThrow();
   }

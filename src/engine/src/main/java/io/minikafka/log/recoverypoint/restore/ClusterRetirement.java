@@ -90,10 +90,15 @@ public final class ClusterRetirement implements ClaimGuard {
         .orElse("");
   }
 
+  /** Also retires the generations of other restores, which can no longer replace the marker. */
   @Override
   public void beforeClaim() throws IOException {
     if (marker.isPresent()) {
-      replaceWith(marker.get().with(State.RETIRED));
+      ClusterMarker old = marker.get();
+      int last = ClusterMarker.generations(bucket).stream().reduce(old.generation(), Math::max);
+      replaceWith(
+          new ClusterMarker(
+              State.RETIRED, last, old.clusterId(), old.takeovers(), old.timeoutMs(), old.etag()));
     }
   }
 
