@@ -515,7 +515,7 @@ class FailoverSimulationTest {
       AtomicReference<AssertionError> first = new AtomicReference<>();
       Work takeOver =
           () -> {
-            disk.set(next.replica.takeOver());
+            disk.set(takeOver(next, cluster));
             put(disk.get(), DATA.resolve("~new"), bytes(1, 10));
             if (collect) {
               next.snapshot();
@@ -560,6 +560,18 @@ class FailoverSimulationTest {
       assertEquals(1, old.broker.fatal.size());
       put(disk.get(), DATA.resolve("~later"), bytes(2, 10));
       assertEquals(List.of(), next.fatal);
+    }
+  }
+
+  /** The old leader's late PUT of the root record can defeat one attempt, as a timely one does. */
+  private static Disk takeOver(SimBroker broker, Cluster cluster) throws IOException {
+    try {
+      return broker.replica.takeOver();
+    } catch (IOException e) {
+      if (cluster instanceof OnBucket && e.getMessage().contains("changed the root record")) {
+        return broker.replica.takeOver();
+      }
+      throw e;
     }
   }
 
