@@ -94,10 +94,12 @@ class BatchValidatorTest {
 
   @ParameterizedTest
   @EnumSource
-  void rejectsEveryTruncationAndAWrongCount(Compression codec) {
+  void rejectsEveryTruncationAndAWrongCount(Compression codec) throws IOException {
     byte[] body = body(wire(codec, RECORDS[1], RECORDS[2]));
     for (int length = 0; length < body.length; length++) {
       assertEquals(Reason.INVALID_RECORD, rejection(around(codec, 2, Arrays.copyOf(body, length))));
+      // The next batch can get the decompressor that has just failed.
+      assertEquals(2, validate(around(codec, 2, body), KafkaBatches.ANY_TIMESTAMP, 0).span());
     }
     for (int count : new int[] {-1, 0, 1, 3, Integer.MAX_VALUE}) {
       assertEquals(Reason.INVALID_RECORD, rejection(around(codec, count, body)));
