@@ -10,9 +10,7 @@ import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.LogServiceTailRequest;
 import io.minikafka.client.Consumer;
 import io.minikafka.client.ConsumerSettings;
-import io.minikafka.client.ServerAddress;
 import io.minikafka.frontend.kafka.DataRequests;
-import io.minikafka.frontend.kafka.KafkaWire;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,7 +34,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The clients of {@link SmallPodIT}. Each method is the loop of one client. */
-record Clients(Workload load, int port, ManagedChannel admin) {
+record Clients(Workload load, Endpoints broker, ManagedChannel admin) {
   static final int WIDE_PARTITIONS = 1_000;
   static final int LARGE_BYTES = 5_000_000;
   private static final int STALL_MS = 40_000;
@@ -110,7 +108,7 @@ record Clients(Workload load, int port, ManagedChannel admin) {
 
   /** With a pause, it leaves prefetched records unread. */
   void largeNativeReader(int pauseMs) throws Exception {
-    var settings = ConsumerSettings.of(ServerAddress.parse("127.0.0.1:" + port));
+    var settings = ConsumerSettings.builder(broker.nativeClient()).build();
     try (Consumer consumer = Consumer.open(settings)) {
       consumer.assign(List.of(new io.minikafka.TopicPartition("large", 0)));
       do {
@@ -155,7 +153,7 @@ record Clients(Workload load, int port, ManagedChannel admin) {
   /** Requests an uncompressed record, which is too large for the socket buffers to absorb. */
   void stalledKafkaReader() throws Exception {
     while (load.pause(0)) {
-      try (var wire = new KafkaWire(port)) {
+      try (var wire = broker.wire()) {
         wire.send(new DataRequests("stalled", Uuid.ZERO_UUID).fetch(0), FETCH_VERSION);
         load.count("stalled fetches", 1);
         load.pause(STALL_MS);
@@ -177,7 +175,7 @@ record Clients(Workload load, int port, ManagedChannel admin) {
   void sessionlessReader() throws Exception {
     long[] offsets = new long[WIDE_PARTITIONS];
     DataRequests wide = new DataRequests("wide", Uuid.ZERO_UUID);
-    try (var wire = new KafkaWire(port)) {
+    try (var wire = broker.wire()) {
       while (load.pause(100)) {
         var request = wide.fetch(offsets).setMaxWaitMs(500).setMinBytes(1);
         long start = System.nanoTime();
@@ -203,7 +201,7 @@ record Clients(Workload load, int port, ManagedChannel admin) {
     for (int i = 0; i < 50; i++) {
       topic.partitions().add(new OffsetCommitRequestPartition().setPartitionIndex(i));
     }
-    try (var wire = new KafkaWire(port)) {
+    try (var wire = broker.wire()) {
       for (int i = 0; load.pause(50); i++) {
         var request = new OffsetCommitRequestData().setGroupId("throwaway-" + i);
         OffsetCommitResponseData response = wire.call(request.setTopics(List.of(topic)), 8);
@@ -214,7 +212,7 @@ record Clients(Workload load, int port, ManagedChannel admin) {
   }
 
   void throwawayTransactionalIds() throws Exception {
-    try (var wire = new KafkaWire(port)) {
+    try (var wire = broker.wire()) {
       for (int i = 0; load.pause(20); i++) {
         var request = new InitProducerIdRequestData().setTransactionalId("unused-" + i);
         InitProducerIdResponseData response = wire.call(request.setTransactionTimeoutMs(60_000), 4);
@@ -251,7 +249,7 @@ record Clients(Workload load, int port, ManagedChannel admin) {
 
   Map<String, Object> config(Map<String, Object> settings) {
     Map<String, Object> config = new HashMap<>(settings);
-    config.put("bootstrap.servers", "127.0.0.1:" + port);
+    config.putAll(broker.kafkaConfig());
     return config;
   }
 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The console's visitors in {@link SmallPodIT}. They send the requests that a browser would. */
-record ConsoleClients(Workload load, int httpPort) {
+record ConsoleClients(Workload load, Endpoints broker) {
   private static final int STALL_MS = 40_000;
 
   /** Marks an error in a stream, whose status has already been sent. */
@@ -43,7 +43,7 @@ record ConsoleClients(Workload load, int httpPort) {
 
   /** Opens a page every second, which is as much as five tabs that refresh. */
   void visitor() throws Exception {
-    try (HttpClient http = client()) {
+    try (HttpClient http = broker.httpClient()) {
       for (int i = 0; load.pause(1_000); i++) {
         if (fetch(http, "page", get(PAGES.get(i % PAGES.size()))).contains("</html>")) {
           load.count("console pages", 1);
@@ -54,7 +54,7 @@ record ConsoleClients(Workload load, int httpPort) {
 
   /** Lists the newest records of the widest topic and of the one with the largest records. */
   void recordBrowser() throws Exception {
-    try (HttpClient http = client()) {
+    try (HttpClient http = broker.httpClient()) {
       for (int i = 0; load.pause(5_000); i++) {
         String topic = i % 4 == 3 ? "large" : "wide";
         String body = fetch(http, "list of " + topic, post("topics/" + topic + "/records"));
@@ -68,7 +68,7 @@ record ConsoleClients(Workload load, int httpPort) {
 
   /** Polls a live tail, each time with the hidden fields of the last update. */
   void liveTail() throws Exception {
-    try (HttpClient http = client()) {
+    try (HttpClient http = broker.httpClient()) {
       String position = "";
       while (load.pause(400)) {
         String update =
@@ -96,7 +96,7 @@ record ConsoleClients(Workload load, int httpPort) {
 
   /** Starts to download the large records, and does not read them. */
   void stalledDownload() throws Exception {
-    try (HttpClient http = client()) {
+    try (HttpClient http = broker.httpClient()) {
       while (load.pause(5_000)) {
         var response =
             http.send(get("topics/large/records/download"), BodyHandlers.ofInputStream());
@@ -128,10 +128,6 @@ record ConsoleClients(Workload load, int httpPort) {
     return false;
   }
 
-  private static HttpClient client() {
-    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  }
-
   private HttpRequest get(String path) {
     return request(path).build();
   }
@@ -141,6 +137,6 @@ record ConsoleClients(Workload load, int httpPort) {
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/ui/" + path));
+    return HttpRequest.newBuilder(URI.create(broker.httpUrl() + "/ui/" + path));
   }
 }

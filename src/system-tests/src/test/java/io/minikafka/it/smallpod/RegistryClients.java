@@ -4,16 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.it.fixture.RegistryHttp;
-import java.net.InetAddress;
-import java.net.Socket;
+import java.io.IOException;
+import java.util.List;
 
 /** Clients that fill the schema registry, and read it. */
-record RegistryClients(Workload load, int httpPort) {
+record RegistryClients(Workload load, Endpoints broker, RegistryHttp http) {
   private static final int BUSY = 429;
   private static final int FULL = 42205;
 
-  private RegistryHttp http() {
-    return RegistryHttp.at("127.0.0.1:" + httpPort);
+  RegistryClients(Workload load, Endpoints broker) throws IOException {
+    this(load, broker, new RegistryHttp(broker.httpClient(), broker.httpUrl(), List.of()));
   }
 
   /** Goes on at the registry's limit. Every 100th schema is nearly as large as allowed. */
@@ -39,7 +39,7 @@ record RegistryClients(Workload load, int httpPort) {
 
   void stalledLister() throws Exception {
     while (load.pause(1000)) {
-      try (var socket = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
+      try (var socket = broker.socket(broker.httpPort())) {
         socket
             .getOutputStream()
             .write("GET /schemas HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));

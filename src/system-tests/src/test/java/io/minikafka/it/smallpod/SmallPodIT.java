@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -53,17 +54,33 @@ class SmallPodIT {
 
   @Test
   void staysUpAndKeepsServing(@TempDir Path dir) throws Exception {
+    runMix(dir, Optional.empty());
+  }
+
+  @Test
+  void alsoOverTls(@TempDir Path dir) throws Exception {
+    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
+    TestCertificate served = ca.issue("broker", 1);
+    runMix(
+        dir,
+        Optional.of(ca.cert()),
+        "-Dminikafka.tls.cert-file=" + served.cert(),
+        "-Dminikafka.tls.key-file=" + served.key());
+  }
+
+  private void runMix(Path dir, Optional<Path> caFile, String... flags) throws Exception {
     try (var cgroup = cgroupOrSkip();
-        var broker = BrokerProcess.startBy(cgroup.prefix(), dir.resolve("data"))) {
-      ManagedChannel admin =
-          NettyChannelBuilder.forAddress("127.0.0.1", broker.httpPort()).usePlaintext().build();
+        var broker = BrokerProcess.launchBy(cgroup.prefix(), dir.resolve("data"), flags)) {
+      broker.awaitReadyLine();
+      var endpoints = new Endpoints(broker.port(), broker.httpPort(), caFile);
+      ManagedChannel admin = endpoints.grpc();
       List<Throwable> failures;
       try {
-        Clients clients = new Clients(load, broker.port(), admin);
+        Clients clients = new Clients(load, endpoints, admin);
         createTopics(clients);
         start(clients);
-        startConsoleAndSearches(broker.httpPort(), admin);
-        startSchemaClients(new RegistryClients(load, broker.httpPort()));
+        startConsoleAndSearches(endpoints, admin);
+        startSchemaClients(new RegistryClients(load, endpoints));
         long endNanos = System.nanoTime() + DURATION.toNanos();
         while (load.pause(20) && System.nanoTime() < endNanos) {
           load.max("peak anonymous MiB", cgroup.anonymousBytes() >> 20);
@@ -161,9 +178,9 @@ class SmallPodIT {
     awaitProgress("large records read, share");
   }
 
-  private void startConsoleAndSearches(int httpPort, ManagedChannel admin)
+  private void startConsoleAndSearches(Endpoints endpoints, ManagedChannel admin)
       throws InterruptedException {
-    var console = new ConsoleClients(load, httpPort);
+    var console = new ConsoleClients(load, endpoints);
     load.start("console visitor", console::visitor);
     // A browser starts its streams from a page that has loaded.
     awaitProgress("console pages");
