@@ -20,11 +20,6 @@ record Payload(MemoryRecords batch, int records, long valueBytes) {
   /** The default batch.size of Kafka's producer, which applies after compression. */
   private static final int BATCH_BYTES = 16_384;
 
-  private static final String EVENT =
-      "{\"order_id\":%d,\"customer\":\"customer-%05d\",\"sku\":\"SKU-%06d\",\"quantity\":%d,"
-          + "\"price_cents\":%d,\"currency\":\"EUR\",\"status\":\"%s\",\"created_ms\":%d,"
-          + "\"trace\":\"%016x\"}";
-
   static Payload of(String codec, SimpleRecord... records) {
     return new Payload(
         MemoryRecords.withRecords(Compression.of(codec).build(), records),
@@ -45,7 +40,9 @@ record Payload(MemoryRecords batch, int records, long valueBytes) {
     List<SimpleRecord> records = new ArrayList<>();
     do {
       String event =
-          EVENT.formatted(
+          ("{\"order_id\":%d,\"customer\":\"customer-%05d\",\"sku\":\"SKU-%06d\",\"quantity\":%d,"
+          + "\"price_cents\":%d,\"currency\":\"EUR\",\"status\":\"%s\",\"created_ms\":%d,"
+          + "\"trace\":\"%016x\"}").formatted(
               1_000_000 + records.size(),
               random.nextInt(100_000),
               random.nextInt(1_000_000),
