@@ -41,16 +41,17 @@ record Payload(MemoryRecords batch, int records, long valueBytes) {
     do {
       String event =
           ("{\"order_id\":%d,\"customer\":\"customer-%05d\",\"sku\":\"SKU-%06d\",\"quantity\":%d,"
-          + "\"price_cents\":%d,\"currency\":\"EUR\",\"status\":\"%s\",\"created_ms\":%d,"
-          + "\"trace\":\"%016x\"}").formatted(
-              1_000_000 + records.size(),
-              random.nextInt(100_000),
-              random.nextInt(1_000_000),
-              random.nextInt(1, 10),
-              random.nextInt(100_000),
-              List.of("created", "paid", "shipped").get(random.nextInt(3)),
-              nowMs + random.nextInt(1_000),
-              random.nextLong());
+                  + "\"price_cents\":%d,\"currency\":\"EUR\",\"status\":\"%s\",\"created_ms\":%d,"
+                  + "\"trace\":\"%016x\"}")
+              .formatted(
+                  1_000_000 + records.size(),
+                  random.nextInt(100_000),
+                  random.nextInt(1_000_000),
+                  random.nextInt(1, 10),
+                  random.nextInt(100_000),
+                  List.of("created", "paid", "shipped").get(random.nextInt(3)),
+                  nowMs + random.nextInt(1_000),
+                  random.nextLong());
       records.add(new SimpleRecord(nowMs, event.getBytes(UTF_8)));
     } while (of(codec, records.toArray(SimpleRecord[]::new)).batch.sizeInBytes() <= BATCH_BYTES);
     records.removeLast();

@@ -4,6 +4,7 @@ import io.minikafka.net.http.HandshakeFailure;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
@@ -38,7 +39,7 @@ final class TlsHandler extends SslHandler {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) throws Exception {
-    context.channel().config().setAllocator(new UnpooledHeap(context.alloc()));
+    context.channel().config().setAllocator(new SmallHeapPool(context.alloc()));
     super.handlerAdded(context);
   }
 
@@ -75,19 +76,31 @@ final class TlsHandler extends SslHandler {
   }
 
   /**
-   * Encryption uses short-lived heap buffers. Pooling them would pin 4 MiB of heap per event loop.
+   * The JDK encrypts into short-lived heap buffers. Netty's own pool would pin 4 MiB of heap per
+   * event loop for them, so they come from one with chunks of 256 KiB.
    */
-  private static final class UnpooledHeap extends AbstractByteBufAllocator {
+  private static final class SmallHeapPool extends AbstractByteBufAllocator {
+    private static final ByteBufAllocator HEAP =
+        new PooledByteBufAllocator(
+            /* preferDirect= */ false,
+            /* nHeapArena= */ PooledByteBufAllocator.defaultNumHeapArena(),
+            /* nDirectArena= */ 0,
+            /* pageSize= */ 8 << 10,
+            /* maxOrder= */ 5,
+            /* smallCacheSize= */ 0,
+            /* normalCacheSize= */ 0,
+            /* useCacheForAllThreads= */ false);
+
     private final ByteBufAllocator pool;
 
-    UnpooledHeap(ByteBufAllocator pool) {
+    SmallHeapPool(ByteBufAllocator pool) {
       super(true);
       this.pool = pool;
     }
 
     @Override
     protected ByteBuf newHeapBuffer(int capacity, int maxCapacity) {
-      return Unpooled.buffer(capacity, maxCapacity);
+      return HEAP.heapBuffer(capacity, maxCapacity);
     }
 
     @Override
