@@ -240,9 +240,13 @@ class RecordSearchTest {
     var request = in("many").setAnywhere(text("needle"));
     assertEquals(40_000, records.search(request).getProgress().getScannedRecords());
 
-    long before = allocatedBySearches();
-    records.search(request);
-    long bytes = allocatedBySearches() - before;
+    // The least of several runs, because the JVM's own one-time work counts too.
+    long bytes = Long.MAX_VALUE;
+    for (int run = 0; run < 10; run++) {
+      long before = allocatedBySearches();
+      records.search(request);
+      bytes = Math.min(bytes, allocatedBySearches() - before);
+    }
     // The smallest object has 16 bytes.
     assertTrue(bytes > 0 && bytes < 8 * 40_000, "allocated " + bytes);
   }
