@@ -10,6 +10,7 @@ import io.minikafka.client.ServerAddress;
 import io.minikafka.client.Tls;
 import io.minikafka.frontend.kafka.KafkaWire;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -66,6 +67,6 @@ record Endpoints(int port, int httpPort, Optional<Path> caFile) {
   Socket socket(int to) throws IOException {
     return caFile.isPresent()
         ? Tls.trusting(caFile.get()).context().getSocketFactory().createSocket(HOST, to)
-        : new Socket(HOST, to);
+        : new Socket(InetAddress.getLoopbackAddress(), to);
   }
 }
