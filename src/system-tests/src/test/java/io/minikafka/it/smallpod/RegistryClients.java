@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.it.fixture.RegistryHttp;
+import io.minikafka.registry.format.SchemaType;
 import java.io.IOException;
 import java.util.List;
 
@@ -18,10 +19,13 @@ record RegistryClients(Workload load, Endpoints broker, RegistryHttp http) {
 
   /** Goes on at the registry's limit. Every 100th schema is nearly as large as allowed. */
   void registrar() throws Exception {
+    // The limit counts a schema with many elements as larger than its text.
+    String sample = RegistryHttp.schema("Large", 10_000);
+    int largeBytes = (int) (200_000L * sample.length() / SchemaType.weight(sample));
     for (int i = 1; load.pause(20); i++) {
       boolean large = i % 100 == 0;
       String schema =
-          large ? RegistryHttp.schema("Large", 200_000 + i) : RegistryHttp.schema("R" + i, 2000);
+          large ? RegistryHttp.schema("Large", largeBytes + i / 10) : RegistryHttp.schema("R" + i, 2000);
       RegistryHttp.Reply reply = http().register(large ? "large" : "subject-" + i, schema);
       if (reply.errorCode() != BUSY && reply.errorCode() != FULL) {
         assertEquals(
