@@ -39,7 +39,7 @@ class KafkaComparisonIT {
         List.of(), log.stream().filter(line -> line.matches(".*] (DEBUG|TRACE) .*")).toList());
     String tables = Files.readString(dir.resolve("comparison.md"));
     assertEquals(10, tables.lines().filter(line -> line.startsWith("| 3 |")).count(), tables);
-    assertEquals(5, tables.lines().filter(line -> line.startsWith("| 16, TLS |")).count(), tables);
-    assertTrue(Files.readString(dir.resolve("comparison.svg")).contains(">16, TLS<"));
+    assertEquals(15, tables.lines().filter(line -> line.startsWith("| 16, TLS, ")).count(), tables);
+    assertTrue(Files.readString(dir.resolve("comparison.svg")).contains(">16, TLS, zstd<"));
   }
 }

@@ -25,7 +25,9 @@ record RegistryClients(Workload load, Endpoints broker, RegistryHttp http) {
     for (int i = 1; load.pause(20); i++) {
       boolean large = i % 100 == 0;
       String schema =
-          large ? RegistryHttp.schema("Large", largeBytes + i / 10) : RegistryHttp.schema("R" + i, 2000);
+          large
+              ? RegistryHttp.schema("Large", largeBytes + i / 10)
+              : RegistryHttp.schema("R" + i, 2000);
       RegistryHttp.Reply reply = http().register(large ? "large" : "subject-" + i, schema);
       if (reply.errorCode() != BUSY && reply.errorCode() != FULL) {
         assertEquals(
