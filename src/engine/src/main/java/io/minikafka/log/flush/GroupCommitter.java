@@ -83,6 +83,11 @@ public final class GroupCommitter {
     request(target, 0, true);
   }
 
+  /** The targets that wait for a flush thread. */
+  synchronized int backlog() {
+    return queue.size();
+  }
+
   private void setTimer(long deadlineNanos) {
     if (!timerSet || deadlineNanos - timerNanos < 0) {
       timerSet = true;

@@ -23,7 +23,16 @@ import org.jspecify.annotations.Nullable;
  * created when two logs first wait together.
  */
 public final class JournalCommitter extends FlushTarget implements FlushScheduler {
-  /** Above this, writing the bytes twice costs more than the fsync that it saves. */
+  /** Up to this, writing the bytes twice costs less than the fsync that it saves. */
+  private static final int SMALL_ENTRY_BYTES = 32 << 10;
+
+  /**
+   * Added to that size for each log that waits for its own fsync. A short queue means that the disk
+   * has requests to spare, and then its bandwidth is the limit.
+   */
+  private static final int BYTES_PER_WAITING_FSYNC = 2 << 10;
+
+  /** Above this, a log fsyncs its own segment however many others wait. */
   private static final int MAX_ENTRY_BYTES = 128 << 10;
 
   /** A log that makes this many requests in a row stops waiting for a journal to be created. */
@@ -190,19 +199,25 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
   /** Takes only the logs that waited when the round began, so none is taken twice. */
   private void fill(JournalFrame frame, int waiting) {
     frame.clear();
+    int backlog = committer.backlog();
     for (int i = 0; i < waiting; i++) {
       if (!frame.hasSpaceFor(maxEntryBytes)) {
         committer.requestNow(this);
         return;
       }
       LogFlusher log = dequeue();
-      Staged part = log.stage(frame, maxEntryBytes);
+      Staged part = log.stage(frame, entryLimit(backlog + bypassing.size()));
       if (part == null) {
         bypassing.add(log);
       } else {
         staged.add(part);
       }
     }
+  }
+
+  private int entryLimit(long waitingFsyncs) {
+    return (int)
+        Math.min(maxEntryBytes, SMALL_ENTRY_BYTES + BYTES_PER_WAITING_FSYNC * waitingFsyncs);
   }
 
   private boolean append(Journal target, JournalTrimmer started) throws IOException {

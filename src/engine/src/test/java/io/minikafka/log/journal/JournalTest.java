@@ -18,6 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JournalTest {
   private final JournalFixture f;
@@ -66,17 +68,38 @@ class JournalTest {
     assertEquals(1, fsyncs(".log"));
   }
 
-  @Test
-  void aBusySegmentIsFsyncedInTheBackgroundAsItGrows() throws IOException {
+  private void reopenWithLargeFiles(int logs) throws IOException {
     f.close();
     f.bench.settings = new DirectorySettingsBuilder().journalBytes(16 << 20).build();
-    f.open();
-    f.logs.getFirst().close();
-    f.logs.set(0, f.bench.directory.open(JournalFixture.id(0), LogBench.segments(8 << 20)));
+    f.bench.directory = f.bench.openDirectory();
+    f.logs.clear();
+    for (int i = 0; i < logs; i++) {
+      f.logs.add(f.bench.directory.open(JournalFixture.id(i), LogBench.segments(8 << 20)));
+    }
     f.rounds(2);
     f.bench.disk.events.clear();
-    for (int i = 0; i < 50; i++) {
-      f.append(0, "x".repeat(100_000));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30000, 0", "40000, 4", "60000, 14", "140000, 20"})
+  void largerWritesUseTheJournalWhileManyFsyncsWait(int bytes, int ownFsyncs) throws IOException {
+    reopenWithLargeFiles(20);
+    f.bench.forcers.hold();
+    for (int i = 0; i < f.logs.size(); i++) {
+      f.append(i, "x".repeat(bytes));
+    }
+    f.bench.forcers.release();
+    f.bench.advanceMs(1);
+
+    assertEquals(ownFsyncs, fsyncs(".log"));
+    f.logs.forEach(log -> assertEquals(log.snapshot().end(), log.snapshot().durable()));
+  }
+
+  @Test
+  void aBusySegmentIsFsyncedInTheBackgroundAsItGrows() throws IOException {
+    reopenWithLargeFiles(JournalFixture.LOGS);
+    for (int i = 0; i < 170; i++) {
+      f.append(0, "x".repeat(30_000));
       f.bench.advanceMs(1);
     }
     assertEquals(2, fsyncs(".log"));
