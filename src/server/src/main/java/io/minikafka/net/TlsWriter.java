@@ -21,15 +21,23 @@ import java.util.Queue;
  */
 final class TlsWriter extends ChannelOutboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(TlsWriter.class.getName());
-  private static final int CHUNK_BYTES = 64_000;
 
   /** One TLS record, for when memory is short. */
   private static final int SMALL_CHUNK_BYTES = 16_000;
 
+  private static final int CHUNK_BYTES = 64_000;
+
+  /** Saves system calls. With its TLS overhead it still fits into a buffer of 256 KiB. */
+  private static final int LARGE_CHUNK_BYTES = 240_000;
+
+  /** A smaller memory limit is better spent on more readers. */
+  private static final long LARGE_CHUNKS_FROM_BYTES = 64 << 20;
+
   /** Then the other connections of the event loop get their turn. */
-  private static final int CHUNKS_PER_TURN = 8;
+  private static final int BYTES_PER_TURN = 512_000;
 
   private final NetMemory memory;
+  private final int chunkBytes;
   private final Queue<Part> parts = new ArrayDeque<>();
 
   /** Bytes of the first part that are already in a chunk. */
@@ -46,6 +54,8 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
 
   TlsWriter(NetMemory memory) {
     this.memory = memory;
+    this.chunkBytes =
+        memory.limitBytes() < LARGE_CHUNKS_FROM_BYTES ? CHUNK_BYTES : LARGE_CHUNK_BYTES;
   }
 
   /** Plaintext bytes that the socket has taken. */
@@ -71,7 +81,7 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
     sending = true;
     for (int chunks = 1; !parts.isEmpty(); chunks++) {
       ChannelFuture sent = sendChunk(context);
-      if (!sent.isDone() || chunks == CHUNKS_PER_TURN) {
+      if (!sent.isDone() || chunks == BYTES_PER_TURN / chunkBytes) {
         sent.addListener(_ -> context.executor().execute(() -> send(context)));
         return;
       }
@@ -89,7 +99,7 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
         (int)
             Math.min(
                 source == null ? queuedBytes : firstBytes,
-                memory.isShort() || memory.hasManyAnswers() ? SMALL_CHUNK_BYTES : CHUNK_BYTES);
+                memory.isShort() || memory.hasManyAnswers() ? SMALL_CHUNK_BYTES : chunkBytes);
     List<Part> finished = new ArrayList<>();
     ByteBuf chunk = null;
     ChannelFuture sent;
