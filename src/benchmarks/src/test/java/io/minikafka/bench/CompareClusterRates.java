@@ -27,6 +27,7 @@ final class CompareClusterRates implements Callable<Integer> {
   private static final List<Integer> WARM_UP_PARTITIONS = List.of(1, 16, 100);
   private static final long WARM_UP_PRODUCE_MS = 8_000;
   private static final long WARM_UP_REST_MS = 500;
+  private static final long RENEW_SESSIONS_MS = 2_000;
 
   /** A suspended cluster must not take its members for dead. No data path depends on these. */
   private static final MinikafkaCluster.Extras OUR_SETTINGS =
@@ -68,13 +69,13 @@ final class CompareClusterRates implements Callable<Integer> {
   long warmUpMs = 60_000;
 
   @Option(names = "--produce-ms", description = "Time limit of a produce phase.")
-  long produceMs = 8_000;
+  long produceMs = 30_000;
 
   @Option(names = "--produce-mb", description = "Size limit of that phase.")
-  long produceMb = 3_000;
+  long produceMb = 100_000;
 
   @Option(names = "--fetch-ms", description = "Time of a fetch phase; 0 skips it.")
-  long fetchMs = 1_500;
+  long fetchMs = 30_000;
 
   @Option(names = "--latency-ms", description = "Time of a latency phase; 0 skips it.")
   long latencyMs = 1_000;
@@ -160,12 +161,24 @@ final class CompareClusterRates implements Callable<Integer> {
         for (int i = 0; i < contenders.size(); i++) {
           Contender contender = contenders.get((first + i) % contenders.size());
           ClusterSide side = sides.get(contender);
+          renewSessions();
           side.cluster().resume();
           Map<String, String> config =
               contender == Contender.KAFKA_FSYNC ? Saturation.KAFKA_FSYNC : Map.of();
           add(count, contender, run(side, config, count, produceMs, fetchMs, latencyMs));
           side.cluster().suspend();
         }
+      }
+    }
+  }
+
+  /** Two turns in a row would outlast the longest session timeout that minikafka allows. */
+  private void renewSessions() throws Exception {
+    for (LocalCluster cluster : clusters) {
+      if (cluster instanceof MinikafkaCluster) {
+        cluster.resume();
+        Thread.sleep(RENEW_SESSIONS_MS);
+        cluster.suspend();
       }
     }
   }
