@@ -138,7 +138,8 @@ public final class ReportPage {
    */
   public static String render(List<Row> rows, List<String> images) {
     StringBuilder page = new StringBuilder("# Benchmarks\n\n");
-    page.append("Generated from rows.csv. See docs/reference/benchmarks.md for the columns.\n\n");
+    page.append(
+        "Generated from rows.csv. See docs/reference/running-benchmarks.md for the columns.\n\n");
     conditions(page, rows);
     lines(page, rows);
     images.forEach(image -> page.append("![](").append(image).append(")\n\n"));

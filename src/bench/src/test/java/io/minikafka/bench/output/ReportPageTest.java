@@ -15,7 +15,7 @@ class ReportPageTest {
         """
         # Benchmarks
 
-        Generated from rows.csv. See docs/reference/benchmarks.md for the columns.
+        Generated from rows.csv. See docs/reference/running-benchmarks.md for the columns.
 
         | condition | |
         |---|---|

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
     description = "Benchmark a broker against the I/O baselines of its machine.",
     footer = {
       "",
-      "See docs/reference/benchmarks.md for the method and the output columns.",
+      "See docs/reference/running-benchmarks.md for the method and the output columns.",
       "",
       "Examples:",
       "  minikafka bench all",
