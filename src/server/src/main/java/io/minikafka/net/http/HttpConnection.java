@@ -350,6 +350,14 @@ final class HttpConnection extends ChannelDuplexHandler {
     };
   }
 
+  /** Over HTTP/2, the codec knows this by itself. */
+  void requestReceived() {
+    if (http2.isEmpty()) {
+      awaited = false;
+      usedNanos = all.timers().nanoTime();
+    }
+  }
+
   private void awaitRequest() {
     awaited = true;
     awaitedSinceNanos = all.timers().nanoTime();

@@ -107,6 +107,11 @@ public final class OpenCalls {
     http1Body = bytes;
   }
 
+  /** Stops the request timeout, which would otherwise run until an HTTP/1 response begins. */
+  public void requestReceived() {
+    connection.requestReceived();
+  }
+
   /** A call of this connection had valid credentials. */
   public void authenticated() {
     authenticated = true;

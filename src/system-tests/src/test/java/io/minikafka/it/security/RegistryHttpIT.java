@@ -13,6 +13,7 @@ import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.RegistryHttp;
 import io.minikafka.it.fixture.SecuredBroker;
+import io.minikafka.it.fixture.Strace;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.rest.RestPaths;
 import io.minikafka.security.TestAcls;
@@ -153,6 +154,22 @@ class RegistryHttpIT {
               .register("a", "\"int\"")
               .status());
       assertEquals(401, http.with("Authorization", "Bearer x").get("/subjects").status());
+    }
+  }
+
+  @Test
+  @Slow
+  void aSlowDiskDoesNotCountTowardTheRequestTimeout(@TempDir Path own) throws Exception {
+    try (var slow =
+        BrokerProcess.start(own.resolve("data"), "-Dminikafka.http.request-timeout-ms=5s")) {
+      at(slow).register("first", "\"int\"").ok();
+      Process strace =
+          Strace.injectIntoFsyncs(slow.pid(), "delay_enter=7s:when=1", own.resolve("strace"));
+      try {
+        assertEquals(2, at(slow).register("second", "\"long\"").ok().get("id").asInt());
+      } finally {
+        strace.destroy();
+      }
     }
   }
 

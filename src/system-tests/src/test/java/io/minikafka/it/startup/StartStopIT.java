@@ -21,6 +21,7 @@ import io.minikafka.client.ServerAddress;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.Launcher.Result;
+import io.minikafka.it.fixture.Strace;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -234,11 +235,10 @@ class StartStopIT {
 
   @Test
   void aFailedForceEndsTheProcessWithAMessageOfItsOwn() throws Exception {
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/strace")), "no strace(1) to fail a force with");
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
       createTopic(broker, 1);
       produceOneEach(broker, 1);
-      Process strace = failForces(broker.pid());
+      Process strace = Strace.injectIntoFsyncs(broker.pid(), "error=EIO", dir.resolve("strace"));
       ClientSettings once = ClientSettings.builder(address(broker)).outageMs(0).build();
       try (Producer producer = Producer.open(ProducerSettings.builder(once).build())) {
         var never = producer.send(ProducerRecord.of("t", new byte[10]));
@@ -251,28 +251,6 @@ class StartStopIT {
       assertTrue(
           output.contains("minikafka serve: storage in %s failed: ".formatted(data)), output);
     }
-  }
-
-  /** From now on every force of the process fails. */
-  private Process failForces(long pid) throws Exception {
-    Path log = dir.resolve("strace.err");
-    Process strace =
-        new ProcessBuilder(
-                "strace",
-                "-f",
-                "-o",
-                "/dev/null",
-                "-e",
-                "trace=fsync,fdatasync",
-                "-e",
-                "inject=fsync,fdatasync:error=EIO",
-                "-p",
-                "" + pid)
-            .redirectError(log.toFile())
-            .start();
-    await(() -> !strace.isAlive() || read(log).contains("attached"));
-    assumeTrue(strace.isAlive(), () -> "strace may not attach: " + read(log));
-    return strace;
   }
 
   /** What goes before a command so that permissions count for it. */
