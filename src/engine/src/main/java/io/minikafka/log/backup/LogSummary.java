@@ -61,7 +61,11 @@ public record LogSummary(
    * @param retentionLoweredMs when the retention was last lowered; otherwise {@code Long.MIN_VALUE}
    */
   public record SinceOpen(
-      long openOffset, long assumedStart, long requestedStart, long retentionLoweredMs) {}
+      long openOffset,
+      long assumedStart,
+      long requestedStart,
+      long retentionLoweredMs,
+      boolean offline) {}
 
   /** Kafka Streams deletes the consumed records of such a topic twice a minute. */
   public static boolean isPurgedByStreams(String topic) {
@@ -87,7 +91,8 @@ public record LogSummary(
             state.epoch().openOffset(),
             log.checkpoint().assumedStart(),
             log.checkpoint().requestedStart(),
-            log.checkpoint().retentionLoweredMs()));
+            log.checkpoint().retentionLoweredMs(),
+            state.isOffline()));
   }
 
   private static List<RemoteSegment> remoteSegments(OpenLog log, LogState state) {

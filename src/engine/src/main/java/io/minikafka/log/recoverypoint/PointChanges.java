@@ -69,17 +69,16 @@ final class PointChanges {
   }
 
   /**
-   * The logs for the next index. A damaged one keeps its durable offset, in case recovery later
+   * The logs for the next index. An offline one keeps its durable offset, in case recovery later
    * forgets the damage.
    */
-  List<LogSummary> logsToIndex(List<Backup.Problem> reported) {
-    Set<String> damaged = partitionsOf(reported);
+  List<LogSummary> logsToIndex() {
     return logs.stream()
         .map(
             log ->
                 before
                     .partition(log.id())
-                    .filter(old -> old.durable() > log.durable() && damaged.contains(name(log)))
+                    .filter(old -> old.durable() > log.durable() && log.sinceOpen().offline())
                     .map(old -> log.withDurable(old.durable()))
                     .orElse(log))
         .toList();
@@ -115,7 +114,8 @@ final class PointChanges {
         losses.add(new Loss(log.id(), old.start(), log.start()));
       }
       long lostFrom = Math.max(old.start(), log.sinceOpen().openOffset());
-      if (!isKnown && lostFrom < old.durable()) {
+      // Corruption elsewhere in a log that takes appends does not explain a shorter end.
+      if (!log.sinceOpen().offline() && lostFrom < old.durable()) {
         losses.add(new Loss(log.id(), lostFrom, Math.max(old.end(), old.durable())));
       }
     }

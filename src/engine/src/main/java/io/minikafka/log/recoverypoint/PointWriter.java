@@ -145,7 +145,7 @@ final class PointWriter {
     events.addAll(brokerEvents(found, nowMs - timeMs - elapsedMs));
     append(
         new RecoveryPoint(taken.manifest(), found, taken.files()),
-        PointIndex.of(changes.logsToIndex(taken.problems()), taken, losses),
+        PointIndex.of(changes.logsToIndex(), taken, losses),
         events,
         elapsedMs);
     timeMs = nowMs;

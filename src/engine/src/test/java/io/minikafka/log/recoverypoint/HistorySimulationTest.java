@@ -66,6 +66,11 @@ class HistorySimulationTest {
         counts::toString);
   }
 
+  @Test
+  void otherCorruptionDoesNotHideALostEnd() throws IOException {
+    new HistoryWorld(428, Bug.NONE).run(STEPS);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "DAMAGE_UNREPORTED, a point restores other records",

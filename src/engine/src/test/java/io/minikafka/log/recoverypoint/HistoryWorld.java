@@ -281,9 +281,14 @@ final class HistoryWorld {
         switch (bug) {
           case DAMAGE_UNREPORTED ->
               new LogSummary.SinceOpen(
-                  Long.MAX_VALUE, 0, since.requestedStart(), since.retentionLoweredMs());
+                  Long.MAX_VALUE,
+                  0,
+                  since.requestedStart(),
+                  since.retentionLoweredMs(),
+                  since.offline());
           case DELETION_UNNOTICED ->
-              new LogSummary.SinceOpen(since.openOffset(), since.assumedStart(), 0, Long.MIN_VALUE);
+              new LogSummary.SinceOpen(
+                  since.openOffset(), since.assumedStart(), 0, Long.MIN_VALUE, since.offline());
           default -> since;
         });
   }

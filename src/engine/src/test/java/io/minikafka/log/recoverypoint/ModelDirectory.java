@@ -138,6 +138,6 @@ final class ModelDirectory {
         0,
         0,
         remote,
-        new LogSummary.SinceOpen(0, 0, 0, Long.MIN_VALUE));
+        new LogSummary.SinceOpen(0, 0, 0, Long.MIN_VALUE, false));
   }
 }

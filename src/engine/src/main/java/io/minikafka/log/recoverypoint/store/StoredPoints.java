@@ -112,7 +112,7 @@ public final class StoredPoints {
               remote == null
                   ? List.of()
                   : RemoteManifest.decode(path, remote).from(entry.start()).segments(),
-              new LogSummary.SinceOpen(entry.openOffset(), 0, 0, Long.MIN_VALUE)));
+              new LogSummary.SinceOpen(entry.openOffset(), 0, 0, Long.MIN_VALUE, false)));
     }
     return PointIndex.of(logs, point, List.of());
   }
