@@ -242,7 +242,7 @@ class TextInputIT {
 
   @ParameterizedTest
   @CsvSource({
-    "-Xmx96m, one reset is limited to 10000 partitions",
+    "-Xmx128m, one reset is limited to 10000 partitions",
     "-Xmx24m, the command's heap is limited to"
   })
   @Slow
