@@ -47,7 +47,9 @@ class JournalBypassIT {
     for (int i = 0; i < 3; i++) {
       cluster.addStorage().useDataDir(volume.root.resolve("node" + i)).start("--bootstrap");
     }
-    awaitNodes();
+    for (Node node : cluster.storage()) {
+      node.awaitOutput(" serves: ");
+    }
   }
 
   @AfterAll
@@ -116,18 +118,15 @@ class JournalBypassIT {
       for (Node node : cluster.storage()) {
         node.start();
       }
-      awaitNodes();
+      // Until a node has checked its copy, it cannot tell a recovery where the ledger ends.
+      for (Node node : cluster.storage()) {
+        node.awaitOutput("this node has all its data");
+      }
       assertThrows(CompletionException.class, writing::join);
     }
     try (StorageClient client = connect();
         LedgerReader in = client.ledgers().fence(ledger)) {
       assertHolds(in, confirmed.get());
-    }
-  }
-
-  private static void awaitNodes() throws Exception {
-    for (Node node : cluster.storage()) {
-      node.awaitOutput(" serves: ");
     }
   }
 
