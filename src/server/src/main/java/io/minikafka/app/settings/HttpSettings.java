@@ -16,7 +16,7 @@ public interface HttpSettings {
 
   /**
    * Time allowed to send a request, from connecting or from its first byte. On HTTP/1 it includes
-   * the first response byte, except for schema registry requests.
+   * the first response byte, except for schema registry requests and those that a standby forwards.
    */
   @WithDefault("10000")
   @Range(min = 1, max = DAY_MS)
