@@ -26,7 +26,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /** How this broker would serve as its cluster's leader, derived from its settings. */
 public record ClusterCandidate(
@@ -36,18 +35,6 @@ public record ClusterCandidate(
     BrokerProfile profile,
     SharedSettings shared) {
 
-  /**
-   * The settings with which one broker could expose, delete or misplace the cluster's data. New
-   * security settings are included by their prefix; durations and the files for the key server are
-   * each broker's own matter.
-   */
-  private static final Pattern SHARED =
-      Pattern.compile(
-          "minikafka\\.(security\\.(?!oauth-.*-file|.*-ms$).*"
-              + "|tls\\.(cert|client-ca)-file|console\\.(enabled|read-only)|kafka\\.enabled"
-              + "|log\\.retention-.*|group\\..*offsets-retention.*|delete-topic-enable"
-              + "|cluster\\.(replicas|ledgers-path)|bucket\\.(url|history-ms))");
-
   private static final Set<String> LISTS =
       Set.of("minikafka.security.super-users", "minikafka.security.oauth-audience");
 
@@ -56,8 +43,9 @@ public record ClusterCandidate(
     KafkaSecurity kafka = kafkaEnv.security();
     Listeners listeners = new Listeners(settings, kafka);
     Map<String, String> shared = new TreeMap<>();
+    List<String> names = ClusterMode.sharedSettings();
     for (ChangedSetting setting : changed) {
-      if (SHARED.matcher(setting.key()).matches()
+      if (names.contains(setting.key())
           && !comparable(setting).equals(setting.byDefault())) {
         shared.put(setting.key(), comparable(setting));
       }

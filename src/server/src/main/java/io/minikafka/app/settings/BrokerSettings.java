@@ -17,6 +17,7 @@ import java.util.Optional;
 @ConfigMapping(prefix = "minikafka")
 public interface BrokerSettings {
   /** Directory for all broker data. Created if missing and locked while the broker runs. */
+  @Local
   @WithDefault("minikafka-data")
   Path dataDir();
 
@@ -24,10 +25,12 @@ public interface BrokerSettings {
    * Bind address of both ports. {@code 0.0.0.0} and {@code ::} both mean all IPv4 and IPv6
    * addresses.
    */
+  @Local
   @WithDefault("0.0.0.0")
   String host();
 
   /** Data port. 0 picks a free port. */
+  @Local
   @WithDefault("9092")
   @Range(min = 0, max = 65_535)
   int port();
@@ -36,19 +39,23 @@ public interface BrokerSettings {
    * Host returned in metadata. With a wildcard address, Kafka clients get the local address of
    * their connection, and native clients the machine's host name.
    */
+  @Local
   @WithDefault("${minikafka.host}")
   String advertisedHost();
 
   /** Port returned in metadata, for use behind NAT or a Service. 0 uses the data port. */
+  @Local
   @WithDefault("0")
   @Range(min = 0, max = 65_535)
   int advertisedPort();
 
   /** Name of the listener that {@code minikafka.host} and {@code minikafka.port} describe. */
+  @Local
   @WithDefault(ListenerConfig.DEFAULT_NAME)
   String listenerName();
 
   /** Further [listeners](../operate/listeners.md#listeners): {@code NAME://HOST:PORT,...}. */
+  @Local
   @WithDefault("")
   Optional<String> listeners();
 
@@ -56,6 +63,7 @@ public interface BrokerSettings {
    * Advertised addresses of the listeners in {@code minikafka.listeners}, as {@code
    * NAME://HOST:PORT,...}.
    */
+  @Local
   @WithDefault("")
   Optional<String> advertisedListeners();
 
@@ -63,24 +71,29 @@ public interface BrokerSettings {
    * Security protocol of each listener, as {@code NAME:PROTOCOL,...}. The protocols are PLAINTEXT,
    * SSL, SASL_PLAINTEXT and SASL_SSL.
    */
+  @Local
   @WithDefault("")
   Optional<String> listenerProtocols();
 
   /** Topics to create at startup if missing: {@code orders:3:retention.ms=7d,events}. */
+  @Local
   @WithDefault("")
   Optional<String> topics();
 
   /** Whether topics can be deleted, through any protocol. */
+  @Shared
   @WithDefault("true")
   @WithConverter(TrueOrFalse.class)
   @KafkaProperty("delete.topic.enable")
   boolean deleteTopicEnable();
 
   /** Cluster name reported to clients. It also separates clusters on shared storage nodes. */
+  @Local
   @WithDefault("minikafka")
   String clusterId();
 
   /** Node ID reported to clients. */
+  @Local
   @WithDefault("1")
   @Range(min = 0, max = Integer.MAX_VALUE)
   int nodeId();
@@ -89,6 +102,7 @@ public interface BrokerSettings {
    * Name of this pod in its StatefulSet. Outside cluster mode, only pod 0 starts, so that scaling
    * cannot split the log. Leave it empty to run independent brokers.
    */
+  @Local
   @WithDefault("")
   Optional<String> statefulsetPod();
 

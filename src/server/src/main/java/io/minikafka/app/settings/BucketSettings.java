@@ -13,6 +13,7 @@ public interface BucketSettings {
    * An S3-compatible bucket, as {@code s3://NAME/PREFIX} ({@code --bucket}). The endpoint, region
    * and keys come from the {@code AWS_*} variables.
    */
+  @Shared
   @WithDefault("")
   Optional<String> url();
 
@@ -20,11 +21,13 @@ public interface BucketSettings {
    * Restore the bucket's recovery point at startup if the data directory is empty. A cluster on a
    * bucket restores if the prefix has no cluster yet. Not with storage nodes.
    */
+  @Local
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   boolean restore();
 
   /** Let that restore continue if the recovery point lacks records. Set it for one start only. */
+  @Local
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   boolean restoreAcceptLoss();
@@ -33,11 +36,13 @@ public interface BucketSettings {
    * Stop serving clients while another data directory owns the prefix. Set it for a broker without
    * a persistent volume. Not for a cluster.
    */
+  @Local
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   boolean requireOwnership();
 
   /** Time between recovery points, and so about the writes that a lost disk loses. */
+  @Local
   @WithDefault("60000")
   @Range(min = 100, max = 600_000)
   long recoveryPointIntervalMs();
@@ -46,16 +51,19 @@ public interface BucketSettings {
    * How long earlier recovery points are kept, in the broker's running time. With 0, mistakes
    * cannot be undone.
    */
+  @Shared
   @WithDefault("604800000")
   @Range(min = 0, max = 366 * DAY_MS)
   long historyMs();
 
   /** How long unused objects are kept. Allow at least twice the time that a restore takes. */
+  @Local
   @WithDefault("3600000")
   @Range(min = 1_000, max = 30 * DAY_MS)
   long deleteDelayMs();
 
   /** Local disk space for downloaded data. The cache never exceeds a quarter of the volume. */
+  @Local
   @WithDefault("4294967296")
   @Range(min = 32 * MIB)
   long cacheBytes();

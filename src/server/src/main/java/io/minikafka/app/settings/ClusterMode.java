@@ -1,5 +1,6 @@
 package io.minikafka.app.settings;
 
+import java.util.List;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,14 @@ public final class ClusterMode {
   static final String BUCKET_URL = "minikafka.bucket.url";
 
   private ClusterMode() {}
+
+  /** The names of the settings that a cluster's brokers must agree on. */
+  public static List<String> sharedSettings() {
+    return Setting.ALL.values().stream()
+        .filter(setting -> setting.method().isAnnotationPresent(Shared.class))
+        .map(Setting::name)
+        .toList();
+  }
 
   public static boolean isOnBucket(BrokerSettings settings) {
     return isBucket(settings.cluster().peers().orElse(""));

@@ -12,10 +12,12 @@ public interface ClusterSettings {
    * The first three storage nodes, as {@code HOST[:PORT],...}, or a bucket, as {@code
    * s3://NAME/PREFIX} ({@code --cluster}). Turns cluster mode on.
    */
+  @Local
   @WithDefault("")
   Optional<String> peers();
 
   /** Copies of new data. Needs one more storage node than its value. */
+  @Shared
   @WithDefault("2")
   @Range(min = 2, max = 5)
   int replicas();
@@ -24,6 +26,7 @@ public interface ClusterSettings {
    * On a bucket, the average time between the log's PUT requests under load. A lower value
    * acknowledges sooner and costs more.
    */
+  @Local
   @WithDefault("250")
   @Range(min = 10, max = 2_000)
   long writeIntervalMs();
@@ -33,6 +36,7 @@ public interface ClusterSettings {
    * has one third to confirm a write. A broker exits if its cache disk hangs for three times as
    * long. On a bucket the default is 8000, and the lease is three quarters of it.
    */
+  @Local
   @WithDefault("3000")
   @Range(min = 1_500, max = 120_000)
   int sessionTimeoutMs();
@@ -41,11 +45,13 @@ public interface ClusterSettings {
    * Raise it on every broker together with a change of the [settings that brokers
    * share](../operate/cluster.md#change-settings).
    */
+  @Local
   @WithDefault("0")
   @Range(min = 0, max = Integer.MAX_VALUE)
   int settingsVersion();
 
   /** How long a starting broker waits for the storage nodes. */
+  @Local
   @WithDefault("60000")
   @Range(min = 0, max = DAY_MS)
   long connectTimeoutMs();
@@ -54,14 +60,17 @@ public interface ClusterSettings {
    * This broker's own HTTP port, as {@code HOST:PORT}, at which standbys reach it. They use its
    * host for the data ports too. Default: its listen address or IP address.
    */
+  @Local
   @WithDefault("")
   Optional<String> adminAddress();
 
   /** BookKeeper's root in ZooKeeper. */
+  @Shared
   @WithDefault("/ledgers")
   String ledgersPath();
 
   /** Size above which archived segments are evicted from the data directory. */
+  @Local
   @WithDefault("4294967296")
   @Range(min = MIB)
   long cacheBytes();
@@ -70,11 +79,13 @@ public interface ClusterSettings {
    * Total size above which the largest active segments are rolled. A takeover scans them. On a
    * bucket the default is 256 MiB.
    */
+  @Local
   @WithDefault("536870912")
   @Range(min = MIB)
   long activeBytes();
 
   /** Written bytes after which a snapshot is taken. On a bucket the default is 256 MiB. */
+  @Local
   @WithDefault("1073741824")
   @Range(min = MIB)
   long snapshotBytes();
@@ -84,32 +95,39 @@ public interface ClusterSettings {
    * little](../internals/cluster.md#cluster-snapshots) waits for up to 24 intervals, and at most
    * six hours.
    */
+  @Local
   @WithDefault("900000")
   @Range(min = 1_000, max = DAY_MS)
   long snapshotIntervalMs();
 
   /** How long replaced ledgers are kept for standbys that still read them. */
+  @Local
   @WithDefault("300000")
   @Range(min = 0, max = DAY_MS)
   long deleteDelayMs();
 
   /** PEM certificate chain or store for mutual TLS with the storage nodes. */
+  @Local
   @WithDefault("")
   Optional<String> tlsCertFile();
 
   /** The unencrypted PEM key of the certificate in {@code minikafka.cluster.tls-cert-file}. */
+  @Local
   @WithDefault("")
   Optional<String> tlsKeyFile();
 
   /** File with the password of the store in {@code minikafka.cluster.tls-cert-file}. */
+  @Local
   @WithDefault("")
   Optional<String> tlsPasswordFile();
 
   /** PEM file or store with the CAs of the storage nodes. */
+  @Local
   @WithDefault("")
   Optional<String> tlsCaFile();
 
   /** File with the password of the store in {@code minikafka.cluster.tls-ca-file}. */
+  @Local
   @WithDefault("")
   Optional<String> tlsCaPasswordFile();
 }

@@ -11,18 +11,21 @@ import java.util.Optional;
 /** Consumer group limits and timers, {@code minikafka.group.*}. */
 public interface GroupSettings {
   /** Groups with members or committed offsets. */
+  @Local
   @WithDefault("10000")
   @Range(min = 1, max = 10_000_000)
   @KafkaProperty({})
   int maxGroups();
 
   /** Members per group. */
+  @Local
   @WithDefault("1000")
   @Range(min = 1, max = 1_000_000)
   @KafkaProperty({"group.max.size", "group.consumer.max.size"})
   int maxMembers();
 
   /** Subscribed topics per member. */
+  @Local
   @WithDefault("1000")
   @Range(min = 1, max = 1_000_000)
   @KafkaProperty({})
@@ -32,36 +35,42 @@ public interface GroupSettings {
    * Heap for all group state. New groups [stop at three quarters](../develop/groups.md#limits). 0
    * uses the groups' whole share of the heap. Capped by memory.
    */
+  @Local
   @WithDefault("0")
   @Range(min = 64 * KIB, or = 0)
   @KafkaProperty({})
   long maxBytes();
 
   /** Metadata per committed offset. */
+  @Local
   @WithDefault("4096")
   @Range(min = 0, max = 64 * KIB)
   @KafkaProperty("offset.metadata.max.bytes")
   int maxMetadataBytes();
 
   /** Shortest session or rebalance timeout. Must not exceed the maximum. */
+  @Local
   @WithDefault("100")
   @Range(min = 10, max = DAY_MS)
   @KafkaProperty("group.min.session.timeout.ms")
   int minSessionMs();
 
   /** Longest session or rebalance timeout. */
+  @Local
   @WithDefault("1800000")
   @Range(min = 10, max = DAY_MS)
   @KafkaProperty("group.max.session.timeout.ms")
   int maxSessionMs();
 
   /** Joins within this window share one rebalance. 0 rebalances on every join. */
+  @Local
   @WithDefault("50")
   @Range(min = 0, max = 60_000)
   @KafkaProperty("group.initial.rebalance.delay.ms")
   int joinWindowMs();
 
   /** Time an empty group keeps its offsets at least. */
+  @Shared
   @WithDefault("604800000")
   @Range(min = 0)
   @KafkaProperty("offsets.retention.minutes")
@@ -71,12 +80,14 @@ public interface GroupSettings {
    * Whether offsets always [expire](../develop/groups.md#committed-offsets) after that time, as in
    * Kafka.
    */
+  @Shared
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   @KafkaProperty({})
   boolean strictOffsetsRetention();
 
   /** Interval between checks for expired offsets. */
+  @Local
   @WithDefault("600000")
   @Range(min = 10, max = DAY_MS)
   @KafkaProperty("offsets.retention.check.interval.ms")
@@ -86,12 +97,14 @@ public interface GroupSettings {
    * Segment size of {@code __consumer_offsets}. Larger segments leave more uncompacted data to read
    * at startup.
    */
+  @Local
   @WithDefault("4194304")
   @RangeOf(SettingKey.SEGMENT_BYTES)
   @KafkaProperty("offsets.topic.segment.bytes")
   int offsetsSegmentBytes();
 
   /** Rebalances kept in each group's history. */
+  @Local
   @WithDefault("20")
   @Range(min = 0, max = 10_000)
   @KafkaProperty({})
@@ -101,6 +114,7 @@ public interface GroupSettings {
    * Defaults of [group configs](../develop/groups.md#group-configs) for all groups, for example
    * {@code share.delivery.count.limit=10,share.auto.offset.reset=earliest}.
    */
+  @Shared
   @WithDefault("")
   @KafkaProperty({})
   Optional<String> defaults();
@@ -109,11 +123,13 @@ public interface GroupSettings {
    * What the name of a [dead-letter topic](../develop/queues.md#dead-letters) must start with.
    * Empty allows any name.
    */
+  @Local
   @WithDefault("dlq.")
   @KafkaProperty("errors.deadletterqueue.topic.name.prefix")
   Optional<String> deadLetterPrefix();
 
   /** Whether a missing dead-letter topic is created, with one partition, for its first letter. */
+  @Local
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   @KafkaProperty("errors.deadletterqueue.auto.create.topics.enable")

@@ -10,6 +10,7 @@ public interface HttpSettings {
    * Open connections, capped at 1/16 of the open-file limit. At the limit, a new connection
    * replaces an idle one. Streams may use three quarters.
    */
+  @Local
   @WithDefault("256")
   @Range(min = 4, max = 1_000_000)
   int maxConnections();
@@ -18,6 +19,7 @@ public interface HttpSettings {
    * Time allowed to send a request, from connecting or from its first byte. On HTTP/1 it includes
    * the first response byte, except for schema registry requests and those that a standby forwards.
    */
+  @Local
   @WithDefault("10000")
   @Range(min = 1, max = DAY_MS)
   long requestTimeoutMs();
@@ -26,11 +28,13 @@ public interface HttpSettings {
    * Closes a connection without requests. Open streams count as requests; pings do not. 0 disables
    * it.
    */
+  @Local
   @WithDefault("600000")
   @Range(min = 1, max = DAY_MS, or = 0)
   long idleTimeoutMs();
 
   /** Closes a client that stops reading a response. */
+  @Local
   @WithDefault("30000")
   @Range(min = 1, max = DAY_MS)
   long sendTimeoutMs();

@@ -9,18 +9,22 @@ public interface SchemaRegistrySettings {
    * An [outside registry](../develop/schemas.md#use-an-outside-registry) to use instead of the
    * built-in one.
    */
+  @Local
   @WithDefault("")
   Optional<String> url();
 
   /** User for Basic authentication. */
+  @Local
   @WithDefault("")
   Optional<String> user();
 
   /** File with the password of {@code minikafka.schema-registry.user}. */
+  @Local
   @WithDefault("")
   Optional<String> passwordFile();
 
   /** Limit for each request. */
+  @Local
   @WithDefault("3000")
   @Range(min = 100, max = 60_000)
   int timeoutMs();

@@ -14,6 +14,7 @@ public interface StorageSettings {
    * Bytes awaiting fsync at which the broker stops reading from producers. Flush policy {@code
    * none} is exempt.
    */
+  @Local
   @WithDefault("268435456")
   @Range(min = MIB)
   long unflushedBytes();
@@ -22,21 +23,25 @@ public interface StorageSettings {
    * Size limit of the [shared journal](../internals/design.md#shared-journal), capped at a
    * sixteenth of the volume. A smaller one needs more background fsyncs. 0 disables it.
    */
+  @Local
   @WithDefault("268435456")
   @Range(min = 0)
   long journalBytes();
 
   /** Flush threads. Each fsyncs the journal or one log at a time. */
+  @Local
   @WithDefault("4")
   @Range(min = 1, max = 64)
   int forcers();
 
   /** Time after which written data is fsynced under any flush policy. */
+  @Local
   @WithDefault("30000")
   @Range(min = 10, max = DAY_MS)
   long dirtyForceIntervalMs();
 
   /** Interval between checks for segments to roll, delete or compact. */
+  @Local
   @WithDefault("30000")
   @Range(min = 10, max = DAY_MS)
   @KafkaProperty("log.retention.check.interval.ms")
@@ -46,17 +51,20 @@ public interface StorageSettings {
    * Idle time after which a partition forgets an idempotent producer. The producer can continue,
    * but retries of its earlier batches are no longer recognized.
    */
+  @Local
   @WithDefault("86400000")
   @Range(min = 10, max = 30 * DAY_MS)
   @KafkaProperty("producer.id.expiration.ms")
   long producerIdExpirationMs();
 
   /** Delay before an idle partition is checkpointed. Lower values shorten recovery. */
+  @Local
   @WithDefault("1000")
   @Range(min = 10, max = DAY_MS)
   long checkpointIntervalMs();
 
   /** Sealed segments kept open for reading. */
+  @Local
   @WithDefault("512")
   @Range(min = 8, max = 1_000_000)
   int openSealedSegments();
@@ -65,6 +73,7 @@ public interface StorageSettings {
    * Size limit of {@code quarantine/}. Beyond it, torn tails are truncated without a copy and
    * repairs are rejected.
    */
+  @Local
   @WithDefault("1073741824")
   @Range(min = 0, max = 1L << 50)
   long quarantineBytes();
@@ -73,6 +82,7 @@ public interface StorageSettings {
    * Free space below which produce requests fail with DISK_FULL, so that commits, admin calls and
    * restarts keep working. -1 reserves an eighth of the volume, up to 256 MiB; 0 reserves nothing.
    */
+  @Local
   @WithDefault("-1")
   @Range(min = 0, or = -1)
   long reservedDiskBytes();
@@ -81,11 +91,13 @@ public interface StorageSettings {
    * Size limit of compaction's key map, at 32 bytes per key. Logs with more keys need several
    * passes. Capped by memory.
    */
+  @Local
   @WithDefault("67108864")
   @Range(min = KIB, max = 16 * GIB)
   long compactionMemoryBytes();
 
   /** I/O rate limit of compaction. 0 is unlimited. */
+  @Local
   @WithDefault("0")
   @Range(min = 64 * KIB, or = 0)
   long compactionBytesPerSecond();
@@ -94,16 +106,19 @@ public interface StorageSettings {
    * Pause between passes of the [background scrub](../operate/monitoring.md#background-scrub). 0
    * disables it.
    */
+  @Local
   @WithDefault("604800000")
   @Range(min = 300_000, or = 0)
   long scrubIntervalMs();
 
   /** Read rate limit of the background scrub. */
+  @Local
   @WithDefault("4194304")
   @Range(min = 64 * KIB)
   long scrubBytesPerSecond();
 
   /** Read rate limit of each {@code log verify}; two may run at once. 0 is unlimited. */
+  @Local
   @WithDefault("67108864")
   @Range(min = 64 * KIB, or = 0)
   long verifyBytesPerSecond();
@@ -112,6 +127,7 @@ public interface StorageSettings {
    * Heap for indexes, half for active and half for sealed segments (at least 1 KiB per written
    * partition). At the limit, indexes become sparser. Capped by memory.
    */
+  @Local
   @WithDefault("67108864")
   @Range(min = MIB)
   long indexCacheBytes();
@@ -120,16 +136,19 @@ public interface StorageSettings {
    * Recently used bytes assumed to be in the page cache and read on event loops; workers read the
    * rest. Too high a value can block event loops. 0 uses half of the non-heap memory.
    */
+  @Local
   @WithDefault("0")
   @Range(min = MIB, or = 0)
   long hotBytes();
 
   /** Threads for other blocking I/O, such as cold reads and deletion. */
+  @Local
   @WithDefault("16")
   @Range(min = 1, max = 1024)
   int workers();
 
   /** Partitions recovered in parallel at startup. */
+  @Local
   @WithDefault("4")
   @Range(min = 1, max = 1024)
   int parallelRecoveries();
@@ -138,6 +157,7 @@ public interface StorageSettings {
    * Starts without topics if the catalog is missing, and moves their directories to {@code
    * set-aside/}. Use it for one start only.
    */
+  @Local
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   boolean acceptMissingCatalog();

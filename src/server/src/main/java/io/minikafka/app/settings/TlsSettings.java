@@ -6,14 +6,17 @@ import java.util.Optional;
 /** TLS on both ports, {@code minikafka.tls.*}. */
 public interface TlsSettings {
   /** PEM certificate chain, or a PKCS #12 or JKS store. Turns TLS on. Reloaded when it changes. */
+  @Shared
   @WithDefault("")
   Optional<String> certFile();
 
   /** The unencrypted PEM key of the certificate in {@code minikafka.tls.cert-file}. */
+  @Local
   @WithDefault("")
   Optional<String> keyFile();
 
   /** File with the password of the store in {@code minikafka.tls.cert-file}. */
+  @Local
   @WithDefault("")
   Optional<String> passwordFile();
 
@@ -21,10 +24,12 @@ public interface TlsSettings {
    * PEM file or store with the CAs whose client certificates authenticate a client. Needs {@code
    * security.enabled}.
    */
+  @Shared
   @WithDefault("")
   Optional<String> clientCaFile();
 
   /** File with the password of the store in {@code minikafka.tls.client-ca-file}. */
+  @Local
   @WithDefault("")
   Optional<String> clientCaPasswordFile();
 }

@@ -76,6 +76,16 @@ class SettingsTableTest {
     }
   }
 
+  @Test
+  void everySettingIsSharedOrLocal() {
+    for (Setting setting : Setting.ALL.values()) {
+      assertTrue(
+          setting.method().isAnnotationPresent(Shared.class)
+              != setting.method().isAnnotationPresent(Local.class),
+          setting.name() + " needs either @Shared or @Local");
+    }
+  }
+
   /** The rows of each group, by their position in its source file. */
   private static Map<String, SortedMap<Integer, String>> rowsByPrefix() throws IOException {
     Map<String, SortedMap<Integer, String>> groups = new HashMap<>();
