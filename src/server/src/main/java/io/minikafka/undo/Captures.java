@@ -3,6 +3,7 @@ package io.minikafka.undo;
 import io.minikafka.Timers;
 import io.minikafka.log.backup.LogSummary;
 import io.minikafka.partition.PartitionSettings;
+import io.minikafka.partition.Retention;
 import io.minikafka.result.Futures;
 import io.minikafka.text.Listing;
 import io.minikafka.topic.Topic;
@@ -119,8 +120,8 @@ final class Captures {
             .filter(topic -> !topic.isInternal() && topic.endOffsets() > 0)
             .filter(
                 topic ->
-                    RetentionRules.keepsLess(
-                        topic.settings().store(), changed.apply(topic).store()))
+                    Retention.of(changed.apply(topic).store())
+                        .isLowerThan(Retention.of(topic.settings().store())))
             .map(Topic::name)
             .toList();
     return affected.isEmpty()

@@ -3,6 +3,7 @@ package io.minikafka.undo;
 import io.minikafka.broker.topics.TopicHistory.SuspendedSetting;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.Retention;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.topic.SettingKey;
@@ -13,18 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Decides which settings endanger records. */
+/** Decides which settings endanger a restored topic's records. */
 final class RetentionRules {
   /** Restored records last at least this long, or half of their topic's retention. */
   private static final long GRACE_MS = TimeUnit.HOURS.toMillis(1);
 
   private RetentionRules() {}
-
-  static boolean keepsLess(StoreSettings before, StoreSettings after) {
-    return limitMs(after) < limitMs(before)
-        || limitBytes(after) < limitBytes(before)
-        || startsCompacting(before, after);
-  }
 
   /**
    * The overrides that keep a restored topic from losing its records again. May block.
@@ -41,14 +36,25 @@ final class RetentionRules {
       throws IOException {
     Map<SettingKey, String> overrides = new EnumMap<>(SettingKey.class);
     StoreSettings applied = now;
-    if (startsCompacting(then, now)) {
+    Retention before = Retention.of(then);
+    if (Retention.of(now).loweredConfigs(before).contains(SettingKey.CLEANUP_POLICY.key())) {
       overrides.put(SettingKey.CLEANUP_POLICY, then.cleanup().policy().text());
       applied = now.withCleanup(then.cleanup());
     }
-    boolean byTime = limitMs(applied) < limitMs(then);
-    boolean bySize = limitBytes(applied) < limitBytes(then);
+    Retention after = Retention.of(applied);
+    List<String> lowered = after.loweredConfigs(before);
+    if (lowered.contains(SettingKey.DELETE_RETENTION_MS.key())) {
+      overrides.put(SettingKey.DELETE_RETENTION_MS, Long.toString(before.deleteRetentionMs()));
+    }
+    if (lowered.contains(SettingKey.MIN_COMPACTION_LAG_MS.key())) {
+      // A topic's minimum lag may not exceed its maximum.
+      long lagMs = Math.min(before.minCompactionLagMs(), now.cleanup().maxLagMs());
+      overrides.put(SettingKey.MIN_COMPACTION_LAG_MS, Long.toString(lagMs));
+    }
+    boolean byTime = lowered.contains(SettingKey.RETENTION_MS.key());
+    boolean bySize = lowered.contains(SettingKey.RETENTION_BYTES.key());
     for (Partition partition : partitions) {
-      byTime = byTime || expiresSoon(partition, limitMs(applied), nowMs);
+      byTime = byTime || expiresSoon(partition, after.ms(), nowMs);
       bySize = bySize || exceeds(partition, applied);
     }
     if (byTime) {
@@ -77,24 +83,8 @@ final class RetentionRules {
    * A log is usually above its limit by up to a segment, and a remote one can be an eighth of it.
    */
   private static boolean exceeds(Partition partition, StoreSettings settings) {
-    long limit = limitBytes(settings);
+    long limit = Retention.of(settings).bytes();
     long bytes = partition.maintenance().stats().map(LogStats::bytes).orElse(0L);
     return bytes - limit > Math.max(settings.segmentBytes(), limit / 8);
-  }
-
-  private static boolean startsCompacting(StoreSettings before, StoreSettings after) {
-    return after.cleanup().compacts() && !before.cleanup().compacts();
-  }
-
-  private static long limitMs(StoreSettings settings) {
-    return limit(settings, settings.retentionMs());
-  }
-
-  private static long limitBytes(StoreSettings settings) {
-    return limit(settings, settings.retentionBytes());
-  }
-
-  private static long limit(StoreSettings settings, long value) {
-    return settings.cleanup().deletes() && value >= 0 ? value : Long.MAX_VALUE;
   }
 }

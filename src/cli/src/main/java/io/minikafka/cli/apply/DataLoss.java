@@ -1,7 +1,8 @@
 package io.minikafka.cli.apply;
 
+import io.minikafka.partition.CleanupPolicy;
+import io.minikafka.partition.Retention;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -10,28 +11,15 @@ final class DataLoss {
   private static final String POLICY = "cleanup.policy";
   private static final String PROTECTION = "deletion.protection.enable";
 
-  /** What each cleanup policy promises to keep. Other configs only change when or where it runs. */
-  private static final Map<String, List<String>> LIMITS =
-      Map.of(
-          "delete", List.of("retention.ms", "retention.bytes"),
-          "compact", List.of("delete.retention.ms", "min.compaction.lag.ms"));
-
   private DataLoss() {}
 
   /** Compares effective values, so a default counts like a config of the topic. */
   static List<String> between(Configs before, Configs after) {
     Set<String> keys = new TreeSet<>();
-    LIMITS.forEach(
-        (policy, limits) -> {
-          if (after.get(POLICY).contains(policy)) {
-            if (!before.get(POLICY).contains(policy)) {
-              keys.add(POLICY);
-            }
-            limits.stream()
-                .filter(key -> limit(after, key) < limit(before, key))
-                .forEach(keys::add);
-          }
-        });
+    for (String key : retention(after).loweredConfigs(retention(before))) {
+      // A limit that had no effect before is lowered by the new policy, whatever its value was.
+      keys.add(key.startsWith("retention.") && !policy(before).deletes() ? POLICY : key);
+    }
     // An explicit false is a decision; an omission may be an outdated file.
     if (before.get(PROTECTION).equals("true") && !after.own().containsKey(PROTECTION)) {
       keys.add(PROTECTION);
@@ -39,8 +27,16 @@ final class DataLoss {
     return keys.stream().map(key -> before.changeTo(after, key)).toList();
   }
 
-  private static long limit(Configs configs, String key) {
-    long value = Long.parseLong(configs.get(key));
-    return value < 0 ? Long.MAX_VALUE : value;
+  private static CleanupPolicy policy(Configs configs) {
+    return CleanupPolicy.of(configs.get(POLICY)).orElseThrow();
+  }
+
+  private static Retention retention(Configs configs) {
+    return Retention.of(
+        policy(configs),
+        Long.parseLong(configs.get("retention.ms")),
+        Long.parseLong(configs.get("retention.bytes")),
+        Long.parseLong(configs.get("delete.retention.ms")),
+        Long.parseLong(configs.get("min.compaction.lag.ms")));
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.cli.bucket;
 
 import io.minikafka.admin.v1.BucketServiceAcceptLossRequest;
+import io.minikafka.cli.command.ConfirmedCommand;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.group.share.ShareResponse.Outcome;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class BucketAcceptLossCommand extends ConfirmedCommand {
   }
 
   @Override
-  Outcome send(boolean validateOnly) throws IOException {
+  protected Outcome send(boolean validateOnly) throws IOException {
     var request = BucketServiceAcceptLossRequest.newBuilder().setValidateOnly(validateOnly).build();
     List<String> losses = admin.bucket(stub -> stub.acceptLoss(request)).getLossesList();
     String verb = validateOnly ? "would accept: " : "accepted: ";

@@ -3,6 +3,7 @@ package io.minikafka.cli.bucket;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.BucketServiceClaimRequest;
 import io.minikafka.admin.v1.BucketServiceClaimResponse;
+import io.minikafka.cli.command.ConfirmedCommand;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.group.share.ShareResponse.Outcome;
@@ -30,7 +31,7 @@ final class BucketClaimCommand extends ConfirmedCommand {
   }
 
   @Override
-  Outcome send(boolean validateOnly) throws IOException {
+  protected Outcome send(boolean validateOnly) throws IOException {
     var request = BucketServiceClaimRequest.newBuilder().setValidateOnly(validateOnly).build();
     BucketServiceClaimResponse claim = admin.bucket(stub -> stub.claim(request));
     JsonObject json =

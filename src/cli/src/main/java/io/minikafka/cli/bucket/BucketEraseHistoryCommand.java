@@ -2,6 +2,7 @@ package io.minikafka.cli.bucket;
 
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.BucketServiceEraseHistoryRequest;
+import io.minikafka.cli.command.ConfirmedCommand;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.group.share.ShareResponse.Outcome;
@@ -27,7 +28,7 @@ final class BucketEraseHistoryCommand extends ConfirmedCommand {
   }
 
   @Override
-  Outcome send(boolean validateOnly) throws IOException {
+  protected Outcome send(boolean validateOnly) throws IOException {
     var request =
         BucketServiceEraseHistoryRequest.newBuilder().setValidateOnly(validateOnly).build();
     var erased = admin.bucket(stub -> stub.eraseHistory(request));

@@ -28,9 +28,10 @@ public final class ConsentOption {
     } catch (IOException e) {
       throw new IOException("no changes made: " + e.getMessage(), e);
     }
-    if (yes) {
-      return true;
-    }
+    return yes || ask(spec, question);
+  }
+
+  static boolean ask(CommandSpec spec, String question) {
     Console console =
         Optional.ofNullable(System.console())
             .filter(Console::isTerminal)

@@ -25,6 +25,7 @@ class DataLossTest {
       '' | cleanup.policy=compact | true
       cleanup.policy=compact | '' | true
       cleanup.policy= | '' | true
+      cleanup.policy=compact | retention.ms=-1 | false
       cleanup.policy=compact,delete | cleanup.policy=delete,compact | false
       cleanup.policy=compact,delete | cleanup.policy=compact | false
       cleanup.policy=compact | cleanup.policy=compact retention.ms=1 | false

@@ -5,7 +5,7 @@ import io.minikafka.log.remote.RemoteManifest;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.partition.StoreSettings;
+import io.minikafka.partition.Retention;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -25,31 +25,6 @@ public record LogSummary(
     long lastAppendMs,
     List<RemoteSegment> remote,
     SinceOpen sinceOpen) {
-
-  /** The limits are {@code Long.MAX_VALUE} where there is none. */
-  public record Retention(long ms, long bytes, boolean compacts) {
-    public static final Retention UNLIMITED = new Retention(Long.MAX_VALUE, Long.MAX_VALUE, false);
-
-    public static Retention of(StoreSettings settings) {
-      boolean deletes = settings.cleanup().deletes();
-      return new Retention(
-          deletes && settings.retentionMs() >= 0 ? settings.retentionMs() : Long.MAX_VALUE,
-          deletes && settings.retentionBytes() >= 0 ? settings.retentionBytes() : Long.MAX_VALUE,
-          settings.cleanup().compacts());
-    }
-
-    public boolean limitsBytes() {
-      return bytes != Long.MAX_VALUE;
-    }
-
-    public boolean hasExpired(long appendMs, long nowMs) {
-      return ms != Long.MAX_VALUE && appendMs < nowMs - ms;
-    }
-
-    public boolean isLowerThan(Retention other) {
-      return ms < other.ms || bytes < other.bytes || (compacts && !other.compacts);
-    }
-  }
 
   /**
    * What only this process knows about the log.

@@ -1,7 +1,6 @@
 package io.minikafka.log.recoverypoint;
 
 import io.minikafka.PartitionId;
-import io.minikafka.log.backup.LogSummary;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.log.recoverypoint.store.HistoryEntry.Event;
 import io.minikafka.log.recoverypoint.store.HistoryEntry.Kind;
@@ -10,6 +9,7 @@ import io.minikafka.log.recoverypoint.store.PointIndex;
 import io.minikafka.log.recoverypoint.store.PointIndex.Partition;
 import io.minikafka.log.recoverypoint.store.PointIndex.Topic;
 import io.minikafka.log.remote.RemoteSegment;
+import io.minikafka.partition.Retention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +117,7 @@ final class HistoryRules {
   }
 
   /** Equal for segments that expire at similar ages; 0 if they outlive the default history. */
-  static int lifetimeClass(LogSummary.Retention retention) {
+  static int lifetimeClass(Retention retention) {
     if (retention.limitsBytes()) {
       return -1;
     }

@@ -19,6 +19,7 @@ import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.log.recoverypoint.store.PointHistory;
 import io.minikafka.log.recoverypoint.store.PointIndex;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.Retention;
 import io.minikafka.partition.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -266,12 +267,12 @@ final class HistoryWorld {
 
   private LogSummary withBug(LogSummary log) {
     LogSummary.SinceOpen since = log.sinceOpen();
-    LogSummary.Retention retention = log.retention();
+    Retention retention = log.retention();
     return new LogSummary(
         log.id(),
         log.topic(),
         bug == Bug.EXPIRES_EARLY
-            ? new LogSummary.Retention(Math.min(retention.ms(), HOUR), retention.bytes(), false)
+            ? new Retention(Math.min(retention.ms(), HOUR), retention.bytes(), false)
             : retention,
         log.start(),
         log.durable(),

@@ -10,6 +10,7 @@ import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.remote.ObjectRange;
 import io.minikafka.log.remote.RemoteSegment;
+import io.minikafka.partition.Retention;
 import io.minikafka.result.Result;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;
@@ -132,7 +133,7 @@ final class ModelDirectory {
     return new LogSummary(
         new PartitionId(new UUID(1, 1), 0),
         "t",
-        LogSummary.Retention.UNLIMITED,
+        Retention.UNLIMITED,
         0,
         0,
         0,

@@ -2,10 +2,10 @@ package io.minikafka.log.recoverypoint.store;
 
 import io.minikafka.PartitionId;
 import io.minikafka.log.backup.LogSummary;
-import io.minikafka.log.backup.LogSummary.Retention;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.remote.RemoteSegment;
+import io.minikafka.partition.Retention;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -88,7 +88,7 @@ public record PointIndex(List<Topic> topics, List<Pack> packs, List<Loss> losses
       topics
           .computeIfAbsent(
               log.id().topicId(),
-              id -> new Topic(id, log.topic(), log.retention(), new ArrayList<>()))
+              id -> new Topic(id, log.topic(), log.retention().asIndexed(), new ArrayList<>()))
           .partitions
           .add(
               new Partition(

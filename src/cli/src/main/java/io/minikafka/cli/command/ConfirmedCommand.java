@@ -1,14 +1,13 @@
-package io.minikafka.cli.bucket;
+package io.minikafka.cli.command;
 
-import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.output.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 
-/** A change to the bucket that shows its plan and asks for confirmation. */
-abstract class ConfirmedCommand extends ChangeCommand {
+/** A change that shows its plan and asks for confirmation. */
+public abstract class ConfirmedCommand extends ChangeCommand {
   @Mixin ConsentOption consent;
 
   private final String question;
@@ -16,13 +15,13 @@ abstract class ConfirmedCommand extends ChangeCommand {
   /**
    * @param changes false if there is nothing to do
    */
-  record Outcome(boolean changes, JsonObject json, List<String> lines) {}
+  public record Outcome(boolean changes, JsonObject json, List<String> lines) {}
 
-  ConfirmedCommand(String question) {
+  protected ConfirmedCommand(String question) {
     this.question = question;
   }
 
-  abstract Outcome send(boolean validateOnly) throws IOException;
+  protected abstract Outcome send(boolean validateOnly) throws IOException;
 
   @Override
   public Integer call() throws IOException {

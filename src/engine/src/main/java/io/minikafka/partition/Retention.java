@@ -1,0 +1,79 @@
+package io.minikafka.partition;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a topic's configs promise to keep, and the one rule for whether a change of them can delete
+ * records.
+ *
+ * @param ms like {@code bytes}, {@code Long.MAX_VALUE} if there is no limit
+ * @param deleteRetentionMs like {@code minCompactionLagMs}, 0 if unknown or without compaction
+ */
+public record Retention(
+    long ms, long bytes, boolean compacts, long deleteRetentionMs, long minCompactionLagMs) {
+  public static final Retention UNLIMITED = new Retention(Long.MAX_VALUE, Long.MAX_VALUE, false);
+
+  public Retention(long ms, long bytes, boolean compacts) {
+    this(ms, bytes, compacts, 0, 0);
+  }
+
+  public static Retention of(StoreSettings settings) {
+    Cleanup cleanup = settings.cleanup();
+    return of(
+        cleanup.policy(),
+        settings.retentionMs(),
+        settings.retentionBytes(),
+        cleanup.deleteRetentionMs(),
+        cleanup.minLagMs());
+  }
+
+  /** Takes the configs' values, and ignores those that the policy does not use. */
+  public static Retention of(
+      CleanupPolicy policy, long ms, long bytes, long deleteRetentionMs, long minCompactionLagMs) {
+    return new Retention(
+        policy.deletes() && ms >= 0 ? ms : Long.MAX_VALUE,
+        policy.deletes() && bytes >= 0 ? bytes : Long.MAX_VALUE,
+        policy.compacts(),
+        policy.compacts() ? deleteRetentionMs : 0,
+        policy.compacts() ? minCompactionLagMs : 0);
+  }
+
+  /** The part that a recovery point's index stores. */
+  public Retention asIndexed() {
+    return new Retention(ms, bytes, compacts);
+  }
+
+  public boolean limitsBytes() {
+    return bytes != Long.MAX_VALUE;
+  }
+
+  public boolean hasExpired(long appendMs, long nowMs) {
+    return ms != Long.MAX_VALUE && appendMs < nowMs - ms;
+  }
+
+  public boolean isLowerThan(Retention other) {
+    return !loweredConfigs(other).isEmpty();
+  }
+
+  /** The topic configs that now allow the deletion of records that had to be kept before. */
+  public List<String> loweredConfigs(Retention before) {
+    List<String> keys = new ArrayList<>();
+    if (compacts && !before.compacts) {
+      keys.add("cleanup.policy");
+    }
+    if (compacts && deleteRetentionMs < before.deleteRetentionMs) {
+      keys.add("delete.retention.ms");
+    }
+    if (compacts && minCompactionLagMs < before.minCompactionLagMs) {
+      keys.add("min.compaction.lag.ms");
+    }
+    if (bytes < before.bytes) {
+      keys.add("retention.bytes");
+    }
+    if (ms < before.ms) {
+      keys.add("retention.ms");
+    }
+    return keys;
+  }
+}
