@@ -1,7 +1,7 @@
 package io.minikafka.bookkeeper;
 
 import io.minikafka.cluster.member.SharedSettingsStore;
-import io.minikafka.membership.SharedSettings;
+import io.minikafka.membership.StoredSettings;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.zookeeper.CreateMode;
@@ -10,7 +10,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
-/** A cluster's {@link SharedSettings}, as Java properties in one znode. Blocks; any thread. */
+/** A cluster's {@link StoredSettings}, as Java properties in one znode. Blocks; any thread. */
 final class ZooKeeperSettingsStore implements SharedSettingsStore {
 
   private final ZooKeeper zk;
@@ -22,14 +22,14 @@ final class ZooKeeperSettingsStore implements SharedSettingsStore {
   }
 
   @Override
-  public Optional<SharedSettings> read() throws IOException {
+  public Optional<StoredSettings> read() throws IOException {
     return read(new Stat());
   }
 
-  private Optional<SharedSettings> read(Stat stat) throws IOException {
+  private Optional<StoredSettings> read(Stat stat) throws IOException {
 
     try {
-      return Optional.of(SharedSettings.decode(zk.getData(path, false, stat)));
+      return Optional.of(StoredSettings.decode(zk.getData(path, false, stat)));
     } catch (KeeperException.NoNodeException _) {
       return Optional.empty();
     } catch (KeeperException | InterruptedException e) {
@@ -38,10 +38,10 @@ final class ZooKeeperSettingsStore implements SharedSettingsStore {
   }
 
   @Override
-  public Optional<SharedSettings> adopt(SharedSettings own) throws IOException {
+  public Optional<StoredSettings> update(Change change) throws IOException {
     Stat stat = new Stat();
-    Optional<SharedSettings> stored = read(stat);
-    SharedSettings next = own.adoptedOver(stored);
+    Optional<StoredSettings> stored = read(stat);
+    StoredSettings next = change.apply(stored);
     try {
       if (stored.isEmpty()) {
         zk.create(path, next.encode(), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);

@@ -11,13 +11,15 @@ import java.util.Set;
  * @param dataPorts the ports that it opens as the leader; empty if unknown
  * @param advertised the address that it gives to clients; empty if that depends on the connection
  * @param fileTableBytes the heap that limits the number of files it can hold; 0 if unknown
+ * @param settingsChecksum of its {@link SharedSettings}; empty before release 0.6.0
  */
 public record BrokerProfile(
     String version,
     Map<StoredFormat, Integer> formats,
     Set<Integer> dataPorts,
     String advertised,
-    long fileTableBytes) {
+    long fileTableBytes,
+    String settingsChecksum) {
 
   /** Release 0.3.0, the first with cluster mode, registers no profile. */
   public static final BrokerProfile UNREGISTERED =
@@ -26,7 +28,8 @@ public record BrokerProfile(
           Map.of(StoredFormat.DIRECTORY, 3, StoredFormat.CATALOG, 3, StoredFormat.LEDGERS, 1),
           Set.of(),
           "",
-          0);
+          0,
+          "");
 
   /** Whether, as the leader, it accepts connections that a standby relays. */
   public boolean acceptsRelays() {

@@ -12,7 +12,9 @@ import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.Certificates.Use;
+import io.minikafka.membership.SettingsRules;
 import io.minikafka.membership.SharedSettings;
+import io.minikafka.membership.StoredSettings;
 import io.minikafka.text.PropertiesText;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +48,8 @@ class BrokerRegistryTest {
               Map.of(StoredFormat.DIRECTORY, 4, StoredFormat.CATALOG, 3, StoredFormat.LEDGERS, 1),
               Set.of(9092, 9093),
               "brokers:9092",
-              1000));
+              1000,
+              "checksum"));
 
   @TempDir Path data;
 
@@ -103,34 +106,35 @@ class BrokerRegistryTest {
   }
 
   @Test
-  void settingsChangeOnlyWithAHigherVersion() throws Exception {
+  void settingsAreReplacedOnlyIfNoOtherBrokerHasChangedThem() throws Exception {
     SharedSettingsStore store = registry.settings();
-    var secured = new SharedSettings(0, Map.of("security", "on", "users", "CN=a b;ü"));
-    assertEquals(Optional.empty(), store.adopt(secured));
-    assertRefused(
-        "differ from the cluster's in security, users; use the cluster's values, or set minikafka.cluster.settings-version=1",
-        assertThrows(IOException.class, () -> store.adopt(new SharedSettings(0, Map.of()))));
-
-    var open = new SharedSettings(1, Map.of());
-    assertEquals(Optional.of(secured), store.adopt(open));
-    assertThrows(IOException.class, () -> store.adopt(secured));
-    // Equal values need no version, and do not lower it.
-    store.adopt(new SharedSettings(0, Map.of()));
-    assertEquals(Optional.of(open), store.read());
+    var secured = new SharedSettings(0, Map.of("minikafka.security.super-users", "CN=a b;ü"));
+    var first = new StoredSettings(secured, "a:8080", true, secured);
+    assertEquals(Optional.empty(), store.update(_ -> first));
+    assertEquals(Optional.of(first), store.update(_ -> first.withLeader("b")));
+    assertThrows(
+        IOException.class,
+        () -> store.update(_ -> store.update(_ -> first).orElseThrow().withLeader("c")));
+    assertEquals(Optional.of(first), store.read());
   }
 
   @Test
   void groupDefaultsAreSharedWithoutLockingOutRelease040() throws Exception {
-    SharedSettingsStore store = registry.settings();
-    store.adopt(new SharedSettings(2, Map.of()));
-    store.adopt(new SharedSettings(0, Map.of(SharedSettings.GROUP_DEFAULTS, "a=1,b=2")));
+    adopt("a", new SharedSettings(2, Map.of()));
+    adopt("b", new SharedSettings(0, Map.of(SharedSettings.GROUP_DEFAULTS, "a=1,b=2")));
     var other = new SharedSettings(2, Map.of(SharedSettings.GROUP_DEFAULTS, ""));
     assertRefused(
-        "minikafka.group.defaults", assertThrows(IOException.class, () -> store.adopt(other)));
+        "minikafka.group.defaults", assertThrows(IOException.class, () -> adopt("a", other)));
     // That release compares every property.
     assertEquals(
         Map.of("settings-version", "2"),
         PropertiesText.decode(zk.getData("/settings", false, null)));
+  }
+
+  private void adopt(String address, SharedSettings own) throws IOException {
+    registry
+        .settings()
+        .update(stored -> new SettingsRules(own, address).afterTakeover(stored, List.of()));
   }
 
   private static void assertRefused(String text, IOException e) {

@@ -22,6 +22,10 @@ public interface BrokerRegistry {
   /** The running brokers, with the leader first. */
   List<BrokerStatus> brokers() throws IOException;
 
+  default List<BrokerStatus> brokersExcept(String address) throws IOException {
+    return brokers().stream().filter(broker -> !broker.address().equals(address)).toList();
+  }
+
   /** By address. */
   Map<String, NodeReport> reports() throws IOException;
 

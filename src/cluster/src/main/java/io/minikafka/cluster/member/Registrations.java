@@ -74,7 +74,8 @@ public final class Registrations {
             .map(Integer::valueOf)
             .collect(Collectors.toSet()),
         fields.getProperty("advertised", ""),
-        Long.parseLong(fields.getProperty("file-table-bytes", "0")));
+        Long.parseLong(fields.getProperty("file-table-bytes", "0")),
+        fields.getProperty("settings-checksum", ""));
   }
 
   public static Properties fields(BrokerStatus self) {
@@ -92,6 +93,7 @@ public final class Registrations {
         profile.dataPorts().stream().map(String::valueOf).collect(Collectors.joining(",")));
     fields.setProperty("advertised", profile.advertised());
     fields.setProperty("file-table-bytes", Long.toString(profile.fileTableBytes()));
+    fields.setProperty("settings-checksum", profile.settingsChecksum());
     return fields;
   }
 }

@@ -44,9 +44,11 @@ public record ClusterCandidate(
     Listeners listeners = new Listeners(settings, kafka);
     Map<String, String> shared = new TreeMap<>();
     List<String> names = ClusterMode.sharedSettings();
+    names.stream()
+        .filter(name -> !SharedSettings.isLegacy(name))
+        .forEach(name -> shared.put(name, ""));
     for (ChangedSetting setting : changed) {
-      if (names.contains(setting.key())
-          && !comparable(setting).equals(setting.byDefault())) {
+      if (names.contains(setting.key()) && !comparable(setting).equals(setting.byDefault())) {
         shared.put(setting.key(), comparable(setting));
       }
     }
@@ -65,12 +67,13 @@ public record ClusterCandidate(
       shared.remove("minikafka.bucket.url");
     }
     shared.put(SharedSettings.GROUP_DEFAULTS, GroupDefaults.normalized(settings));
+    var own = new SharedSettings(settings.cluster().settingsVersion(), shared);
     return new ClusterCandidate(
         settings,
         kafka,
         listeners.configs(),
-        profile(settings, version, listeners.configs()),
-        new SharedSettings(settings.cluster().settingsVersion(), shared));
+        profile(settings, version, listeners.configs(), own),
+        own);
   }
 
   /**
@@ -86,6 +89,9 @@ public record ClusterCandidate(
     }
     if (setting.key().equals("minikafka.bucket.url")) {
       return S3Location.parse(setting.value()).toString();
+    }
+    if (setting.key().equals("minikafka.schema-registry.url")) {
+      return setting.value().strip().replaceFirst("/+$", "");
     }
     if (!LISTS.contains(setting.key())) {
       return setting.value();
@@ -106,7 +112,10 @@ public record ClusterCandidate(
   }
 
   private static BrokerProfile profile(
-      BrokerSettings settings, String version, List<ListenerConfig> listeners) {
+      BrokerSettings settings,
+      String version,
+      List<ListenerConfig> listeners,
+      SharedSettings shared) {
     Address advertised = listeners.getFirst().advertised();
     int port = advertised.port() == 0 ? settings.port() : advertised.port();
     return new BrokerProfile(
@@ -114,6 +123,7 @@ public record ClusterCandidate(
         Arrays.stream(StoredFormat.values()).collect(toMap(format -> format, StoredFormat::latest)),
         listeners.stream().map(listener -> listener.bind().port()).collect(toSet()),
         advertised.isWildcard() || port == 0 ? "" : new Address(advertised.host(), port).toString(),
-        MemoryBudget.replicaBytes());
+        MemoryBudget.replicaBytes(),
+        shared.checksum());
   }
 }

@@ -26,11 +26,9 @@ import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.ClusterClock;
 import io.minikafka.membership.RoleWatch;
-import io.minikafka.membership.SharedSettings;
 import io.minikafka.monitoring.MeterReadings;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.net.ClusterPorts;
-import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -103,6 +101,7 @@ public final class ClusterMember {
   private volatile String leaseError = "";
 
   private volatile Optional<String> failure = Optional.empty();
+  private volatile Optional<String> settingsConflict = Optional.empty();
   private volatile Supplier<Optional<String>> bucketRefusal = Optional::empty;
 
   /** Why the last takeover failed, until a broker serves. The retries would otherwise hide it. */
@@ -114,6 +113,7 @@ public final class ClusterMember {
 
   // Touched only by the standby thread.
   private boolean caughtUp;
+  private boolean announced;
   private long polledPosition;
   private String lastProblem = "";
   private long checkAtNanos = System.nanoTime();
@@ -227,6 +227,9 @@ public final class ClusterMember {
         monitor.checkSoon();
         var check =
             new TakeoverCheck(candidate, adminAddress, connected.brokers(), routing()::holdsPorts);
+        var agreement =
+            new SettingsAgreement(candidate.shared(), adminAddress, connected.brokers());
+        agreement.refuseWrongStart();
         check.refuseWrongStart();
         Election election = connected.election();
         leadership = election;
@@ -235,7 +238,7 @@ public final class ClusterMember {
         NodeThreads.daemon("minikafka-lease", () -> renewLease(election, opened)).start();
         NodeThreads.daemon("minikafka-cache-probe", this::probeCache).start();
         routing().start(connected.brokers(), adminAddress);
-        standBy(opened, election, check, standsBy);
+        standBy(opened, election, check, agreement, standsBy);
       } catch (IOException e) {
         // A bucket rejects a wrong name or key at once, so this is an outage.
         if (!onBucket && System.nanoTime() - deadline > 0) {
@@ -275,8 +278,11 @@ public final class ClusterMember {
   }
 
   private void standBy(
-      Replica opened, Election election, TakeoverCheck check, Consumer<String> standsBy) {
-    boolean announced = false;
+      Replica opened,
+      Election election,
+      TakeoverCheck check,
+      SettingsAgreement agreement,
+      Consumer<String> standsBy) {
     while (!takenOver.isDone()) {
       try {
         boolean reachedEnd = opened.catchUp();
@@ -287,33 +293,39 @@ public final class ClusterMember {
         }
         caughtUp = true;
         reachedEndNanos = System.nanoTime();
-        if (System.nanoTime() - checkAtNanos >= 0 && !canLead(opened, check)) {
+        if (System.nanoTime() - checkAtNanos >= 0 && !canLead(opened, check, agreement)) {
+          announce(standsBy);
           pause(RETRY_MS);
           continue;
         }
         if (election.tryAcquire()) {
           // Winning was a write, so this check sees what the last leader has stored.
-          if (!canLead(opened, check)) {
+          if (!canLead(opened, check, agreement)) {
             resign(election);
             continue;
           }
-          takeOver(opened);
+          takeOver(opened, agreement);
           return;
         }
         standby = following(election);
         lastProblem = "";
         takeoverFailure = monitor.seesLeader() ? "" : takeoverFailure;
-        // After a restart, the election may still name this broker's previous process.
-        if (!announced && election.leader().filter(one -> !one.equals(adminAddress)).isPresent()) {
-          announced = true;
-          standsBy.accept(election.leader().get());
-        }
+        announce(standsBy);
         awaitWork(opened, election);
       } catch (IOException e) {
         caughtUp = false;
         resign(election);
         retryAfter("cannot follow or take over the log", e);
       }
+    }
+  }
+
+  private void announce(Consumer<String> standsBy) {
+    // After a restart, the election may still name this broker's previous process.
+    Optional<String> leader = standby.leader().filter(one -> !one.equals(adminAddress));
+    if (!announced && leader.isPresent()) {
+      announced = true;
+      standsBy.accept(leader.get());
     }
   }
 
@@ -328,27 +340,27 @@ public final class ClusterMember {
     polledPosition = position;
   }
 
-  private boolean canLead(Replica opened, TakeoverCheck check) throws IOException {
+  private boolean canLead(Replica opened, TakeoverCheck check, SettingsAgreement agreement)
+      throws IOException {
+    checkAtNanos = System.nanoTime();
+    Optional<String> conflict = agreement.check();
+    settingsConflict = conflict;
     Optional<String> obstacle = check.obstacle(opened);
-    obstacle.ifPresent(reason -> report("This broker cannot take over: ", reason));
-    checkAtNanos = System.nanoTime() + (obstacle.isEmpty() ? CHECK_INTERVAL_NANOS : 0);
-    return obstacle.isEmpty();
-  }
-
-  private void storeSettings() throws IOException {
-    SharedSettings own = candidate.shared();
-    connected()
-        .brokers()
-        .settings()
-        .adopt(own)
-        .map(own::describeDifferences)
-        .filter(changes -> !changes.isEmpty())
-        .ifPresent(
-            changes ->
-                LOG.log(
-                    Level.INFO,
-                    "Changing the cluster's settings to version %d: %s"
-                        .formatted(own.version(), Printable.of(changes))));
+    if (obstacle.isPresent()) {
+      report("This broker cannot take over: ", waiting(obstacle.get()));
+      return false;
+    }
+    if (conflict.isPresent()) {
+      // It relays its clients. A StatefulSet replaces the next pod only once this one is ready,
+      // and must also roll back settings with which no broker can serve.
+      Optional<String> leader = agreement.otherLeader();
+      boolean ready = leader.isPresent() || settings.statefulsetPod().isPresent();
+      report(
+          "This broker cannot take over: ", new NodeState.Standby(ready, conflict.get(), leader));
+      return false;
+    }
+    checkAtNanos = System.nanoTime() + CHECK_INTERVAL_NANOS;
+    return true;
   }
 
   /** Lets the leader raise a format only if every registered broker can read it. Blocks. */
@@ -360,13 +372,13 @@ public final class ClusterMember {
     return Objects.requireNonNull(storage);
   }
 
-  private void takeOver(Replica opened) throws IOException {
+  private void takeOver(Replica opened, SettingsAgreement agreement) throws IOException {
     standby = new NodeState.Standby(true, "taking over", Optional.empty());
     routing().wake();
     long began = System.nanoTime();
     Disk disk;
     try {
-      storeSettings();
+      agreement.adopt();
       connected().beginTakeover();
       disk = opened.takeOver();
     } catch (IOException e) {
@@ -421,13 +433,14 @@ public final class ClusterMember {
   }
 
   private void retryAfter(String what, IOException e) {
-    report("Retrying; ", what + ": " + e.getMessage());
+    report("Retrying; ", waiting(what + ": " + e.getMessage()));
     pause(RETRY_MS);
   }
 
-  /** Makes this broker unready, and logs the problem unless it is the last one again. */
-  private void report(String prefix, String problem) {
-    standby = waiting(problem);
+  /** Enters the state, and logs its problem unless it is the last one again. */
+  private void report(String prefix, NodeState.Standby state) {
+    standby = state;
+    String problem = state.activity();
     if (!problem.equals(lastProblem) && !takenOver.isDone()) {
       LOG.log(Level.WARNING, prefix + problem);
     }
@@ -626,7 +639,7 @@ public final class ClusterMember {
       long lagMs = (System.nanoTime() - reachedEndNanos) / 1_000_000;
       return switch (now) {
         case NodeState.Standby(boolean ready, String activity, _) ->
-            (ready ? bucketRefusal.get() : Optional.of(activity))
+            (ready ? bucketRefusal.get().or(() -> settingsConflict) : Optional.of(activity))
                 .map(reason -> status(Role.JOINING, lagMs, reason))
                 .orElseGet(() -> status(Role.STANDBY, lagMs, takeoverFailure));
         case NodeState.Failed(String reason) -> status(Role.JOINING, lagMs, reason);

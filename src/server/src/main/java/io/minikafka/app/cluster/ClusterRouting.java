@@ -8,6 +8,7 @@ import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.cluster.member.BrokerRegistry;
 import io.minikafka.cluster.member.RouteStore;
 import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.SettingsRules;
 import io.minikafka.net.ClusterPorts;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.relay.Route;
@@ -43,7 +44,7 @@ public final class ClusterRouting implements Routing {
   private final Supplier<Optional<X509Certificate>> certificate;
   private final BooleanSupplier lease;
   private final Semaphore changes = new Semaphore(0);
-  private volatile Optional<Route> route = Optional.empty();
+  private volatile Optional<Route> httpRoute = Optional.empty();
   private volatile long waitUntilNanos = System.nanoTime();
   private volatile boolean serving;
   private volatile boolean stopped;
@@ -69,10 +70,9 @@ public final class ClusterRouting implements Routing {
     return ports.key();
   }
 
-  /** With outdated settings, this broker may accept certificates that the leader does not. */
   @Override
   public Optional<Route> route() {
-    return route.filter(known -> known.settingsVersion() <= self.shared().version());
+    return httpRoute;
   }
 
   @Override
@@ -112,6 +112,7 @@ public final class ClusterRouting implements Routing {
     private final RouteStore store;
     private final String adminAddress;
     private final InetSocketAddress http;
+    private Optional<Route> route = Optional.empty();
     private Optional<String> awaitedLeader = Optional.empty();
     private boolean sharesPort;
     private String lastWarning = "";
@@ -153,6 +154,7 @@ public final class ClusterRouting implements Routing {
 
     private void lead() throws IOException {
       route = Optional.empty();
+      httpRoute = route;
       ports.relays().pause();
       ports.setOpen(true);
       if (serving) {
@@ -204,6 +206,7 @@ public final class ClusterRouting implements Routing {
               ? Optional.empty()
               : Optional.of(Route.decode(text.get()))
                   .filter(one -> elected.equals(Optional.of(one.leader())));
+      httpRoute = route.isPresent() && mayForwardTo(route.get()) ? route : Optional.empty();
       List<BrokerStatus> brokers = registry.brokers();
       sharesPort = brokers.stream().anyMatch(this::needsSamePort);
       for (BrokerStatus broker : brokers) {
@@ -212,6 +215,15 @@ public final class ClusterRouting implements Routing {
           waitFor(broker.profile().acceptsRelays() ? waitMs(self.settings()) : 0);
         }
       }
+    }
+
+    private boolean mayForwardTo(Route leader) throws IOException {
+      var rules = new SettingsRules(self.shared(), adminAddress);
+      return registry
+          .settings()
+          .read()
+          .map(stored -> rules.mayForward(stored, leader.settingsVersion()))
+          .orElse(true);
     }
 
     /** Brokers on one machine may share a port, which must stay free for the next leader. */

@@ -12,7 +12,6 @@ import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.MetadataEnvelope;
 import io.minikafka.membership.BrokerStatus;
-import io.minikafka.membership.SharedSettings;
 import io.minikafka.text.Printable;
 import io.minikafka.topic.CatalogFormat;
 import java.io.IOException;
@@ -53,19 +52,10 @@ public final class TakeoverCheck {
 
   /** Ends a start that waiting cannot help, before the log is replayed. */
   void refuseWrongStart() throws IOException {
-    Optional<SharedSettings> stored = registry.settings().read();
-    Optional<String> error = stored.flatMap(self.shared()::conflictWith);
-    if (error.isPresent()) {
-      throw new StartRefused(
-          "this broker cannot join: %s (%s)"
-              .formatted(
-                  error.get(), Printable.of(self.shared().describeDifferences(stored.get()))));
-    }
-    List<BrokerStatus> others = others();
+    List<BrokerStatus> others = registry.brokersExcept(adminAddress);
     Optional<String> elected = registry.elected();
-    if (others.isEmpty() && elected.isEmpty()) {
-      error = portError(others, elected);
-    }
+    Optional<String> error =
+        others.isEmpty() && elected.isEmpty() ? portError(others, elected) : Optional.empty();
     if (error.isPresent()) {
       throw new StartRefused(error.get());
     }
@@ -80,21 +70,15 @@ public final class TakeoverCheck {
 
   /** Empty if this broker can lead. Call it when the replica has caught up. */
   Optional<String> obstacle(Replica replica) throws IOException {
-    List<BrokerStatus> others = others();
+    List<BrokerStatus> others = registry.brokersExcept(adminAddress);
     Optional<String> format = formatError(replica);
-    Optional<String> settings = registry.settings().read().flatMap(self.shared()::conflictWith);
     Optional<String> address = addressError();
     Optional<String> port = portError(others, registry.elected());
     return format
-        .or(() -> settings)
         .or(() -> address)
         .or(() -> port)
         .or(this::securityError)
         .or(() -> memoryError(replica.status(), others));
-  }
-
-  private List<BrokerStatus> others() throws IOException {
-    return registry.brokers().stream().filter(one -> !one.address().equals(adminAddress)).toList();
   }
 
   private Optional<String> securityError() {

@@ -1,7 +1,7 @@
 package io.minikafka.app.settings;
 
-import java.util.List;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Tells a cluster on a bucket from one with storage nodes, and has the defaults that differ. */

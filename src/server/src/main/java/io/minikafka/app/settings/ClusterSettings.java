@@ -42,8 +42,8 @@ public interface ClusterSettings {
   int sessionTimeoutMs();
 
   /**
-   * Raise it on every broker together with a change of the [settings that brokers
-   * share](../operate/cluster.md#change-settings).
+   * A higher value than the cluster's lets this broker [force a
+   * change](../operate/cluster.md#force-a-change) of the shared settings.
    */
   @Local
   @WithDefault("0")

@@ -9,7 +9,7 @@ public interface SchemaRegistrySettings {
    * An [outside registry](../develop/schemas.md#use-an-outside-registry) to use instead of the
    * built-in one.
    */
-  @Local
+  @Shared
   @WithDefault("")
   Optional<String> url();
 

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ChangedSettings;
+import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.app.settings.SettingBounds;
+import io.minikafka.membership.SettingsRules;
 import io.minikafka.membership.SharedSettings;
+import io.minikafka.membership.StoredSettings;
 import io.quarkus.runtime.configuration.ConfigUtils;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
@@ -39,6 +42,7 @@ class ClusterCandidateTest {
     "delete-topic-enable=false, minikafka.delete-topic-enable",
     "console.read-only=true, minikafka.console.read-only",
     "group.defaults=share.delivery.count.limit=9, minikafka.group.defaults",
+    "schema-registry.url=http://registry, minikafka.schema-registry.url",
     "cluster.replicas=3, minikafka.cluster.replicas",
     "bucket.url=s3://logs/other, minikafka.bucket.url",
     "bucket.url=, minikafka.bucket.url",
@@ -64,6 +68,17 @@ class ClusterCandidateTest {
   })
   void theseMayDiffer(String change) {
     assertEquals(Optional.empty(), conflict(change));
+  }
+
+  @Test
+  void theLastSlashOfTheRegistrysUrlHasNoMeaning() {
+    assertEquals(shared("schema-registry.url=http://r"), shared("schema-registry.url=http://r/"));
+  }
+
+  @Test
+  void release050StillSeesEverySettingThatItCompares() {
+    assertEquals(
+        25, ClusterMode.sharedSettings().stream().filter(SharedSettings::isLegacy).count());
   }
 
   @Test
@@ -109,7 +124,8 @@ class ClusterCandidateTest {
   }
 
   private static Optional<String> conflict(String change) {
-    return shared(LEADER + " " + change).conflictWith(shared(LEADER));
+    var stored = new StoredSettings(shared(LEADER), "leader", false, shared(LEADER));
+    return new SettingsRules(shared(LEADER + " " + change), "standby").conflict(stored, List.of());
   }
 
   private static SharedSettings shared(String words) {

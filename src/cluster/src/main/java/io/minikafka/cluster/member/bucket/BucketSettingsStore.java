@@ -4,13 +4,13 @@ import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.ConditionalBucket.Tagged;
 import io.minikafka.cluster.member.Election;
 import io.minikafka.cluster.member.SharedSettingsStore;
-import io.minikafka.membership.SharedSettings;
+import io.minikafka.membership.StoredSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** A cluster's {@link SharedSettings} in one object. */
+/** A cluster's {@link StoredSettings} in one object. */
 final class BucketSettingsStore implements SharedSettingsStore {
   private static final int MAX_BYTES = 1 << 20;
 
@@ -29,15 +29,15 @@ final class BucketSettingsStore implements SharedSettingsStore {
   }
 
   @Override
-  public Optional<SharedSettings> read() throws IOException {
+  public Optional<StoredSettings> read() throws IOException {
     return decode(election.holdsLease() ? object.refresh() : object.get());
   }
 
   @Override
-  public Optional<SharedSettings> adopt(SharedSettings own) throws IOException {
+  public Optional<StoredSettings> update(Change change) throws IOException {
     Optional<Tagged> current = object.refresh();
-    Optional<SharedSettings> stored = decode(current);
-    SharedSettings next = own.adoptedOver(stored);
+    Optional<StoredSettings> stored = decode(current);
+    StoredSettings next = change.apply(stored);
     if (!stored.equals(Optional.of(next))) {
       Optional<String> etag =
           current.isEmpty()
@@ -46,15 +46,16 @@ final class BucketSettingsStore implements SharedSettingsStore {
       if (etag.isEmpty()) {
         throw new IOException("another broker has just changed the cluster's settings");
       }
+      object.set(Optional.of(new Tagged(next.encode(), etag.get())));
     }
     return stored;
   }
 
-  private Optional<SharedSettings> decode(Optional<Tagged> stored) throws IOException {
+  private Optional<StoredSettings> decode(Optional<Tagged> stored) throws IOException {
     try {
       return stored.isEmpty()
           ? Optional.empty()
-          : Optional.of(SharedSettings.decode(stored.get().content()));
+          : Optional.of(StoredSettings.decode(stored.get().content()));
     } catch (IllegalArgumentException e) {
       throw new IOException(
           "%s/%s is corrupt; delete it, and the next leader stores its settings"

@@ -15,6 +15,7 @@ import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.ClockSample;
 import io.minikafka.membership.SharedSettings;
+import io.minikafka.membership.StoredSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -159,20 +160,24 @@ class BucketMembershipTest {
 
   @Test
   void aBrokerThatHasJustRegisteredPreventsAFormatRaise() throws IOException {
-    var old = new BrokerProfile("0.1", Map.of(), Set.of(), "", 0);
+    var old = new BrokerProfile("0.1", Map.of(), Set.of(), "", 0, "");
     a.registry.checkRaise(StoredFormat.DIRECTORY, 3);
     new Broker("c").registry.publish(new BrokerStatus("c", Role.JOINING, 0, "", old), Map.of());
     assertThrows(IOException.class, () -> a.registry.checkRaise(StoredFormat.DIRECTORY, 3));
   }
 
   @Test
-  void settingsChangeOnlyWithAHigherVersion() throws IOException {
-    var secured = new SharedSettings(0, Map.of("security", "on"));
-    assertEquals(Optional.empty(), a.registry.settings().adopt(secured));
+  void settingsAreReplacedOnlyIfNoOtherBrokerHasChangedThem() throws IOException {
+    var secured = new SharedSettings(0, Map.of("minikafka.security.enabled", "true"));
+    var first = new StoredSettings(secured, "a", true, secured);
+    var ofA = a.registry.settings();
+    var ofB = b.registry.settings();
+    assertEquals(Optional.empty(), ofA.update(_ -> first));
+    assertEquals(Optional.of(first), ofB.update(_ -> first.withLeader("b")));
+    assertEquals("b", ofB.read().orElseThrow().leader());
     assertThrows(
-        IOException.class, () -> b.registry.settings().adopt(new SharedSettings(0, Map.of())));
-    assertEquals(
-        Optional.of(secured), b.registry.settings().adopt(new SharedSettings(1, Map.of())));
-    assertEquals(1, a.registry.settings().read().orElseThrow().version());
+        IOException.class,
+        () -> ofB.update(_ -> ofA.update(_ -> first).orElseThrow().withLeader("c")));
+    assertEquals(Optional.of(first), ofA.read());
   }
 }

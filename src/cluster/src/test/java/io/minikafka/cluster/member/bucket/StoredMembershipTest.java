@@ -69,6 +69,6 @@ class StoredMembershipTest {
         registry.brokers().stream().map(one -> one.address() + " " + one.role()).sorted().toList());
     assertEquals(
         new SharedSettings(0, Map.of(SharedSettings.GROUP_DEFAULTS, "")),
-        registry.settings().read().orElseThrow());
+        registry.settings().read().orElseThrow().settings());
   }
 }

@@ -67,7 +67,7 @@ class StandbyReadinessIT {
   }
 
   @Test
-  void aStandbyWithoutTheLeadersSecurityIsRefusedUnlessTheChangeIsDeliberate() throws Exception {
+  void aStandbyWithoutTheLeadersSecurityCannotLeadUnlessTheChangeIsDeliberate() throws Exception {
     Path password = Files.writeString(root.resolve("password"), "correct-horse-battery");
     String[] secured = {
       "-Dminikafka.security.enabled=true", "-Dminikafka.security.admin-password-file=" + password
@@ -76,7 +76,13 @@ class StandbyReadinessIT {
     leader.node().start(secured).awaitOutput(" serves: ");
 
     Broker standby = broker();
-    standby.node().start().assertRefused(1, "minikafka.security.enabled is the default here");
+    standby.node().start().awaitOutput(" stands by");
+    assertTrue(standby.node().output().contains("minikafka.security.enabled is the default here"));
+    leader.node().kill();
+    Node.await("the loss of the leader", () -> readiness(standby) == 503);
+    leader.node().start(secured).awaitOutput(" serves: ");
+    assertFalse(standby.hasTakenOver());
+    standby.node().kill();
     standby.node().start(secured[0], secured[1] + "-missing").assertRefused(1, "password-missing");
 
     standby.node().start(secured).awaitOutput(" stands by");
@@ -90,8 +96,14 @@ class StandbyReadinessIT {
     standby.node().start("-Dminikafka.cluster.settings-version=1").awaitOutput(" stands by");
     leader.node().terminate();
     standby.node().awaitOutput(" serves: ");
-    assertTrue(standby.node().output().contains("Changing the cluster's settings to version 1"));
-    leader.node().start(secured).assertRefused(1, "settings-version=2");
+    assertTrue(standby.node().output().contains("Changing the cluster's settings"));
+    leader.node().start(secured).awaitOutput("settings-version=2");
+
+    // The earlier settings return without a version, once both brokers have them.
+    standby.node().terminate();
+    standby.node().start(secured);
+    Node.await(
+        "a leader", () -> (leader.node().output() + standby.node().output()).contains(" serves: "));
   }
 
   @Test

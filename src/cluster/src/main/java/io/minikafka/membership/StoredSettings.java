@@ -1,0 +1,89 @@
+package io.minikafka.membership;
+
+import static io.minikafka.membership.SharedSettings.GROUP_DEFAULTS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import io.minikafka.text.PropertiesText;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+
+/**
+ * What a cluster stores about its shared settings, as Java properties.
+ *
+ * <p>Only {@code legacy} is visible to releases 0.4.0 and 0.5.0; the rest is in comments. Release
+ * 0.5.0 misses its own comment with the group defaults, and so rewrites the text when it takes
+ * over. That removes the comments, which would be outdated by the next upgrade.
+ *
+ * @param leader the admin address of the broker that took over last; empty after an older release
+ * @param singleBroker whether that broker is known to have had no standby
+ * @param legacy what the older releases compare their settings with
+ */
+public record StoredSettings(
+    SharedSettings settings, String leader, boolean singleBroker, SharedSettings legacy) {
+  private static final String COMMENT = "#+";
+  private static final String VERSION = "settings-version";
+  private static final String LEADER = "leader";
+  private static final String SINGLE_BROKER = "single-broker";
+
+  public StoredSettings withLeader(String address) {
+    return new StoredSettings(settings, address, singleBroker, legacy);
+  }
+
+  public byte[] encode() throws IOException {
+    Properties current = fields(settings);
+    current.setProperty(LEADER, leader);
+    current.setProperty(SINGLE_BROKER, Boolean.toString(singleBroker));
+    return (lines("", fields(legacy)) + lines(COMMENT, current)).getBytes(UTF_8);
+  }
+
+  private static Properties fields(SharedSettings settings) {
+    Properties fields = new Properties();
+    fields.putAll(settings.values());
+    fields.setProperty(VERSION, Long.toString(settings.version()));
+    return fields;
+  }
+
+  private static String lines(String prefix, Properties fields) throws IOException {
+    return new String(PropertiesText.encode(fields), UTF_8)
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .map(line -> prefix + line + "\n")
+        .collect(joining());
+  }
+
+  /**
+   * @throws IllegalArgumentException if the text is malformed
+   */
+  public static StoredSettings decode(byte[] bytes) throws IOException {
+    String text = new String(bytes, UTF_8);
+    SharedSettings visible =
+        settingsIn(parse(text.replace("\n#" + GROUP_DEFAULTS, "\n" + GROUP_DEFAULTS)));
+    Properties current =
+        parse(
+            text.lines()
+                .filter(line -> line.startsWith(COMMENT))
+                .map(line -> line.substring(COMMENT.length()))
+                .collect(joining("\n")));
+    if (current.isEmpty()) {
+      return new StoredSettings(visible, "", false, visible.legacyPart());
+    }
+    String leader = Objects.toString(current.remove(LEADER), "");
+    boolean singleBroker = "true".equals(current.remove(SINGLE_BROKER));
+    return new StoredSettings(settingsIn(current), leader, singleBroker, visible);
+  }
+
+  private static Properties parse(String text) throws IOException {
+    return PropertiesText.decode(text.getBytes(UTF_8));
+  }
+
+  private static SharedSettings settingsIn(Properties fields) {
+    Map<String, String> values = new HashMap<>();
+    fields.stringPropertyNames().forEach(name -> values.put(name, fields.getProperty(name)));
+    values.remove(VERSION);
+    return new SharedSettings(Long.parseLong(fields.getProperty(VERSION)), values);
+  }
+}

@@ -1,0 +1,88 @@
+package io.minikafka.app.cluster;
+
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.cluster.member.BrokerRegistry;
+import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.SettingsRules;
+import io.minikafka.membership.SharedSettings;
+import io.minikafka.membership.StoredSettings;
+import io.minikafka.text.Printable;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the {@link SettingsRules} to a cluster's registry. Blocks; one thread. */
+final class SettingsAgreement {
+  private static final System.Logger LOG = System.getLogger(SettingsAgreement.class.getName());
+
+  private final SettingsRules rules;
+  private final BrokerRegistry registry;
+
+  /** For the leader of an older release, which does not store its address. */
+  private String lastElected = "";
+
+  private String loggedDifferences = "";
+
+  SettingsAgreement(SharedSettings own, String adminAddress, BrokerRegistry registry) {
+    this.rules = new SettingsRules(own, adminAddress);
+    this.registry = registry;
+  }
+
+  /** With another ledgers path, a broker cannot even follow the log. */
+  void refuseWrongStart() throws IOException {
+    Optional<StoredSettings> stored = registry.settings().read();
+    if (stored.isPresent()
+        && !rules.overrides(stored.get())
+        && rules
+            .own()
+            .differentFrom(stored.get().settings())
+            .contains("minikafka.cluster.ledgers-path")) {
+      throw new StartRefused(
+          "this broker cannot join: its settings differ from the cluster's (%s)"
+              .formatted(differences(stored.get())));
+    }
+  }
+
+  /** Returns why this broker's settings keep it from leading, and records it as a standby. */
+  Optional<String> check() throws IOException {
+    lastElected = otherLeader().orElse(lastElected);
+    Optional<StoredSettings> found = registry.settings().read();
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    StoredSettings stored = found.get();
+    if (!rules.afterJoin(stored).equals(stored)) {
+      var _ = registry.settings().update(current -> rules.afterJoin(current.orElse(stored)));
+    }
+    String differences = differences(stored);
+    if (!differences.isEmpty() && !differences.equals(loggedDifferences)) {
+      LOG.log(Level.INFO, "This broker's settings are not in effect: " + differences);
+    }
+    loggedDifferences = differences;
+    return rules
+        .conflict(
+            stored.leader().isEmpty() ? stored.withLeader(lastElected) : stored,
+            registry.brokersExcept(rules.address()))
+        .map(Printable::of);
+  }
+
+  Optional<String> otherLeader() throws IOException {
+    return registry.elected().filter(leader -> !leader.equals(rules.address()));
+  }
+
+  /** Makes this broker's settings the cluster's. Call it after winning the election. */
+  void adopt() throws IOException {
+    List<BrokerStatus> others = registry.brokersExcept(rules.address());
+    registry
+        .settings()
+        .update(stored -> rules.afterTakeover(stored, others))
+        .map(this::differences)
+        .filter(changes -> !changes.isEmpty())
+        .ifPresent(changes -> LOG.log(Level.INFO, "Changing the cluster's settings: " + changes));
+  }
+
+  private String differences(StoredSettings stored) {
+    return Printable.of(rules.own().describeDifferences(stored.settings()));
+  }
+}
