@@ -3,6 +3,7 @@ package io.minikafka.bookkeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Iterables;
+import io.minikafka.deployment.OwnerRecord;
 import io.minikafka.membership.ClusterDeletion;
 import io.minikafka.membership.LedgerTotal;
 import io.minikafka.result.BrokerError;
@@ -92,12 +93,15 @@ public final class AbandonedClusters {
       return refused("a broker of cluster '%s' has just started".formatted(clusterId));
     }
     try {
+      var stored = new ZooKeeperOwnerStore(zk, clusterId).read();
+      String owner = stored.isPresent() ? OwnerRecord.decode(stored.get().content()).name() : "";
       Map<Long, Long> ledgers = ledgerBytes(shard);
       long bytes = ledgers.values().stream().mapToLong(Long::longValue).sum();
       boolean deleted = !validateOnly && deleteData(clusterId, ledgers.keySet());
       long lastLeaderMs = term == null || term.getVersion() == 0 ? 0 : term.getMtime();
       return Result.done(
-          new ClusterDeletion(new LedgerTotal(ledgers.size(), bytes), lastLeaderMs, deleted));
+          new ClusterDeletion(
+              new LedgerTotal(ledgers.size(), bytes), lastLeaderMs, deleted, owner));
     } finally {
       if (!validateOnly) {
         leaveElection(shard);

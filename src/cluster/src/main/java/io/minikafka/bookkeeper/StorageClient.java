@@ -6,6 +6,7 @@ import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
+import io.minikafka.deployment.OwnerStore;
 import io.minikafka.membership.Certificates.Use;
 import java.io.Closeable;
 import java.io.IOException;
@@ -148,6 +149,10 @@ public final class StorageClient implements Closeable {
 
   public ZooKeeperRegistry brokers() {
     return brokers;
+  }
+
+  public OwnerStore ownerStore() {
+    return new ZooKeeperOwnerStore(zk, options.clusterId());
   }
 
   public RootStore rootStore() {

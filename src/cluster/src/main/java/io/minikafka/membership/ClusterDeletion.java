@@ -6,5 +6,7 @@ package io.minikafka.membership;
  * @param ledgers what the cluster had when the step began
  * @param lastLeaderMs when it last had a leader; 0 if that is unknown
  * @param deleted whether nothing of it is left
+ * @param deployment its owner; empty if it has no identity
  */
-public record ClusterDeletion(LedgerTotal ledgers, long lastLeaderMs, boolean deleted) {}
+public record ClusterDeletion(
+    LedgerTotal ledgers, long lastLeaderMs, boolean deleted, String deployment) {}

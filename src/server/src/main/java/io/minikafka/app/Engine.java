@@ -8,6 +8,7 @@ import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.listener.DataPorts;
 import io.minikafka.app.listener.Listeners;
 import io.minikafka.app.process.DataDirectory;
+import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
@@ -178,9 +179,6 @@ final class Engine {
     logs = Optional.of(openedLogs);
     openedLogs.gateFormats(storage.formats());
     warnOfDroppedBucket(openedLogs);
-    if (bucket != null) {
-      bucket.beginPrefixCheck(openedLogs.meta());
-    }
     continueFromCleanStop(openedLogs);
     Security security = assembly.loadSecurity(openedLogs);
     Topics madeTopics = assembly.makeTopics(openedLogs, () -> coordinator);
@@ -189,7 +187,7 @@ final class Engine {
       return false;
     }
     if (bucket != null) {
-      bucket.awaitPrefixCheck();
+      bucket.checkPrefix(openedLogs, resources.threads().timers(), this::deposed);
     }
     Coordinator madeCoordinator = assembly.makeCoordinator(madeTopics, openedLogs);
     coordinator = Optional.of(madeCoordinator);
@@ -534,6 +532,13 @@ final class Engine {
 
   private static IllegalStateException interrupted(InterruptedException e) {
     return new IllegalStateException("interrupted during startup or shutdown", e);
+  }
+
+  /** As a failure, so that the stop has no delay in which more records are acknowledged. */
+  private void deposed(String reason) {
+    failure = Optional.of(reason);
+    abortBucket();
+    FatalExit.because(reason);
   }
 
   private void storageFailed(String reason) {

@@ -87,6 +87,8 @@ class EngineBucketTest {
   @Test
   void onlyABrokerThatRequiresTheOwnershipIsFencedWithoutIt() throws Exception {
     healthy("owner");
+    useWithoutBucket("drill");
+    useWithoutBucket("pod");
     Engine drill = bench.started(settings("drill"));
     Engine pod = bench.started(settings("pod", "bucket.require-ownership", "true"));
     assertTrue(pod.whyFenced().isPresent());
@@ -124,10 +126,13 @@ class EngineBucketTest {
   }
 
   @Test
-  void startupAndShutdownDoNotNeedABucketThatHangs() throws Exception {
+  void aBrokerWithDataStartsDuringAnOutageAndStopsWhileTheBucketHangs() throws Exception {
     var release = new CountDownLatch(1);
-    hook = (_, _) -> hang(release);
+    useWithoutBucket("a");
+    hook = (_, _) -> Fault.UNAVAILABLE;
+
     Engine engine = bench.started(settings("a", "shutdown.flush-timeout-ms", "1000"));
+    hook = (_, _) -> hang(release);
     bench.createTopic(engine, "t", 1);
     assertEquals(Ownership.UNKNOWN, bucket(engine).status().ownership());
     assertFalse(bucket(engine).status().problems().isEmpty());
@@ -179,6 +184,7 @@ class EngineBucketTest {
   @Test
   void aProbeSeesAnotherOwnerBeforeTheNextRound() throws Exception {
     BucketAdministration first = bucket(healthy("first"));
+    useWithoutBucket("second");
     BucketAdministration second = bucket(bench.started(settings("second")));
     await(() -> second.status().ownership() == Ownership.NOT_OWNER);
     assertEquals(0, bench.registry.get("minikafka.bucket.owner").gauge().value());
@@ -187,6 +193,12 @@ class EngineBucketTest {
 
     assertEquals(List.of(), second.probe().join().problems());
     assertEquals(1, first.probe().join().problems().size());
+  }
+
+  private void useWithoutBucket(String name) {
+    bench.buckets = Optional.empty();
+    bench.started(TestSettings.of(dir.resolve(name))).stop();
+    connect();
   }
 
   private static Fault hang(CountDownLatch release) {

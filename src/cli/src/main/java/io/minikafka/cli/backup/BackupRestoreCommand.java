@@ -4,11 +4,13 @@ import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.cli.option.TimeConverter;
+import io.minikafka.deployment.Deployment;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveSource;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore.IncompletePointException;
+import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -173,6 +175,36 @@ final class BackupRestoreCommand extends BaseCommand {
     if (!settings.isEmpty()) {
       throw usageError("-D needs --cluster");
     }
-    return new Restore(new LocalDisk(), directory)::run;
+    Restore restore = new Restore(new LocalDisk(), directory);
+    return (source, progress) -> {
+      if (source instanceof RestoreSource point) {
+        point.runAs(
+            deployment(point.location()), progress::onWarning, () -> restore.run(source, progress));
+      } else {
+        restore.run(source, progress);
+      }
+    };
+  }
+
+  private Deployment deployment(String url) {
+    try {
+      return new Deployment(
+          variable("MINIKAFKA_DEPLOYMENT_NAME").orElse(""),
+          variable("MINIKAFKA_DEPLOYMENT_FINGERPRINT_FILE").map(Path::of),
+          variable("MINIKAFKA_DEPLOYMENT_TAKE_OVER").orElse(""),
+          url,
+          false);
+    } catch (IllegalArgumentException e) {
+      throw usageError(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Expands references as the broker does, because a pod's commands share its environment. */
+  private static Optional<String> variable(String name) {
+    String value = System.getenv().getOrDefault(name, "");
+    for (var other : System.getenv().entrySet()) {
+      value = value.replace("${" + other.getKey() + "}", other.getValue());
+    }
+    return Optional.of(value.strip()).filter(text -> !text.isEmpty());
   }
 }

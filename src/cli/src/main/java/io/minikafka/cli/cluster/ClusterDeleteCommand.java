@@ -52,6 +52,7 @@ final class ClusterDeleteCommand extends ChangeCommand {
             .put("ledgerCount", found.getLedgers().getLedgerCount())
             .put("sizeBytes", found.getLedgers().getSizeBytes())
             .putIf(found.hasLastLeaderAt(), "lastLeaderAt", found.getLastLeaderAt())
+            .putIf(!found.getDeployment().isEmpty(), "deployment", found.getDeployment())
             .put("dryRun", dryRun),
         (dryRun ? "would delete " : "deleted ") + inWords(found));
     return 0;
@@ -66,9 +67,12 @@ final class ClusterDeleteCommand extends ChangeCommand {
   }
 
   private String inWords(ClusterServiceDeleteResponse found) {
-    return "cluster %s (data: %s; last leader: %s)"
+    return "cluster %s%s (data: %s; last leader: %s)"
         .formatted(
             Printable.of(clusterId),
+            found.getDeployment().isEmpty()
+                ? ""
+                : " of the deployment " + Printable.of(found.getDeployment()),
             ClusterOutput.text(found.getLedgers()),
             Formats.orDash(found.hasLastLeaderAt(), Formats.instant(found.getLastLeaderAt())));
   }

@@ -43,7 +43,7 @@ final class BucketMonitor implements BucketAdministration {
   private final BucketHistory history;
   private final InstantSource clock;
   private final long startedMs;
-  private final Optional<ClusterPrefixGuard> guard;
+  private final Optional<PrefixGuard> guard;
 
   /** The probe that all callers share while it is in flight. Guarded by this. */
   private CompletableFuture<String> probe = CompletableFuture.completedFuture("");
@@ -57,7 +57,7 @@ final class BucketMonitor implements BucketAdministration {
       long intervalMs,
       Executor executor,
       InstantSource clock,
-      Optional<ClusterPrefixGuard> guard) {
+      Optional<PrefixGuard> guard) {
     this.guard = guard;
     this.bucket = bucket;
     this.backup = backup;
@@ -187,12 +187,20 @@ final class BucketMonitor implements BucketAdministration {
 
   @Override
   public CompletableFuture<Result<Claim>> claim(Caller caller, boolean validateOnly) {
-    return guard
-        .map(ClusterPrefixGuard::allowClaim)
-        .orElse(CompletableFuture.completedFuture(null))
+    return CompletableFuture.runAsync(this::allowClaim, executor)
         .thenCompose(_ -> backup.claim(validateOnly))
         .thenApply(claim -> claimed(claim, caller, validateOnly))
         .handle(BucketMonitor::result);
+  }
+
+  private void allowClaim() {
+    try {
+      if (guard.isPresent()) {
+        guard.get().allowClaim();
+      }
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
   }
 
   private Claim claimed(BucketBackup.Claim claim, Caller caller, boolean validateOnly) {

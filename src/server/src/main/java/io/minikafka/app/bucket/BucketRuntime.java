@@ -1,7 +1,6 @@
 package io.minikafka.app.bucket;
 
 import io.minikafka.Timers;
-import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
@@ -13,24 +12,16 @@ import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.s3.S3Bucket;
-import io.minikafka.directory.MetaStore;
-import io.minikafka.disk.Disk;
-import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.LogDirectory;
-import io.minikafka.log.backup.DirectorySnapshot;
-import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.PartCheck;
 import io.minikafka.log.recoverypoint.PartMonitor;
-import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.remote.RemoteStore;
 import io.minikafka.log.remote.offload.BucketSetup;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topics;
 import io.minikafka.undo.BucketTopicHistory;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -38,14 +29,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
  * Starts and stops everything that uses a broker's bucket. Only {@link #restoreIfEmpty}, {@link
- * #awaitPrefixCheck} and the {@link BucketHandover} wait for the bucket. Its threads start on
- * demand, and none of them is needed for an append:
+ * #checkPrefix} and the {@link BucketHandover} wait for the bucket. Its threads start on demand,
+ * and none of them is needed for an append:
  *
  * <ul>
  *   <li>{@code minikafka-offload-n}: uploads segments
@@ -62,10 +52,9 @@ public final class BucketRuntime implements AutoCloseable {
   private final InstantSource clock;
   private final BucketHandover handover;
   private final AccessProbe access;
-  private final boolean inCluster;
 
   /** Empty in a cluster on the bucket. */
-  private final Optional<ClusterPrefixGuard> guard;
+  private final Optional<BucketStartup> startup;
 
   private final ExecutorService offloads = NodeThreads.pool("minikafka-offload-", OFFLOAD_THREADS);
   private final ExecutorService downloads =
@@ -74,16 +63,16 @@ public final class BucketRuntime implements AutoCloseable {
   /** Its tasks wait for each other, and each user limits how many it submits. */
   private final ExecutorService backups = NodeThreads.unboundedPool("minikafka-backup-");
 
+  private volatile Optional<PrefixGuard> guard = Optional.empty();
   private volatile Optional<BucketBackup> backup = Optional.empty();
   private volatile Optional<PartMonitor> partMonitor = Optional.empty();
 
   /** Takes ownership of the client. */
   public BucketRuntime(BrokerSettings broker, Bucket bucket, InstantSource clock) {
     this.settings = broker.bucket();
-    this.inCluster = broker.cluster().peers().isPresent();
-    this.guard =
+    this.startup =
         !ClusterMode.isOnBucket(broker) && bucket instanceof ConditionalBucket conditional
-            ? Optional.of(new ClusterPrefixGuard(conditional, backups))
+            ? Optional.of(new BucketStartup(broker, conditional, backups))
             : Optional.empty();
     this.bucket = bucket;
     this.clock = clock;
@@ -96,7 +85,7 @@ public final class BucketRuntime implements AutoCloseable {
    *
    * @throws StartRefused if a variable is missing or invalid
    */
-  public static Bucket connect(String url) {
+  public static ConditionalBucket connect(String url) {
     try {
       return S3Bucket.open(url, System.getenv());
     } catch (IllegalArgumentException e) {
@@ -110,49 +99,29 @@ public final class BucketRuntime implements AutoCloseable {
   }
 
   /**
-   * Call before the directory is opened. Restores only if the settings ask for that.
+   * Call before the directory is opened. See {@link EmptyStart}.
    *
-   * @throws StartRefused if the directory is empty and could not be restored
+   * @throws StartRefused if the directory is empty and must not start a new log
    */
   public void restoreIfEmpty(Path directory) {
-    if (!settings.restore()) {
-      if (Files.notExists(LogFiles.checkpoint(directory))) {
-        // Now, so that a refused start leaves the directory empty.
-        guard.ifPresent(one -> one.beginStartupCheck(null));
-        awaitPrefixCheck();
-      }
-      return;
-    }
-    Disk disk = new LocalDisk();
-    DataDirectory.prepare(disk, directory);
-    try {
-      var _ =
-          new BucketRestore(bucket, backups, System::nanoTime)
-              .runIfEmpty(disk, directory, settings.restoreAcceptLoss());
-    } catch (IOException e) {
-      throw new StartRefused(String.valueOf(e.getMessage()), e);
-    }
+    startup.ifPresent(one -> one.restoreIfEmpty(directory, clock));
   }
 
-  /** Looks for a cluster in the prefix while the logs are recovered. */
-  public void beginPrefixCheck(MetaStore meta) {
-    // A failover must not wait for the bucket.
-    if (!inCluster || !hasHadBucket(meta)) {
-      guard.ifPresent(one -> one.beginStartupCheck(meta));
+  /**
+   * Call when the logs are recovered, and before the data port opens. See {@link PrefixGuard}.
+   *
+   * @param deposed told why the broker must stop, if a later check fails
+   * @throws StartRefused if this data must not be served
+   */
+  public void checkPrefix(LogDirectory logs, Timers timers, Consumer<String> deposed) {
+    guard = startup.map(one -> one.checkPrefix(logs));
+    if (guard.isPresent()) {
+      PrefixGuard checked = guard.get();
+      Runnable poll =
+          () ->
+              backup.flatMap(running -> checked.poll(running.status().state())).ifPresent(deposed);
+      PeriodicTask.blocking(timers, GUARD_POLL_MS, backups, poll).start();
     }
-  }
-
-  private static boolean hasHadBucket(MetaStore meta) {
-    try {
-      return meta.read(DirectorySnapshot.OWNER_KEYS).isPresent();
-    } catch (IOException corrupt) {
-      return true;
-    }
-  }
-
-  /** See {@link ClusterPrefixGuard#awaitStartupCheck}. */
-  public void awaitPrefixCheck() {
-    guard.ifPresent(ClusterPrefixGuard::awaitStartupCheck);
   }
 
   /** Empty if the last response of the bucket showed this broker as its owner. */
@@ -195,14 +164,6 @@ public final class BucketRuntime implements AutoCloseable {
 
     partMonitor = Optional.of(parts);
     parts.start();
-    if (guard.isPresent()) {
-      Supplier<CompletableFuture<?>> poll =
-          () ->
-              guard
-                  .get()
-                  .poll(logs.meta(), started.status().state() == BucketBackup.State.NOT_OWNER);
-      PeriodicTask.async(timers, GUARD_POLL_MS, poll).start();
-    }
     return new BucketMonitor(
         bucket,
         started,
@@ -241,6 +202,7 @@ public final class BucketRuntime implements AutoCloseable {
 
   /** Writes no further recovery point, and fails the requests in flight. Does not block. */
   public void abort() {
+    startup.ifPresent(BucketStartup::abort);
     backup.ifPresent(BucketBackup::abort);
     partMonitor.ifPresent(PartMonitor::stop);
     bucket.close();

@@ -38,6 +38,7 @@ final class BucketConnection implements ClusterStorage {
   private final S3Bucket bucket;
   private final int generation;
   private final String adminAddress;
+  private final ClusterAdmission admission;
   private final Consumer<String> fatal;
   private final BucketGeneration parts;
   private final BucketRegistry registry;
@@ -55,11 +56,13 @@ final class BucketConnection implements ClusterStorage {
       S3Bucket bucket,
       int generation,
       String adminAddress,
+      ClusterAdmission admission,
       Consumer<String> fatal) {
     this.settings = settings;
     this.bucket = bucket;
     this.generation = generation;
     this.adminAddress = adminAddress;
+    this.admission = admission;
     this.fatal = fatal;
     this.marker = new CachedRead<>(this::readMarker, STATUS_MAX_AGE, System::nanoTime);
     this.parts =
@@ -82,6 +85,16 @@ final class BucketConnection implements ClusterStorage {
                     ClusterMember.monotonicMs()));
     this.corruptLedgers =
         new CachedRead<>(ledgers().scrubStore()::corruptLedgers, STATUS_MAX_AGE, System::nanoTime);
+  }
+
+  /** Call it first. After a failure, the client is the caller's again. */
+  void admit() throws IOException {
+    try {
+      admission.admit(registry);
+    } catch (IOException e) {
+      parts.close();
+      throw e;
+    }
   }
 
   private ClusterMarker readMarker() throws IOException {
@@ -147,6 +160,7 @@ final class BucketConnection implements ClusterStorage {
 
   @Override
   public void beginTakeover() throws IOException {
+    admission.confirm();
     // If the whole generation is deleted, only the recovery points show that there was a log.
     if (rootStore().read().isEmpty() && !new Prefix(bucket).heads().isEmpty()) {
       throw new IOException(
@@ -207,6 +221,7 @@ final class BucketConnection implements ClusterStorage {
 
   @Override
   public void close() {
+    admission.close();
     beginStop();
     var _ = withdrawn.completeOnTimeout(false, WITHDRAW_TIMEOUT_MS, MILLISECONDS).join();
     parts.close();

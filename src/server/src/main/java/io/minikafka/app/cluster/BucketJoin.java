@@ -10,6 +10,7 @@ import io.minikafka.bucket.ConditionalWriteProbe;
 import io.minikafka.bucket.RequestCounters;
 import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.cluster.member.bucket.BucketElection;
+import io.minikafka.deployment.BucketOwnerStore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
@@ -25,12 +26,14 @@ import java.util.function.Consumer;
  * Finds, creates or restores the cluster in a prefix, or refuses the prefix. Blocks; one thread.
  */
 final class BucketJoin {
+  private final ClusterCandidate candidate;
   private final BrokerSettings settings;
   private final S3Bucket bucket;
   private boolean probed;
 
-  BucketJoin(BrokerSettings settings, RequestCounters counters) {
-    this.settings = settings;
+  BucketJoin(ClusterCandidate candidate, RequestCounters counters) {
+    this.candidate = candidate;
+    this.settings = candidate.settings();
     this.bucket = BucketGeneration.connect(settings, counters);
   }
 
@@ -39,10 +42,12 @@ final class BucketJoin {
    * @throws StartRefused otherwise
    */
   ClusterStorage attempt(String adminAddress, Consumer<String> fatal) throws IOException {
+    var admission =
+        new ClusterAdmission(candidate, adminAddress, new BucketOwnerStore(bucket), fatal);
     try {
+      // Before the probe, which has a new key each time and would log each failure in an outage.
+      admission.check();
       if (!probed) {
-        // The probe has a new key each time, so each of its failures in an outage would be logged.
-        var _ = ClusterMarker.read(bucket);
         ConditionalWriteProbe.check(bucket);
         probed = true;
       }
@@ -51,7 +56,11 @@ final class BucketJoin {
       if (other.isPresent()) {
         throw new StartRefused(other.get());
       }
-      return new BucketConnection(settings, bucket, marker.generation(), adminAddress, fatal);
+      var connection =
+          new BucketConnection(
+              settings, bucket, marker.generation(), adminAddress, admission, fatal);
+      connection.admit();
+      return connection;
     } catch (IOException e) {
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
         if (cause instanceof BucketException failure

@@ -12,6 +12,7 @@ import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.bookkeeper.StorageOptions;
+import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.RequestCounters;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
@@ -209,12 +210,13 @@ public final class ClusterMember {
 
   private Connector connector() {
     if (onBucket) {
-      BucketJoin join = new BucketJoin(settings, bucketRequests);
+      BucketJoin join = new BucketJoin(candidate, bucketRequests);
       return () -> join.attempt(adminAddress, reason -> exit(reason, reason));
     }
     StorageOptions options = ClusterSetup.storage(settings);
     ClusterSetup.tlsWarning(options).ifPresent(line -> LOG.log(Level.WARNING, line));
-    return () -> NodeConnection.open(options, adminAddress);
+    return () ->
+        NodeConnection.open(candidate, options, adminAddress, reason -> exit(reason, reason));
   }
 
   private void join(Consumer<String> standsBy) {
@@ -241,12 +243,13 @@ public final class ClusterMember {
         standBy(opened, election, check, agreement, standsBy);
       } catch (IOException e) {
         // A bucket rejects a wrong name or key at once, so this is an outage.
-        if (!onBucket && System.nanoTime() - deadline > 0) {
+        boolean ofBucket = onBucket || e instanceof BucketException;
+        if (!ofBucket && System.nanoTime() - deadline > 0) {
           throw new StartRefused(
               "the storage nodes cannot be used: %s (check --cluster)".formatted(e.getMessage()),
               e);
         }
-        retryAfter("waiting for " + storageName(), e);
+        retryAfter("waiting for " + (ofBucket ? "the bucket" : storageName()), e);
       }
     }
   }

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ClusterMode;
+import io.minikafka.app.settings.DeploymentConfig;
 import io.minikafka.app.settings.SettingsReader;
 import io.minikafka.bookkeeper.Leadership;
 import io.minikafka.bookkeeper.StorageClient;
@@ -14,10 +15,13 @@ import io.minikafka.bucket.RequestCounters;
 import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
+import io.minikafka.deployment.BucketOwnerStore;
+import io.minikafka.deployment.RestoreAccess;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.text.Printable;
 import java.io.IOException;
@@ -109,6 +113,9 @@ public final class ClusterRestore {
     try {
       if (ClusterMode.isOnBucket(settings)) {
         runOnBucket(data, source, progress);
+      } else if (source instanceof RestoreSource point) {
+        point.runAs(
+            DeploymentConfig.of(settings), warnings, () -> runOnNodes(data, source, progress));
       } else {
         runOnNodes(data, source, progress);
       }
@@ -121,8 +128,12 @@ public final class ClusterRestore {
       throws IOException {
     try (S3Bucket bucket = BucketGeneration.connect(settings, new RequestCounters())) {
       ConditionalWriteProbe.check(bucket);
-      new GenerationRestore(settings, bucket, source)
-          .run(ClusterMarker.read(bucket), data, progress);
+      var restore = new GenerationRestore(settings, bucket, source);
+      RestoreAccess.run(
+          DeploymentConfig.of(settings),
+          new BucketOwnerStore(bucket),
+          warnings,
+          () -> restore.run(ClusterMarker.read(bucket), data, progress));
       deleteCacheOnExit(data);
     }
   }
@@ -134,8 +145,14 @@ public final class ClusterRestore {
       deleteCacheOnExit(data);
       Leadership election = storage.leadership(LEADER_NAME);
       try (target) {
-        awaitElection(target.replica(), election);
-        extract(target, source, progress);
+        RestoreAccess.run(
+            DeploymentConfig.of(settings),
+            storage.ownerStore(),
+            warnings,
+            () -> {
+              awaitElection(target.replica(), election);
+              extract(target, source, progress);
+            });
       } finally {
         resign(election);
       }

@@ -128,6 +128,8 @@ public interface BrokerSettings {
 
   BucketSettings bucket();
 
+  DeploymentSettings deployment();
+
   ShutdownSettings shutdown();
 
   MetricsSettings metrics();

@@ -18,15 +18,19 @@ public interface BucketSettings {
   Optional<String> url();
 
   /**
-   * Restore the bucket's recovery point at startup if the data directory is empty. A cluster on a
-   * bucket restores if the prefix has no cluster yet. Not with storage nodes.
+   * Require a restore at startup if the data directory is empty, or if the prefix of a cluster on a
+   * bucket has no cluster yet. A single broker with a deployment name restores its own prefix
+   * without it. Not with storage nodes.
    */
   @Local
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   boolean restore();
 
-  /** Let that restore continue if the recovery point lacks records. Set it for one start only. */
+  /**
+   * Start although the recovery point to restore lacks records, or the prefix lacks this broker's
+   * remote segments. Set it for one start only.
+   */
   @Local
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)

@@ -38,6 +38,9 @@ public final class SettingBounds {
     if (settings.cluster().peers().isEmpty() || !ClusterMode.isOnBucket(settings)) {
       bucketError(settings.bucket()).ifPresent(found::add);
     }
+    if (found.isEmpty()) {
+      DeploymentConfig.error(settings).ifPresent(found::add);
+    }
     found.addAll(OAuthRules.violations(settings.security()));
     long frameBytes = settings.net().maxFrameBytes();
     long messageBytes = settings.log().maxMessageBytes();

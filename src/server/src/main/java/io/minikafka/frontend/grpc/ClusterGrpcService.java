@@ -107,6 +107,7 @@ public class ClusterGrpcService implements ClusterService {
     var message =
         ClusterServiceDeleteResponse.newBuilder()
             .setLedgers(message(step.ledgers()))
+            .setDeployment(step.deployment())
             .setDeleted(step.deleted());
     if (step.lastLeaderMs() > 0) {
       message.setLastLeaderAt(BrokerMessages.timestamp(Instant.ofEpochMilli(step.lastLeaderMs())));

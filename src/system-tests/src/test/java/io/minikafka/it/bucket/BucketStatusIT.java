@@ -50,9 +50,12 @@ class BucketStatusIT {
         assertContains(broker.output(), "stopped without a last recovery point");
       }
 
-      Map<String, String> wrongKey = new HashMap<>(garage.environment());
-      wrongKey.put("AWS_SECRET_ACCESS_KEY", "not-the-secret");
-      try (BrokerProcess broker = start(wrongKey, data)) {
+      Map<String, String> keyFile = new HashMap<>(garage.environment());
+      Path secret =
+          Files.writeString(dir.resolve("secret"), keyFile.remove("AWS_SECRET_ACCESS_KEY"));
+      keyFile.put("AWS_SECRET_ACCESS_KEY_FILE", secret.toString());
+      try (BrokerProcess broker = start(keyFile, data)) {
+        Files.writeString(secret, "not-the-secret");
         await(() -> metric(broker, "failures_total{task=\"recovery-point\"}") > 0);
         Launcher.Result status = run(broker, "bucket", "status");
         assertEquals(0, status.exitCode(), status::toString);

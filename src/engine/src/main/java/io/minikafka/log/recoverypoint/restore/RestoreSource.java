@@ -1,5 +1,9 @@
 package io.minikafka.log.recoverypoint.restore;
 
+import io.minikafka.bucket.ConditionalBucket;
+import io.minikafka.deployment.BucketOwnerStore;
+import io.minikafka.deployment.Deployment;
+import io.minikafka.deployment.RestoreAccess;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.ExtractedFiles;
 import io.minikafka.log.backup.Restore;
@@ -21,6 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +69,16 @@ public final class RestoreSource implements Restore.Source {
 
   public BucketRestore.Options options() {
     return options;
+  }
+
+  /** Runs a restore from this source, unless it would claim another deployment's prefix. */
+  public void runAs(Deployment self, Consumer<String> warnings, RestoreAccess.Action restore)
+      throws IOException {
+    if (options.claim() && prefix.bucket() instanceof ConditionalBucket bucket) {
+      RestoreAccess.run(self, new BucketOwnerStore(bucket), warnings, restore);
+    } else {
+      restore.run();
+    }
   }
 
   /** Replaces the guard. Call it before the restore runs. */

@@ -1,0 +1,147 @@
+package io.minikafka.app.bucket;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.BucketSettings;
+import io.minikafka.app.settings.DeploymentConfig;
+import io.minikafka.bucket.ConditionalBucket;
+import io.minikafka.deployment.BucketOwnerStore;
+import io.minikafka.deployment.DeploymentGuard;
+import io.minikafka.deployment.DeploymentGuard.Access;
+import io.minikafka.deployment.ForeignDataException;
+import io.minikafka.log.recoverypoint.CleanStop;
+import io.minikafka.log.recoverypoint.store.ClusterMarker;
+import io.minikafka.log.recoverypoint.store.Head;
+import io.minikafka.log.recoverypoint.store.Prefix;
+import io.minikafka.log.remote.RemoteSegment;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Decides whether a broker without data starts a new log, restores, or is refused. It does not
+ * touch the data directory, so a refused start leaves that empty. Blocks.
+ */
+public final class EmptyStart {
+  private static final System.Logger LOG = System.getLogger(EmptyStart.class.getName());
+  private static final long POLL_MS = 1_000;
+
+  /** The longest time between the stop of a pod without a volume and the start of its upgrade. */
+  private static final long REPLACEMENT_MS = 3_600_000;
+
+  private final BucketSettings settings;
+  private final ConditionalBucket bucket;
+  private final Prefix prefix;
+  private final DeploymentGuard deployment;
+  private final InstantSource clock;
+
+  EmptyStart(
+      BucketSettings settings,
+      ConditionalBucket bucket,
+      DeploymentGuard deployment,
+      InstantSource clock) {
+    this.settings = settings;
+    this.bucket = bucket;
+    this.prefix = new Prefix(bucket);
+    this.deployment = deployment;
+    this.clock = clock;
+  }
+
+  /** Reserves the prefix for a new cluster with storage nodes, which cannot restore by itself. */
+  public static void ofCluster(BrokerSettings broker, ConditionalBucket bucket) throws IOException {
+    var deployment = new DeploymentGuard(DeploymentConfig.of(broker), new BucketOwnerStore(bucket));
+    var _ = deployment.check(false);
+    if (ClusterMarker.read(bucket).isPresent() || !new Prefix(bucket).heads().isEmpty()) {
+      throw new ForeignDataException(
+          "the cluster '%s' is empty, but %s has data; use another prefix, or restore it with 'backup restore --bucket URL --cluster PEERS'"
+              .formatted(broker.clusterId(), bucket));
+    }
+    deployment.record(false);
+  }
+
+  /** Returns false once it has reserved an unused prefix for a new log. */
+  boolean mustRestore() throws IOException {
+    Access access = deployment.check(false);
+    if (settings.restore()) {
+      if (access == Access.UNNAMED && deployment.isNamed()) {
+        requireIdle();
+      }
+      return true;
+    }
+    if (ClusterMarker.read(bucket)
+        .filter(one -> one.state() != ClusterMarker.State.RETIRED)
+        .isPresent()) {
+      throw PrefixGuard.belongsToCluster(bucket);
+    }
+    if (prefix.heads().isEmpty()) {
+      requireNoSegments();
+      deployment.record(false);
+      return false;
+    }
+    if (deployment.read().onStorageNodes()) {
+      throw new ForeignDataException(
+          "%s belongs to a cluster with storage nodes; add --cluster, or see docs/operate/convert.md"
+              .formatted(bucket));
+    }
+    if (access == Access.UNNAMED) {
+      requireUpgradeWithoutVolume();
+    } else if (access == Access.OWNER) {
+      requireIdle();
+    }
+    return true;
+  }
+
+  private void requireNoSegments() throws IOException {
+    if (!bucket.list(RemoteSegment.KEY_PREFIX, false, null).objects().isEmpty()) {
+      throw new ForeignDataException(
+          "%s has remote segments but no recovery point, and the data directory is empty; check the volume, or use another prefix"
+              .formatted(bucket));
+    }
+  }
+
+  /**
+   * Such a broker has nothing to show that it is the owner, except that the owner has just gone.
+   */
+  private void requireUpgradeWithoutVolume() throws IOException {
+    if (!deployment.isNamed()) {
+      throw new ForeignDataException(
+          "%s has data, and the data directory is empty; check the volume, use another prefix, or set minikafka.bucket.restore=true if that data is this broker's"
+              .formatted(bucket));
+    }
+    long sinceMs = clock.millis() - REPLACEMENT_MS;
+    if (!settings.requireOwnership()
+        || prefix.currentHead().filter(head -> head.getValue().timeMs() > sinceMs).isEmpty()) {
+      throw deployment.refusal("this broker's data directory is empty");
+    }
+    requireIdle();
+  }
+
+  /**
+   * A running owner writes a head in each interval, and a copy of its settings has its interval.
+   */
+  private void requireIdle() throws IOException {
+    var first = prefix.currentHead();
+    if (first.isEmpty() || CleanStop.hasStopped(bucket, false)) {
+      return;
+    }
+    Head head = first.get().getValue();
+    long limitMs = settings.recoveryPointIntervalMs() * 5 / 4;
+    long waitMs =
+        head.released()
+            ? limitMs
+            : Math.clamp(head.timeMs() + limitMs - clock.millis(), 0, limitMs);
+    LOG.log(
+        Level.INFO,
+        "Waiting up to {0} s to see whether a broker still writes to {1}",
+        waitMs / 1_000,
+        bucket);
+    for (; waitMs > 0; waitMs -= POLL_MS) {
+      LockSupport.parkNanos(MILLISECONDS.toNanos(Math.min(waitMs, POLL_MS)));
+      if (prefix.heads().stream().anyMatch(key -> key.compareTo(first.get().getKey()) > 0)) {
+        throw deployment.refuseAsCopy("another broker is running on it");
+      }
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.minikafka.app.settings;
+
+import io.minikafka.bucket.s3.S3Location;
+import io.minikafka.deployment.Deployment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Derives the {@link Deployment} from the settings. */
+public final class DeploymentConfig {
+  private DeploymentConfig() {}
+
+  public static Deployment of(BrokerSettings settings) {
+    DeploymentSettings own = settings.deployment();
+    Optional<String> url = settings.bucket().url();
+    return new Deployment(
+        own.name().orElse(""),
+        own.fingerprintFile().map(Path::of),
+        own.takeOver().orElse(""),
+        url.isPresent() ? S3Location.parse(url.get()).toString() : settings.clusterId(),
+        settings.cluster().peers().isPresent() && !ClusterMode.isOnBucket(settings));
+  }
+
+  /** Call it once the bucket's URL is known to be valid. */
+  static Optional<String> error(BrokerSettings settings) {
+    try {
+      Deployment deployment = of(settings);
+      if (settings.bucket().url().isPresent() || deployment.onStorageNodes()) {
+        var _ = deployment.fingerprint();
+      }
+      return Optional.empty();
+    } catch (IOException | IllegalArgumentException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package io.minikafka.app;
+
+import static io.minikafka.app.EngineBench.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.Caller;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.broker.BucketStatus;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.bucket.MemoryBucket.Fault;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.restore.BucketRestore;
+import io.minikafka.log.recoverypoint.store.ClusterMarker;
+import io.minikafka.result.Result;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which single broker may start on which prefix. */
+@Timeout(120)
+class EngineDeploymentTest {
+  private static final String PROD = "deployment.name=prod";
+  private static final String STAGING = "deployment.name=staging";
+  private static final String NO_VOLUME = "bucket.require-ownership=true";
+  private static final String RESTORE = "bucket.restore=true";
+  private static final String OWNED = "belongs to the deployment 'prod'";
+
+  /** Lets a running owner show itself soon. The waiting copy keeps the default. */
+  private static final String BUSY = "bucket.recovery-point-interval-ms=200";
+
+  @TempDir Path dir;
+  private final List<EmbeddedBroker> brokers = new CopyOnWriteArrayList<>();
+  private MemoryBucket objects = new MemoryBucket();
+  private volatile MemoryBucket.Hook hook = (_, _) -> Fault.NONE;
+
+  @AfterEach
+  void close() {
+    hook = (_, _) -> Fault.NONE;
+    brokers.forEach(EmbeddedBroker::close);
+  }
+
+  @Test
+  void onlyTheOwnersEmptyDirectoryRestores() throws Exception {
+    withTopic("lost", PROD).stop();
+    var before = new TreeMap<>(objects.objects());
+
+    refused(OWNED, "new", STAGING);
+    refused(OWNED, "new", STAGING, RESTORE);
+    refused(OWNED, "new", RESTORE);
+    refused(OWNED, "lost", STAGING);
+    refused(OWNED, "lost");
+    before.forEach((key, content) -> assertSame(content, objects.objects().get(key), key));
+    assertHasTopic(start("new", PROD, BUSY));
+  }
+
+  @Test
+  void dataWithoutANameGetsItFromTheVolumeThatOwnsIt() throws Exception {
+    withTopic("a").stop();
+    refused("the data directory is empty", "new");
+    refused("a deployment without a name", "new", STAGING);
+
+    start("a", PROD).stop();
+    refused(OWNED, "new", STAGING);
+    assertHasTopic(start("new", PROD));
+  }
+
+  @Test
+  void aRestartingCopyDoesNotWinTheUpgradeOfABrokerWithoutAVolume() throws Exception {
+    EmbeddedBroker old = withTopic("a", NO_VOLUME, BUSY);
+    refused("another broker is running", "copy", STAGING, NO_VOLUME, RESTORE);
+    old.stop();
+
+    refused("started earlier", "copy", STAGING, NO_VOLUME, RESTORE);
+    assertHasTopic(start("b", PROD, NO_VOLUME));
+  }
+
+  @Test
+  void aCopyWithTheSameNameDoesNotReplaceARunningBroker() throws Exception {
+    withTopic("a", PROD, BUSY);
+    refused("another broker is running", "copy", PROD);
+  }
+
+  @Test
+  void aFailedTakeoverLeavesTheOwnerInPlace() throws Exception {
+    withTopic("a", PROD).stop();
+    String step = refused(OWNED, "b", STAGING).replaceFirst(".*set minikafka\\.", "");
+    hook = (_, key) -> key.startsWith("recovery/") ? Fault.UNAVAILABLE : Fault.NONE;
+    refused("cannot restore", "b", STAGING, step);
+    hook = (_, _) -> Fault.NONE;
+    start("a", PROD).stop();
+
+    assertHasTopic(start("b", STAGING, step));
+    refused("belongs to the deployment 'staging'", "a", PROD);
+  }
+
+  @Test
+  void aDrillReadsAnotherDeploymentsDataAndCannotClaimIt() throws Exception {
+    withTopic("a", PROD).stop();
+    new Restore(new LocalDisk(), dir.resolve("drill"))
+        .run(new BucketRestore(objects, Runnable::run, System::nanoTime).open(false));
+
+    EmbeddedBroker drill = start("drill");
+    assertHasTopic(drill);
+    var claim = drill.controls().bucket().orElseThrow().claim(Caller.BROKER, false).join();
+    assertTrue(assertInstanceOf(Result.Refused.class, claim).refusal().message().contains(OWNED));
+  }
+
+  @Test
+  void anEmptyDirectoryFailsOnAWrongKeyAndWaitsOutAnOutage() throws Exception {
+    withTopic("lost", PROD).stop();
+    hook = (_, _) -> Fault.REFUSED;
+    refused("the bucket cannot be used", "new", PROD);
+
+    var requests = new AtomicInteger();
+    hook = (_, _) -> requests.incrementAndGet() <= 2 ? Fault.UNAVAILABLE : Fault.NONE;
+    assertHasTopic(start("new", PROD));
+  }
+
+  @Test
+  void aConvertedVolumeStaysRefusedWhateverTheBucketDoes() throws Exception {
+    withTopic("a").stopWithoutRecoveryPoint();
+    var _ =
+        new ClusterMarker(ClusterMarker.State.ACTIVE, 1, "minikafka", 0, 8_000, null)
+            .write(objects);
+
+    hook = (_, _) -> Fault.REFUSED;
+    refused("the bucket refuses this broker", "a");
+    var requests = new AtomicInteger();
+    hook = (_, _) -> requests.incrementAndGet() == 1 ? Fault.UNAVAILABLE : Fault.NONE;
+    refused("belongs to a cluster", "a");
+    hook = (_, _) -> Fault.UNAVAILABLE;
+    refused("was refused at its last start", "a");
+  }
+
+  @Test
+  void aVolumeWithRemoteSegmentsRefusesAnotherPrefix() throws Exception {
+    EmbeddedBroker broker = withTopic("a", PROD);
+    try (var producer = broker.producer()) {
+      for (int i = 0; i < 10; i++) {
+        producer.send(new ProducerRecord<>("t", new byte[10_000])).get();
+      }
+    }
+    await(() -> status(broker).offload().remoteBytes() > 0);
+    broker.stop();
+    MemoryBucket right = objects;
+
+    objects = new MemoryBucket();
+    refused("lacks this broker's remote segments", "a", PROD);
+    assertEquals(Map.of(), objects.objects());
+    start("a", PROD, "bucket.restore-accept-loss=true").stop();
+    objects = right;
+    assertHasTopic(start("a", PROD));
+  }
+
+  private EmbeddedBroker withTopic(String directory, String... settings) throws Exception {
+    EmbeddedBroker broker = start(directory, settings);
+    broker.createTopic("t", 1, "segment.bytes", "30000");
+    await(() -> status(broker).recoveryPoint().timeMs().isPresent());
+    return broker;
+  }
+
+  private static BucketStatus status(EmbeddedBroker broker) {
+    return broker.controls().bucket().orElseThrow().status();
+  }
+
+  private static void assertHasTopic(EmbeddedBroker broker) {
+    assertInstanceOf(Result.Done.class, broker.controls().topics().describe("t"));
+  }
+
+  private String refused(String reason, String directory, String... settings) {
+    String message =
+        assertThrows(StartRefused.class, () -> start(directory, settings)).getMessage();
+    assertTrue(message.contains(reason), message);
+    return message;
+  }
+
+  private EmbeddedBroker start(String directory, String... settings) {
+    EmbeddedBroker broker =
+        EmbeddedBroker.start(
+            dir.resolve(directory),
+            () -> objects.newClient().hook((operation, key) -> hook.before(operation, key)),
+            Arrays.stream(settings)
+                .flatMap(one -> Stream.of(one.split("=", 2)))
+                .toArray(String[]::new));
+    brokers.add(broker);
+    return broker;
+  }
+}
