@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** ACLs. An item of the file stands for one ACL per operation. */
@@ -95,12 +96,15 @@ final class AclSection implements Section {
             .thenComparing(acl -> !acl.getDeny());
     List<Acl> pruned =
         plan.toPrune(
+            "acls",
             "ACL",
             existing.stream()
                 .filter(acl -> !declared.containsKey(acl))
                 .sorted(Comparator.comparing(Acl::getDeny))
-                .toList());
-    List<Acl> kept = new ArrayList<>(pruned.isEmpty() ? existing : List.of());
+                .toList(),
+            acl -> acl.getPrincipal().substring(USER.length()));
+    List<Acl> kept = new ArrayList<>(existing);
+    kept.removeAll(Set.copyOf(pruned));
     kept.addAll(declared.keySet());
     List<Acl> grants =
         kept.stream().filter(acl -> controlsAdministration(acl, caller) && !acl.getDeny()).toList();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Parses the file, has the broker validate every change, and only then makes the changes. */
@@ -31,7 +32,8 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  minikafka apply -f resources.yaml",
-      "  minikafka apply -f resources.yaml --prune --dry-run"
+      "  minikafka apply -f resources.yaml --prune --dry-run",
+      "  minikafka apply -f resources.yaml --prune-sections users,acls"
     })
 public final class ApplyCommand extends ChangeCommand {
   private static final int DRIFT = 3;
@@ -44,10 +46,7 @@ public final class ApplyCommand extends ChangeCommand {
       description = "The YAML file, or - for standard input.")
   Path file;
 
-  @Option(
-      names = "--prune",
-      description = "Delete what the file does not name, in the sections that it has.")
-  boolean prune;
+  @Mixin PruneOptions prune = new PruneOptions();
 
   @Option(
       names = "--allow-data-loss",
@@ -90,6 +89,8 @@ public final class ApplyCommand extends ChangeCommand {
 
   /** Returns only the sections that the file has. */
   private Collection<Section> parse() throws IOException {
+    Map<String, Section> sections = Section.all(admin, file.resolveSibling(""));
+    prune.validate(spec, sections.keySet());
     boolean piped = file.toString().equals("-");
     String name = piped ? "standard input" : file.toString();
     List<YamlValue> documents =
@@ -97,7 +98,6 @@ public final class ApplyCommand extends ChangeCommand {
     if (documents.isEmpty()) {
       throw new IOException(name + " is empty");
     }
-    Map<String, Section> sections = Section.all(admin, file.resolveSibling(""));
     Set<String> present = new HashSet<>();
     List<String> errors = new ArrayList<>();
     for (YamlValue document : documents) {
@@ -111,6 +111,7 @@ public final class ApplyCommand extends ChangeCommand {
       }
     }
     failOn(errors);
+    prune.requireSections(name, present);
     sections.keySet().retainAll(present);
     return sections.values();
   }

@@ -39,7 +39,7 @@ final class GroupSection implements Section {
       plan.check(group.item, () -> configure(plan, group.name, group.configs));
     }
     List<String> others = list().stream().filter(name -> !names.containsKey(name)).toList();
-    for (String name : plan.toPrune("configured group", others)) {
+    for (String name : plan.toPrune("groups", "configured group", others, group -> group)) {
       plan.checkPruning(() -> configure(plan, name, new DeclaredConfigs(Map.of(), Map.of())));
     }
   }

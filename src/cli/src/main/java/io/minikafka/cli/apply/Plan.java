@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The validated steps that make the broker match the file, or the errors that prevent it. */
@@ -20,7 +21,7 @@ final class Plan {
           Status.Code.UNAUTHENTICATED,
           Status.Code.CANCELLED);
 
-  private final boolean prune;
+  private final PruneOptions prune;
   private final boolean allowDataLoss;
   private final List<Step> changes = new ArrayList<>();
   private final List<Step> deletions = new ArrayList<>();
@@ -32,7 +33,7 @@ final class Plan {
     void run() throws IOException;
   }
 
-  Plan(boolean prune, boolean allowDataLoss) {
+  Plan(PruneOptions prune, boolean allowDataLoss) {
     this.prune = prune;
     this.allowDataLoss = allowDataLoss;
   }
@@ -44,7 +45,7 @@ final class Plan {
 
   /** Plans a deletion, which has no line. */
   void checkPruning(Check check) throws CallFailedException {
-    collectError(check, problem -> "--prune: " + problem);
+    collectError(check, problem -> prune.option() + ": " + problem);
   }
 
   private void collectError(Check check, Function<String, String> locate)
@@ -61,13 +62,28 @@ final class Plan {
   }
 
   /** Returns the resources to delete among those that the file does not name. */
-  <T> List<T> toPrune(String resource, List<T> undeclared) {
-    if (!prune && !undeclared.isEmpty()) {
-      warn(
-          "keeping %s that the file does not name; see --prune"
-              .formatted(Counted.of(undeclared.size(), resource)));
+  <T> List<T> toPrune(
+      String section, String resource, List<T> undeclared, Function<T, String> name) {
+    List<T> left = new ArrayList<>(undeclared);
+    List<String> unused = new ArrayList<>();
+    for (String exclusion : prune.exclusions(section)) {
+      Predicate<String> matches = PruneOptions.pattern(exclusion).asMatchPredicate();
+      left.removeIf(one -> matches.test(name.apply(one)));
+      if (undeclared.stream().map(name).noneMatch(matches)) {
+        unused.add(exclusion);
+      }
     }
-    return prune ? undeclared : List.of();
+    if (left.isEmpty()) {
+      return left;
+    }
+    if (!prune.prunes(section)) {
+      warn(
+          "keeping %s that the file does not name; see %s"
+              .formatted(Counted.of(left.size(), resource), prune.option()));
+      return List.of();
+    }
+    unused.forEach(one -> warn("--prune-exclude '%s' keeps no %s".formatted(one, resource)));
+    return left;
   }
 
   void validateAndAdd(Step step) throws IOException {

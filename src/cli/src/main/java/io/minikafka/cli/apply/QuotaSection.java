@@ -72,7 +72,8 @@ final class QuotaSection implements Section {
         plan.check(entry.getValue(), () -> plan.validateAndAdd(step));
       }
     }
-    for (Quota quota : plan.toPrune("quota", List.copyOf(existing.values()))) {
+    for (Quota quota :
+        plan.toPrune("quotas", "quota", List.copyOf(existing.values()), QuotaSection::name)) {
       Quota unset =
           quota.toBuilder().clearProduceBytesPerSecond().clearFetchBytesPerSecond().build();
       plan.checkPruning(() -> plan.validateAndAdd(step(plan, rates(quota), unset)));

@@ -76,13 +76,15 @@ final class SchemaSection implements Section {
                 .forEach(reference -> named.add(reference.getSubject())));
     List<String> pruned =
         plan.toPrune(
+            "schemas",
             "subject",
             existing.stream()
                 .filter(one -> !one.getDeleted())
                 .map(SchemaVersion::getSubject)
                 .distinct()
                 .filter(subject -> !named.contains(subject))
-                .toList());
+                .toList(),
+            subject -> subject);
     if (!pruned.isEmpty()) {
       prune(plan, new TreeSet<>(pruned));
     }

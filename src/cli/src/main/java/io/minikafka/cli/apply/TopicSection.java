@@ -84,7 +84,8 @@ final class TopicSection implements Section {
         plan.check(topic.item.get("partitions"), () -> addPartitions(plan, current, count));
       }
     }
-    for (String name : plan.toPrune("topic", List.copyOf(existing.keySet()))) {
+    for (String name :
+        plan.toPrune("topics", "topic", List.copyOf(existing.keySet()), topic -> topic)) {
       plan.checkPruning(() -> delete(plan, name));
     }
   }

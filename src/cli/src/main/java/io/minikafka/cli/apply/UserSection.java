@@ -60,7 +60,10 @@ final class UserSection implements Section {
     }
     for (String name :
         plan.toPrune(
-            "user", stored(listing).filter(user -> !declared.containsKey(user)).toList())) {
+            "users",
+            "user",
+            stored(listing).filter(user -> !declared.containsKey(user)).toList(),
+            user -> user)) {
       plan.checkPruning(() -> delete(plan, name, name.equals(listing.getCaller())));
     }
   }

@@ -158,6 +158,54 @@ class ApplyIT {
   }
 
   @Test
+  void accessIsRevokedWithoutTouchingTopics() throws IOException {
+    ok(apply("topics: [{name: app-store-changelog}, {name: connect-offsets}]"));
+    String onlyTopics = export();
+    ok(apply(SECURITY));
+    String before = export();
+    String access = "--prune-sections=users,acls";
+    fails(apply("topics: []\nacls: []", access), "write 'users: []'");
+    fails(apply("users:\nacls: []", access), "write [] for none");
+    assertEquals(before, export());
+
+    ok(apply(EMPTY, access, "--prune-exclude=users:a.b", "--prune-exclude=acls:User:CN=*,O=?"));
+    String kept = export();
+    assertTrue(kept.contains("name: a.b") && kept.contains("O=x"), kept);
+    assertFalse(kept.contains("a-b") || kept.contains("cluster"), kept);
+    ok(apply(EMPTY, access));
+    assertEquals(onlyTopics, export());
+  }
+
+  @Test
+  void excludedTopicsAreNeitherPrunedNorDrift() throws IOException {
+    ok(
+        apply(
+            "topics: [{name: app-store-changelog}, {name: connect-offsets}, {name: old-connect-x}]"));
+    for (String wrong :
+        List.of(
+            "--prune-sections=users",
+            "--prune-exclude=connect-*",
+            "--prune-exclude=topic:a",
+            "--prune-exclude=users:",
+            "--prune-exclude=users: a",
+            "--prune-exclude=topics:a*,b*",
+            "--prune-exclude=topics:^connect")) {
+      assertEquals(2, apply(EMPTY, "--prune", "--allow-data-loss", wrong).exitCode(), wrong);
+    }
+    assertEquals(2, apply(EMPTY, "--prune-sections=user").exitCode());
+    String regex = apply(EMPTY, "--prune", "--dry-run", "--prune-exclude=topics:connect-.*").err();
+    assertTrue(regex.contains("keeps no topic"), regex);
+
+    String[] flags = {
+      "--prune", "--prune-exclude=topics:*-changelog", "--prune-exclude=topics:connect-*"
+    };
+    assertEquals(
+        "deleted topic old-connect-x (can delete data)\n1 change made\n",
+        ok(apply(EMPTY, join(flags, "--allow-data-loss"))));
+    assertEquals(UNCHANGED, ok(apply(EMPTY, join(flags, "--dry-run"))));
+  }
+
+  @Test
   void invalidNameIsFoundAmongEqualTopics() throws IOException {
     fails(
         apply("topics: [{name: a}, {name: a+b}, {name: __consumer_offsets}]"),
