@@ -256,7 +256,8 @@ final class Assembly {
   }
 
   TopicAdministration makeAdministration(Topics topics) {
-    return new TopicAdministration(topics, threads.worker(), settings.deleteTopicEnable());
+    return new TopicAdministration(
+        topics, threads.worker(), around.clock, settings.deleteTopicEnable());
   }
 
   /**

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -209,5 +210,26 @@ public final class BucketTopicHistory implements TopicHistory {
   @Override
   public CompletableFuture<Void> beforeRecordDeletion(Topic topic, Consumer<String> warnings) {
     return captures.beforeRecordDeletion(topic, warnings);
+  }
+
+  @Override
+  public CompletableFuture<String> checkUndo() {
+    return captures.attempt().thenApply(this::undoWarning);
+  }
+
+  private String undoWarning(Optional<String> failure) {
+    BucketBackup.Status status = backup.status();
+    if (failure.isEmpty()) {
+      return status.problems() == 0
+          ? ""
+          : "a restore may lack records: the recovery point has problems; see 'minikafka bucket status'";
+    }
+    OptionalLong lastMs = status.recoveryPointMs();
+    String loss =
+        lastMs.isPresent()
+            ? "records written since %s cannot be restored"
+                .formatted(Instant.ofEpochMilli(lastMs.getAsLong()))
+            : "the records may be lost for good";
+    return "%s, because no new recovery point could be stored: %s".formatted(loss, failure.get());
   }
 }

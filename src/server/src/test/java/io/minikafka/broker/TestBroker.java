@@ -105,7 +105,7 @@ public final class TestBroker implements AutoCloseable {
               }
             });
     topics.start().get(10, TimeUnit.SECONDS);
-    administration = new TopicAdministration(topics, worker, true);
+    administration = new TopicAdministration(topics, worker, around.wallClock(), true);
     coordinator =
         TestCoordinators.create(
             InstantSource.fixed(Instant.ofEpochMilli(1_000)),

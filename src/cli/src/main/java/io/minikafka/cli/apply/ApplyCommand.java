@@ -5,6 +5,8 @@ import io.minikafka.Counted;
 import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.DurationConverter;
+import io.minikafka.cli.option.PromptOption;
+import io.minikafka.cli.topic.RecordLoss;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Option;
     description = "Make topics, schemas, group configs, users, ACLs and quotas match a YAML file.",
     footer = {
       "",
+      "On a terminal, it shows the plan and asks before it deletes anything.",
       "With --dry-run, the exit code is 3 if the broker differs from the file.",
       "`minikafka export` writes such a file. A small one:",
       "  topics:",
@@ -61,6 +64,8 @@ public final class ApplyCommand extends ChangeCommand {
       description = "Keep trying for this long (5m) while the broker is unavailable.")
   Duration wait = Duration.ZERO;
 
+  @Mixin PromptOption prompt;
+
   /** Over all attempts. */
   private int changeCount;
 
@@ -71,7 +76,7 @@ public final class ApplyCommand extends ChangeCommand {
     String lastError = "";
     while (true) {
       try (var _ = admin.keepConnections()) {
-        return apply(plan(sections));
+        return planAndApply(sections);
       } catch (CallFailedException e) {
         boolean retriable =
             e.code() == Status.Code.UNAVAILABLE || e.code() == Status.Code.DEADLINE_EXCEEDED;
@@ -127,14 +132,18 @@ public final class ApplyCommand extends ChangeCommand {
     }
   }
 
-  private List<Step> plan(Collection<Section> sections) throws IOException {
+  private int planAndApply(Collection<Section> sections) throws IOException {
     var plan = new Plan(prune, allowDataLoss || dryRun);
     for (Section section : sections) {
       section.plan(plan);
     }
     failOn(plan.errors());
-    plan.warnings().forEach(err()::println);
-    return plan.steps();
+    plan.takeWarnings().forEach(err()::println);
+    try {
+      return apply(plan.steps());
+    } finally {
+      plan.takeWarnings().forEach(err()::println);
+    }
   }
 
   private void failOn(List<String> errors) throws IOException {
@@ -151,7 +160,15 @@ public final class ApplyCommand extends ChangeCommand {
 
   private int apply(List<Step> steps) throws IOException {
     int total = changeCount + steps.size();
-    if (dryRun) {
+    if (!dryRun
+        && prompt.asks()
+        && steps.stream().anyMatch(Step::isDestructive)
+        && !confirm(steps)) {
+      return 1;
+    }
+    if (dryRun && output.isTextOnTerminal()) {
+      printPlan(steps);
+    } else if (dryRun) {
       steps.forEach(this::report);
     } else if (StepRunner.run(steps, this::report).orElse(null)
         instanceof StepRunner.Failure(Step step, IOException cause)) {
@@ -168,6 +185,30 @@ public final class ApplyCommand extends ChangeCommand {
                   : Counted.of(total, "change") + (dryRun ? " needed" : " made"));
     }
     return dryRun && total > 0 ? DRIFT : 0;
+  }
+
+  private boolean confirm(List<Step> steps) throws IOException {
+    List<RecordLoss> losses = printPlan(steps);
+    if (!losses.isEmpty()) {
+      // One recovery point covers every topic.
+      losses.getFirst().checkUndo(out());
+    }
+    return prompt.confirm(
+        spec, List.of(), "Make %s?".formatted(Counted.of(steps.size(), "change")));
+  }
+
+  /** Returns the losses that can affect existing records. */
+  private List<RecordLoss> printPlan(List<Step> steps) throws IOException {
+    List<RecordLoss> losses = new ArrayList<>();
+    for (Step step : steps) {
+      out().println(step.text(true));
+      if (step.isDestructive() && step.preview().isPresent()) {
+        losses.add(step.preview().get().request());
+        losses.getLast().print(out());
+      }
+    }
+    losses.removeIf(RecordLoss::isZero);
+    return losses;
   }
 
   private void report(Step step) {

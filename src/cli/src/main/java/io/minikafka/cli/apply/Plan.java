@@ -5,6 +5,7 @@ import io.minikafka.Counted;
 import io.minikafka.cli.command.CallFailedException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -27,7 +28,8 @@ final class Plan {
   private final List<Step> deletions = new ArrayList<>();
   private final List<Step> last = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+  private int takenWarnings;
 
   interface Check {
     void run() throws IOException;
@@ -106,8 +108,8 @@ final class Plan {
     last.add(step);
   }
 
-  /** Ignores an empty text, which is how the broker reports no warning. */
-  void warn(String warning) {
+  /** Ignores an empty text, which is how the broker reports no warning. Any thread. */
+  synchronized void warn(String warning) {
     if (!warning.isEmpty()) {
       warnings.add("warning: " + warning);
     }
@@ -122,7 +124,10 @@ final class Plan {
     return errors.stream().distinct().toList();
   }
 
-  List<String> warnings() {
-    return warnings.stream().distinct().toList();
+  /** The warnings since the last call. */
+  synchronized List<String> takeWarnings() {
+    List<String> added = warnings.stream().skip(takenWarnings).toList();
+    takenWarnings = warnings.size();
+    return added;
   }
 }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -158,7 +159,8 @@ final class SchemaSection implements Section {
             subject,
             List.of(),
             List.of("new schemas are then no longer checked against its versions"),
-            call));
+            call,
+            Optional.empty()));
   }
 
   private List<SchemaVersion> liveVersions() throws IOException {

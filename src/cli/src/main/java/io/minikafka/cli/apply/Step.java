@@ -1,9 +1,11 @@
 package io.minikafka.cli.apply;
 
 import io.minikafka.cli.output.JsonObject;
+import io.minikafka.cli.topic.RecordLoss;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * One change to the broker.
@@ -16,7 +18,8 @@ record Step(
     String name,
     List<String> details,
     List<String> dataLoss,
-    Call call) {
+    Call call,
+    Optional<Preview> preview) {
   enum Action {
     CREATE,
     UPDATE,
@@ -28,8 +31,17 @@ record Step(
     void send(boolean validateOnly) throws IOException;
   }
 
+  /** Counts the records of a topic that the change would delete. */
+  interface Preview {
+    RecordLoss request() throws IOException;
+  }
+
   Step(Action action, String resource, String name, List<String> details, Call call) {
-    this(action, resource, name, details, List.of(), call);
+    this(action, resource, name, details, List.of(), call, Optional.empty());
+  }
+
+  boolean isDestructive() {
+    return action == Action.DELETE || !dataLoss.isEmpty();
   }
 
   private String verb() {

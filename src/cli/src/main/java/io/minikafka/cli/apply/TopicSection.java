@@ -11,6 +11,7 @@ import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceListResponse;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.cli.command.AdminOption;
+import io.minikafka.cli.topic.RecordLoss;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -128,11 +129,12 @@ final class TopicSection implements Section {
             .putAllSet(topic.configs.values())
             .addAllReset(topic.configs.toReset(before));
     DeclaredConfigs.Request update =
-        validate ->
-            Configs.ofTopic(
-                admin
-                    .call(stub -> stub.updateConfig(request.setValidateOnly(validate).build()))
-                    .getSettingsList());
+        validate -> {
+          var response =
+              admin.call(stub -> stub.updateConfig(request.setValidateOnly(validate).build()));
+          plan.warn(response.getUndoWarning());
+          return Configs.ofTopic(response.getSettingsList());
+        };
     Configs after = topic.configs.validate(update);
     if (!before.own().equals(after.own())) {
       plan.add(
@@ -142,7 +144,8 @@ final class TopicSection implements Section {
               topic.name,
               before.changesTo(after),
               DataLoss.between(before, after),
-              update::send));
+              update::send,
+              Optional.of(() -> RecordLoss.of(admin, request.build()))));
     }
   }
 
@@ -162,7 +165,11 @@ final class TopicSection implements Section {
   private void delete(Plan plan, String name) throws IOException {
     var request = TopicServiceDeleteRequest.newBuilder().setName(name);
     Step.Call call =
-        validate -> admin.call(stub -> stub.delete(request.setValidateOnly(validate).build()));
+        validate ->
+            plan.warn(
+                admin
+                    .call(stub -> stub.delete(request.setValidateOnly(validate).build()))
+                    .getUndoWarning());
     plan.validateAndAdd(
         new Step(
             Step.Action.DELETE,
@@ -170,7 +177,8 @@ final class TopicSection implements Section {
             name,
             List.of(),
             List.of("its records are deleted too"),
-            call));
+            call,
+            Optional.of(() -> RecordLoss.of(admin, request.build()))));
   }
 
   @Override

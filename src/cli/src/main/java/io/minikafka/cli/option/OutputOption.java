@@ -1,5 +1,6 @@
 package io.minikafka.cli.option;
 
+import io.minikafka.cli.output.StandardOutput;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,5 +40,10 @@ public final class OutputOption {
       return Optional.of(spec.commandLine().getOut());
     }
     return asks ? Optional.of(spec.commandLine().getErr()) : Optional.empty();
+  }
+
+  /** Whether a person reads the output, so that it can have lines that scripts do not expect. */
+  public boolean isTextOnTerminal() {
+    return !isJson() && StandardOutput.isTerminal();
   }
 }

@@ -1,10 +1,13 @@
 package io.minikafka.cli.security;
 
+import io.minikafka.Counted;
 import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.AclServiceDeleteRequest;
+import io.minikafka.cli.option.PromptOption;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -20,22 +23,37 @@ final class AclDeleteCommand extends AclChangeCommand {
   @Option(names = "--all", description = "Delete every ACL of the principal.")
   boolean all;
 
+  @Mixin PromptOption prompt;
+
   @Override
   public Integer call() throws IOException {
     if (all && describesAcls()) {
       throw usageError("--all cannot be combined with options that select ACLs");
     }
+    List<Acl> chosen = all ? AclListCommand.list(admin, principal) : acls();
+    if (!dryRun && prompt.asks()) {
+      List<Acl> found = delete(chosen, true);
+      AclText.table(found).print(out());
+      if (!prompt.confirm(
+          spec, List.of(), "Delete %s?".formatted(Counted.of(found.size(), "ACL")))) {
+        return 1;
+      }
+    }
+    print(delete(chosen, dryRun), dryRun ? "would delete" : "deleted");
+    return 0;
+  }
+
+  private List<Acl> delete(List<Acl> chosen, boolean validateOnly) throws IOException {
     var request =
         AclServiceDeleteRequest.newBuilder()
-            .addAllAcls(all ? AclListCommand.list(admin, principal) : acls())
-            .setValidateOnly(dryRun)
+            .addAllAcls(chosen)
+            .setValidateOnly(validateOnly)
             .build();
     List<Acl> deleted = admin.acls(stub -> stub.delete(request)).getAclsList();
     if (deleted.isEmpty()) {
       // A mistyped revocation must not look like a success.
       throw new IOException("no ACL matches; see 'minikafka acl list'");
     }
-    print(deleted, dryRun ? "would delete" : "deleted");
-    return 0;
+    return deleted;
   }
 }

@@ -23,6 +23,10 @@ abstract class QuotaChangeCommand extends ChangeCommand {
 
   abstract QuotaServiceSetRequest.Builder rates();
 
+  boolean isConfirmed() throws IOException {
+    return true;
+  }
+
   @Override
   public Integer call() throws IOException {
     if (user.equals(QuotaListCommand.DEFAULT)) {
@@ -31,6 +35,9 @@ abstract class QuotaChangeCommand extends ChangeCommand {
     }
     if (isDefault != user.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "give either USER or --default");
+    }
+    if (!dryRun && !isConfirmed()) {
+      return 1;
     }
     var request = rates().setUser(user).setIsDefault(isDefault).setValidateOnly(dryRun).build();
     Quota quota = admin.quotas(stub -> stub.set(request)).getQuota();

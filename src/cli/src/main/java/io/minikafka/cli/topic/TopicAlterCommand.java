@@ -7,6 +7,7 @@ import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.KeyValues;
+import io.minikafka.cli.option.PromptOption;
 import io.minikafka.cli.option.WholeNumber;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,6 +26,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Adding partitions changes which partition a key maps to. Partitions cannot be removed.",
+      "On a terminal, a change that can delete records shows how many, and asks.",
       "",
       "Examples:",
       "  minikafka topic alter access --config retention.ms=7d",
@@ -53,6 +56,8 @@ final class TopicAlterCommand extends ChangeCommand {
       description = "New partition count. At least the current count.")
   @Nullable Integer partitions;
 
+  @Mixin PromptOption prompt;
+
   @Override
   public Integer call() throws IOException {
     Map<String, String> set = KeyValues.parse(config, spec);
@@ -63,13 +68,12 @@ final class TopicAlterCommand extends ChangeCommand {
     }
     if (partitions != null) {
       addPartitions(partitions);
-    } else {
-      changeSettings(set);
+      return 0;
     }
-    return 0;
+    return changeSettings(set);
   }
 
-  private void changeSettings(Map<String, String> set) throws IOException {
+  private int changeSettings(Map<String, String> set) throws IOException {
     TopicServiceUpdateConfigRequest request =
         TopicServiceUpdateConfigRequest.newBuilder()
             .setName(topic)
@@ -77,6 +81,9 @@ final class TopicAlterCommand extends ChangeCommand {
             .addAllReset(reset)
             .setValidateOnly(dryRun)
             .build();
+    if (!dryRun && prompt.asks() && !confirm(request)) {
+      return 1;
+    }
     TopicServiceUpdateConfigResponse answer = admin.call(stub -> stub.updateConfig(request));
     RestoreText.warn(err(), answer.getUndoWarning());
     if (output.isJson()) {
@@ -84,15 +91,36 @@ final class TopicAlterCommand extends ChangeCommand {
           .put("dryRun", dryRun)
           .put("settings", TopicJson.settings(answer.getSettingsList()))
           .print();
-      return;
+      return 0;
     }
+    printSettings(request, answer);
+    if (dryRun && output.isTextOnTerminal()) {
+      RecordLoss.of(admin, request).print(out());
+    }
+    return 0;
+  }
+
+  private boolean confirm(TopicServiceUpdateConfigRequest change) throws IOException {
+    RecordLoss loss = RecordLoss.of(admin, change);
+    if (!loss.isPossible()) {
+      return true;
+    }
+    var validation = change.toBuilder().setValidateOnly(true).build();
+    printSettings(validation, admin.call(stub -> stub.updateConfig(validation)));
+    loss.print(out());
+    loss.checkUndo(out());
+    return prompt.confirm(spec, List.of(), "Change %s?".formatted(topic));
+  }
+
+  private void printSettings(
+      TopicServiceUpdateConfigRequest request, TopicServiceUpdateConfigResponse answer) {
     PrintWriter out = out();
     for (Setting setting : answer.getSettingsList()) {
-      if (set.containsKey(setting.getKey()) || reset.contains(setting.getKey())) {
+      if (request.containsSet(setting.getKey()) || reset.contains(setting.getKey())) {
         out.println(
             "%s %s = %s (%s)"
                 .formatted(
-                    dryRun ? "would be:" : "is now:",
+                    request.getValidateOnly() ? "would be:" : "is now:",
                     setting.getKey(),
                     setting.getValue(),
                     TopicJson.source(setting)));

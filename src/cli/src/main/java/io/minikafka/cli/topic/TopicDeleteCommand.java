@@ -5,6 +5,7 @@ import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
+import io.minikafka.cli.output.StandardOutput;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +34,11 @@ final class TopicDeleteCommand extends ChangeCommand {
     if (!dryRun && !consent.yes) {
       Topic found = delete(true);
       output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + inWords(found)));
+      if (StandardOutput.isTerminal()) {
+        RecordLoss loss = RecordLoss.of(admin, request(true));
+        loss.print(out());
+        loss.checkUndo(out());
+      }
     }
     if (!dryRun && !consent.isGiven(spec, "Delete %s and all its records?".formatted(topic))) {
       return 1;
@@ -41,13 +47,21 @@ final class TopicDeleteCommand extends ChangeCommand {
     printResult(
         TopicJson.topic(deleted).put("dryRun", dryRun),
         dryRun ? "would delete " + inWords(deleted) : "deleted " + deleted.getName());
+    if (dryRun && output.isTextOnTerminal()) {
+      RecordLoss.of(admin, request(true)).print(out());
+    }
     return 0;
   }
 
+  private TopicServiceDeleteRequest request(boolean validateOnly) {
+    return TopicServiceDeleteRequest.newBuilder()
+        .setName(topic)
+        .setValidateOnly(validateOnly)
+        .build();
+  }
+
   private Topic delete(boolean validateOnly) throws IOException {
-    TopicServiceDeleteRequest request =
-        TopicServiceDeleteRequest.newBuilder().setName(topic).setValidateOnly(validateOnly).build();
-    var response = admin.call(stub -> stub.delete(request));
+    var response = admin.call(stub -> stub.delete(request(validateOnly)));
     RestoreText.warn(err(), response.getUndoWarning());
     return response.getTopic();
   }

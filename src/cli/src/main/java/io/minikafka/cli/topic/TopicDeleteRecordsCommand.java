@@ -6,9 +6,11 @@ import io.minikafka.admin.v1.TopicServiceDeleteRecordsRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRecordsResponse;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.PartitionParameters;
+import io.minikafka.cli.option.PromptOption;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.JsonObject;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,6 +19,8 @@ import picocli.CommandLine.Option;
     name = "delete-records",
     description = "Delete the oldest records of a partition.",
     footer = {
+      "",
+      "On a terminal, shows how many records will be deleted and asks for confirmation.",
       "",
       "Examples:",
       "  minikafka topic delete-records access 0 --before 5000",
@@ -33,16 +37,15 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
       description = "Delete records before this offset; -1 means the high watermark.")
   long before;
 
+  @Mixin PromptOption prompt;
+
   @Override
   public Integer call() throws IOException {
-    TopicServiceDeleteRecordsRequest request =
-        TopicServiceDeleteRecordsRequest.newBuilder()
-            .setName(of.topic)
-            .addTargets(
-                DeleteRecordsTarget.newBuilder().setPartition(of.partition).setBeforeOffset(before))
-            .setValidateOnly(dryRun)
-            .build();
-    TopicServiceDeleteRecordsResponse answer = admin.call(stub -> stub.deleteRecords(request));
+    if (!dryRun && prompt.asks() && !confirm()) {
+      return 1;
+    }
+    TopicServiceDeleteRecordsResponse answer =
+        admin.call(stub -> stub.deleteRecords(request(dryRun)));
     RestoreText.warn(err(), answer.getUndoWarning());
     for (DeleteRecordsResult result : answer.getResultsList()) {
       printResult(
@@ -56,6 +59,29 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
                   dryRun ? "would begin" : "now begins",
                   result.getLogStartOffset()));
     }
+    if (dryRun && output.isTextOnTerminal()) {
+      RecordLoss.of(admin, request(true)).print(out());
+    }
     return 0;
+  }
+
+  private boolean confirm() throws IOException {
+    // Resolves -1 now, so that the records that arrive during the prompt are kept.
+    before =
+        admin.call(stub -> stub.deleteRecords(request(true))).getResults(0).getLogStartOffset();
+    RecordLoss loss = RecordLoss.of(admin, request(true));
+    out().println("%s-%d would begin at offset %d".formatted(of.topic, of.partition, before));
+    loss.print(out());
+    loss.checkUndo(out());
+    return prompt.confirm(spec, List.of(), "Delete these records?");
+  }
+
+  private TopicServiceDeleteRecordsRequest request(boolean validateOnly) {
+    return TopicServiceDeleteRecordsRequest.newBuilder()
+        .setName(of.topic)
+        .addTargets(
+            DeleteRecordsTarget.newBuilder().setPartition(of.partition).setBeforeOffset(before))
+        .setValidateOnly(validateOnly)
+        .build();
   }
 }

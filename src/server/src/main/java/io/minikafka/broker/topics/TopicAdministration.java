@@ -15,6 +15,7 @@ import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,13 +47,27 @@ public final class TopicAdministration {
 
   private final Topics topics;
   private final RecordDeletion recordDeletion;
+  private final DeletionPreviews previews;
   private final boolean deletionEnabled;
   private volatile Optional<TopicHistory> history = Optional.empty();
 
-  public TopicAdministration(Topics topics, Executor worker, boolean deletionEnabled) {
+  public TopicAdministration(
+      Topics topics, Executor worker, InstantSource wallClock, boolean deletionEnabled) {
     this.deletionEnabled = deletionEnabled;
     this.topics = topics;
     this.recordDeletion = new RecordDeletion(worker);
+    this.previews = new DeletionPreviews(topics, worker, wallClock);
+  }
+
+  public DeletionPreviews previews() {
+    return previews;
+  }
+
+  /** See {@link TopicHistory#checkUndo}. */
+  public CompletableFuture<String> checkUndo() {
+    return history
+        .map(TopicHistory::checkUndo)
+        .orElseGet(() -> now("this cannot be undone: the broker keeps no history in a bucket"));
   }
 
   /** Call once, before any request can delete data. */

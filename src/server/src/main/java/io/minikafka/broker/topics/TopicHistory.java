@@ -88,4 +88,12 @@ public interface TopicHistory {
    * Tries to store a recovery point, unless the topic's records are deleted routinely. Never fails.
    */
   CompletableFuture<Void> beforeRecordDeletion(Topic topic, Consumer<String> warnings);
+
+  /**
+   * Tries to store a recovery point, because a stalled bucket may not have reported an error yet.
+   * Never fails.
+   *
+   * @return what a restore could not return after a deletion now, and why; empty if nothing
+   */
+  CompletableFuture<String> checkUndo();
 }

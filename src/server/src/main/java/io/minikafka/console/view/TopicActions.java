@@ -2,6 +2,7 @@ package io.minikafka.console.view;
 
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.Partition;
+import io.minikafka.admin.v1.PreviewMode;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
@@ -11,6 +12,7 @@ import io.minikafka.admin.v1.TopicServiceDeleteResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.cli.output.ShellCommand;
+import io.minikafka.cli.topic.RecordLoss;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Dialog;
@@ -96,6 +98,9 @@ public final class TopicActions {
         TopicServiceUpdateConfigRequest.newBuilder()
             .setName(name)
             .setValidateOnly(!request.isConfirmed());
+    if (!request.isConfirmed()) {
+      update.setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
+    }
     var command = new ShellCommand("topic alter", name);
     if (value.isEmpty()) {
       update.addReset(key);
@@ -112,13 +117,13 @@ public final class TopicActions {
       return new Response.Redirect(
           settings, notice("%s is now %s.".formatted(key, after), response.getUndoWarning()));
     }
-    boolean deletes = key.startsWith("retention.") || key.equals("cleanup.policy");
+    boolean deletes = response.getPreview().getLoweredSettingsCount() > 0;
     return new Dialog("Change %s of %s?".formatted(key, name), settings)
         .add(
             Facts.list("")
                 .add("Now", Cell.text(TopicViews.readable(before)))
                 .add("Afterwards", Cell.text(after)))
-        .text(deletes ? "Records that the new value does not keep are deleted permanently." : "")
+        .text(deletes ? "Warning: " + RecordLoss.text(response.getPreview()) + "." : "")
         .command(command)
         .review(request.form())
         .submit("Change setting");
@@ -236,7 +241,7 @@ public final class TopicActions {
                     RecordCount.of(partitions),
                     Cell.bytes(TopicViews.bytes(partitions)).label(),
                     restorable
-                        ? "You can restore it while the bucket's history has it."
+                        ? "You can restore it while the bucket's history has it. If the bucket is down, the records since its last recovery point are lost."
                         : "It cannot be undone."))
         .command(new ShellCommand("topic delete", name))
         .destroy("Delete topic");

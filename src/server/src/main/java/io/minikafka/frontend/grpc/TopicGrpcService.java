@@ -5,6 +5,8 @@ import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.Caller;
+import io.minikafka.admin.v1.DeletionPreview;
+import io.minikafka.admin.v1.PreviewMode;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicService;
@@ -26,6 +28,8 @@ import io.minikafka.admin.v1.TopicServiceRestoreRequest;
 import io.minikafka.admin.v1.TopicServiceRestoreResponse;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
+import io.minikafka.broker.topics.DeletionPreviews;
+import io.minikafka.broker.topics.DeletionPreviews.Preview;
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.topics.TopicDescription;
@@ -33,6 +37,7 @@ import io.minikafka.broker.topics.TopicPage;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.frontend.grpc.convert.RestoreMessages;
 import io.minikafka.frontend.grpc.convert.TopicMessages;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.topic.TopicEntry;
@@ -173,7 +178,11 @@ public class TopicGrpcService implements TopicService {
   public Uni<TopicServiceDeleteResponse> delete(TopicServiceDeleteRequest request) {
     var warning = new StringBuilder();
     var restorable = new AtomicBoolean();
-    return ask(
+    return askWithPreview(
+        request.getName(),
+        request.getPreviewMode(),
+        request.getValidateOnly(),
+        (DeletionPreviews previews, TopicDescription _) -> previews.ofTopic(request.getName()),
         (topics, caller) -> {
           restorable.set(topics.hasHistory());
           return topics.delete(
@@ -185,7 +194,8 @@ public class TopicGrpcService implements TopicService {
                 .setUndoWarning(warning.toString())
                 .setRestorable(restorable.get())
                 .setTopic(TopicMessages.topic(topic.entry()))
-                .build());
+                .build(),
+        (response, preview) -> response.toBuilder().setPreview(preview).build());
   }
 
   @Override
@@ -193,7 +203,12 @@ public class TopicGrpcService implements TopicService {
       TopicServiceUpdateConfigRequest request) {
     var warning = new StringBuilder();
 
-    return ask(
+    return askWithPreview(
+        request.getName(),
+        request.getPreviewMode(),
+        request.getValidateOnly(),
+        (DeletionPreviews previews, TopicDescription changed) ->
+            previews.ofConfigs(changed.entry()),
         (topics, caller) ->
             topics.updateConfig(
                 caller,
@@ -207,7 +222,8 @@ public class TopicGrpcService implements TopicService {
                 .setUndoWarning(warning.toString())
                 .setTopic(TopicMessages.topic(topic.entry()))
                 .addAllSettings(TopicMessages.settings(topic))
-                .build());
+                .build(),
+        (response, preview) -> response.toBuilder().setPreview(preview).build());
   }
 
   @Override
@@ -233,7 +249,12 @@ public class TopicGrpcService implements TopicService {
         request.getTargetsList().stream()
             .map(target -> new LogStart(target.getPartition(), target.getBeforeOffset()))
             .toList();
-    return ask(
+    return askWithPreview(
+        request.getName(),
+        request.getPreviewMode(),
+        request.getValidateOnly(),
+        (DeletionPreviews previews, List<LogStart> valid) ->
+            previews.ofRecords(request.getName(), valid),
         (topics, caller) ->
             topics.deleteRecords(
                 caller, request.getName(), starts, request.getValidateOnly(), warning::append),
@@ -242,7 +263,8 @@ public class TopicGrpcService implements TopicService {
             TopicServiceDeleteRecordsResponse.newBuilder()
                 .setUndoWarning(warning.toString())
                 .addAllResults(done.stream().map(TopicMessages::result).toList())
-                .build());
+                .build(),
+        (response, preview) -> response.toBuilder().setPreview(preview).build());
   }
 
   @Override
@@ -278,6 +300,46 @@ public class TopicGrpcService implements TopicService {
       UnaryOperator<String> path,
       Function<T, A> answer) {
     return calls.ask((controls, caller) -> question.apply(controls.topics(), caller), path, answer);
+  }
+
+  /** Like {@link #ask}, and adds the preview of a valid change if the request wants one. */
+  private <T, A> Uni<A> askWithPreview(
+      String topic,
+      PreviewMode mode,
+      boolean validateOnly,
+      BiFunction<DeletionPreviews, T, CompletableFuture<Result<Preview>>> preview,
+      BiFunction<TopicAdministration, Caller, CompletableFuture<Result<T>>> change,
+      UnaryOperator<String> path,
+      Function<T, A> toResponse,
+      BiFunction<A, DeletionPreview, A> withPreview) {
+    if (mode == PreviewMode.PREVIEW_MODE_UNSPECIFIED) {
+      return ask(change, path, toResponse);
+    }
+    if (!validateOnly) {
+      return Uni.createFrom()
+          .failure(
+              Statuses.of(Refusal.invalid("preview_mode", "a preview requires validate_only")));
+    }
+    return calls.withAccess(
+        access ->
+            ask(
+                (topics, caller) -> {
+                  var messages = new PreviewMessages(topics, mode, access.seesTopic(topic));
+                  Function<T, CompletableFuture<Result<A>>> respond =
+                      valid ->
+                          preview
+                              .apply(topics.previews(), valid)
+                              .thenCompose(found -> found.compose(messages::of))
+                              .thenApply(
+                                  found ->
+                                      found.map(
+                                          one -> withPreview.apply(toResponse.apply(valid), one)));
+                  return change
+                      .apply(topics, caller)
+                      .thenCompose(result -> result.compose(respond));
+                },
+                path,
+                Function.<A>identity()));
   }
 
   private static List<Setting> visibleSettings(TopicDescription topic, Access access) {

@@ -215,7 +215,7 @@ public class FakeBroker implements BrokerAccess {
     state =
         new State.Serving(
             new ControlPlane(
-                new TopicAdministration(topics, worker, true),
+                new TopicAdministration(topics, worker, logClock, true),
                 inspection,
                 new GroupDeletion(topics, coordinator),
                 new TransactionAdministration(topics, coordinator, () -> now),
@@ -225,7 +225,7 @@ public class FakeBroker implements BrokerAccess {
                     coordinator,
                     new DeadLetterTopics(
                         topics,
-                        new TopicAdministration(topics, worker, true),
+                        new TopicAdministration(topics, worker, logClock, true),
                         TestSecurity.disabled(timers),
                         "dlq.",
                         false),

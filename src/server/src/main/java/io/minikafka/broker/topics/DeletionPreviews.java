@@ -1,0 +1,189 @@
+package io.minikafka.broker.topics;
+
+import io.minikafka.broker.data.Locator;
+import io.minikafka.partition.AppendTimeLookup;
+import io.minikafka.partition.NonBlockingReader;
+import io.minikafka.partition.Partition;
+import io.minikafka.partition.Retention;
+import io.minikafka.partition.admin.LogStats;
+import io.minikafka.partition.admin.SegmentDescription;
+import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.Topics;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Counts the records that a validated change would delete. Any thread; the worker reads the logs,
+ * but never the bucket.
+ */
+public final class DeletionPreviews {
+  private static final int SEGMENTS_PER_PAGE = 64;
+
+  private final Topics topics;
+  private final Executor worker;
+  private final InstantSource wallClock;
+
+  /**
+   * @param records empty if unknown; an upper bound unless {@code exact}
+   */
+  public record Preview(
+      OptionalLong records, boolean exact, List<String> loweredConfigs, boolean isProtected) {}
+
+  /** Records before the offset can be deleted; if {@code exact}, all of them are. */
+  private record Cutoff(long offset, boolean exact) {
+    static final Cutoff NONE = new Cutoff(0, true);
+  }
+
+  private interface Cutoffs {
+    Cutoff of(Partition partition) throws IOException;
+  }
+
+  DeletionPreviews(Topics topics, Executor worker, InstantSource wallClock) {
+    this.topics = topics;
+    this.worker = worker;
+    this.wallClock = wallClock;
+  }
+
+  public CompletableFuture<Result<Preview>> ofTopic(String name) {
+    return onWorker(name, topic -> count(topic, List.of(), _ -> new Cutoff(Long.MAX_VALUE, true)));
+  }
+
+  public CompletableFuture<Result<Preview>> ofRecords(String name, List<LogStart> starts) {
+    Map<Integer, Cutoff> cutoffs =
+        starts.stream()
+            .collect(
+                Collectors.toMap(LogStart::partition, start -> new Cutoff(start.offset(), true)));
+    return onWorker(
+        name,
+        topic ->
+            count(
+                topic, List.of(), one -> cutoffs.getOrDefault(one.id().partition(), Cutoff.NONE)));
+  }
+
+  public CompletableFuture<Result<Preview>> ofConfigs(TopicEntry changed) {
+    return onWorker(
+        changed.name(),
+        topic -> {
+          Retention after = Retention.of(topics.settings(changed).store());
+          List<String> lowered = after.loweredConfigs(Retention.of(topic.settings().store()));
+          if (lowered.isEmpty()) {
+            return count(topic, lowered, _ -> Cutoff.NONE);
+          }
+          // Only a pass over all keys could tell which records compaction removes.
+          boolean compacts = lowered.stream().anyMatch(key -> !key.startsWith("retention."));
+          return count(
+              topic,
+              lowered,
+              one -> compacts ? new Cutoff(Long.MAX_VALUE, false) : beyondLimits(one, after));
+        });
+  }
+
+  private CompletableFuture<Result<Preview>> onWorker(
+      String name, Function<Topic, Preview> preview) {
+    return CompletableFuture.supplyAsync(
+        () -> new Locator(topics).topic(name).map(preview), worker);
+  }
+
+  private static Preview count(Topic topic, List<String> lowered, Cutoffs cutoffs) {
+    boolean isProtected = topic.entry().own().forbidsDeletion();
+    var unknown = new Preview(OptionalLong.empty(), false, lowered, isProtected);
+    var counter = new RecordCounter();
+    long records = 0;
+    boolean exact = true;
+    for (Partition partition : topic.partitions()) {
+      Cutoff cutoff;
+      try {
+        cutoff = NonBlockingReader.cachedOnly(() -> cutoffs.of(partition));
+      } catch (IOException _) {
+        return unknown;
+      }
+      var log = partition.snapshot();
+      if (log.isOffline() && cutoff.offset > 0) {
+        return unknown;
+      }
+      long to = Math.min(cutoff.offset, log.end());
+      if (to > log.start()) {
+        // The counter omits open transactions, whose records would be deleted too.
+        OptionalLong counted =
+            to <= partition.lastStableOffset()
+                ? counter.count(partition, to)
+                : OptionalLong.empty();
+        records += counted.orElse(to - log.start());
+        exact &= cutoff.exact && counted.isPresent();
+      }
+    }
+    return new Preview(OptionalLong.of(records), exact, lowered, isProtected);
+  }
+
+  /** Includes the records that are beyond a limit, but stay until their whole segment is. */
+  private Cutoff beyondLimits(Partition partition, Retention limits) throws IOException {
+    long nowMs = wallClock.millis();
+    Cutoff byAge = beyondAge(partition, limits, nowMs);
+    long bySize = beyondSize(partition, limits);
+    return bySize > byAge.offset ? new Cutoff(bySize, false) : byAge;
+  }
+
+  private static Cutoff beyondAge(Partition partition, Retention limits, long nowMs)
+      throws IOException {
+    long low = partition.snapshot().start();
+    long high = partition.highWatermark();
+    if (limits.ms() == Long.MAX_VALUE) {
+      return Cutoff.NONE;
+    }
+    // Append times never decrease.
+    while (low < high) {
+      long middle = low + (high - low) / 2;
+      boolean expired =
+          switch (partition.appendTime(middle)) {
+            case AppendTimeLookup.Found found -> limits.hasExpired(found.appendTime(), nowMs);
+            case AppendTimeLookup.None _ -> false;
+            case AppendTimeLookup.Unknown _ -> throw new IOException("the log is corrupt");
+          };
+      if (expired) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    if (low == 0 || low >= partition.maintenance().remoteEnd()) {
+      return new Cutoff(low, true);
+    }
+    // Times inside a remote segment are estimates, so all of that segment counts.
+    List<SegmentDescription> next = partition.maintenance().segments(low, 1);
+    return new Cutoff(next.isEmpty() ? Long.MAX_VALUE : next.getFirst().baseOffset(), false);
+  }
+
+  /** The end of the last segment that has bytes beyond the limit. */
+  private static long beyondSize(Partition partition, Retention limits) throws IOException {
+    LogStats stats =
+        partition.maintenance().stats().orElseThrow(() -> new IOException("the log is offline"));
+    long surplus = stats.bytes() - limits.bytes();
+    long end = 0;
+    while (surplus > 0) {
+      List<SegmentDescription> page = partition.maintenance().segments(end, SEGMENTS_PER_PAGE);
+      for (SegmentDescription segment : page) {
+        // The total omits the deleted part of a remote segment, whose size is not known here.
+        boolean partlyDeleted =
+            segment.remote() && segment.baseOffset() < partition.snapshot().start();
+        surplus -= partlyDeleted ? 0 : segment.bytes();
+        end = segment.nextOffset();
+        if (surplus <= 0 || segment.active()) {
+          return end;
+        }
+      }
+      if (page.isEmpty()) {
+        break;
+      }
+    }
+    return end;
+  }
+}

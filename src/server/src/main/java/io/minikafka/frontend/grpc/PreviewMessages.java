@@ -1,0 +1,27 @@
+package io.minikafka.frontend.grpc;
+
+import io.minikafka.admin.v1.DeletionPreview;
+import io.minikafka.admin.v1.PreviewMode;
+import io.minikafka.broker.topics.DeletionPreviews.Preview;
+import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.result.Result;
+import java.util.concurrent.CompletableFuture;
+
+/** Builds the preview that one request asks for, with what its caller may see. */
+record PreviewMessages(TopicAdministration topics, PreviewMode mode, boolean mayDescribe) {
+  CompletableFuture<Result<DeletionPreview>> of(Preview preview) {
+    var message =
+        DeletionPreview.newBuilder()
+            .addAllLoweredSettings(preview.loweredConfigs())
+            .setDeletionProtected(preview.isProtected());
+    if (mayDescribe) {
+      preview.records().ifPresent(message::setRecordCount);
+      message.setExact(preview.exact());
+    }
+    CompletableFuture<String> warning =
+        mode == PreviewMode.PREVIEW_MODE_CHECK_UNDO
+            ? topics.checkUndo()
+            : CompletableFuture.completedFuture("");
+    return warning.thenApply(text -> Result.done(message.setUndoWarning(text).build()));
+  }
+}

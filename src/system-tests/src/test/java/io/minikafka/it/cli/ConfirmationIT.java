@@ -1,0 +1,211 @@
+package io.minikafka.it.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.minikafka.bucket.BucketProxy;
+import io.minikafka.bucket.Minio;
+import io.minikafka.bucket.S3Server;
+import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.it.fixture.CommandLineRig;
+import io.minikafka.it.fixture.Launcher;
+import io.minikafka.it.fixture.WarmCommands;
+import io.minikafka.suite.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Destructive commands on a pseudo-terminal, against a broker with authentication. */
+class ConfirmationIT {
+  private static final String PROMPT = "[y/N]";
+
+  @TempDir static Path dir;
+  private static BrokerProcess broker;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Files.writeString(dir.resolve("password"), "secret-1");
+    Files.writeString(dir.resolve("records"), CommandLineRig.lines(0, 100));
+    broker =
+        BrokerProcess.startForCommands(
+            dir.resolve("data"),
+            "-Dminikafka.log.retention-ms=1",
+            "-Dminikafka.security.enabled=true",
+            "-Dminikafka.security.admin-password-file=" + dir.resolve("password"));
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  @Test
+  void lowerRetentionAsksOnlyOnATerminal() throws Exception {
+    create("a");
+    declined("topic alter a --config retention.ms=7", "can delete 100 records", "cannot be undone");
+    assertEquals(100, records("a"));
+    assertEquals(
+        "is now: retention.ms = 7 (topic)\n", script("topic alter a --config retention.ms=7"));
+  }
+
+  @Test
+  void deletesOnlyTheRecordsThatWereShown() throws Exception {
+    create("b");
+    script("topic alter b --config deletion.protection.enable=true");
+    String screen =
+        terminal(
+            0,
+            as("admin", "topic delete-records b 0 --before -1"),
+            () -> {
+              produce("b");
+              return "y";
+            });
+    assertShows(screen, "this deletes 100 records", "is protected", "now begins at offset 100");
+    assertEquals(100, records("b"));
+  }
+
+  @Test
+  void pruningShowsThePlanBeforeAnyChange() throws Exception {
+    create("c");
+    Path file = Files.writeString(dir.resolve("f.yaml"), "topics: [{name: added}]");
+    declined(
+        "apply --prune --prune-exclude topics:b --allow-data-loss -f " + file,
+        "would delete topic c (can delete data)\n  this deletes 100 records",
+        "cannot be undone");
+  }
+
+  @Test
+  @Slow
+  void otherChangesAskIfTheyDestroySomething() throws Exception {
+    create("d");
+    declined("topic alter d --reset retention.ms", "can delete 100 records");
+    declined("topic alter d --config cleanup.policy=compact", "up to 100 records");
+    declined("topic delete d", "this deletes 100 records", "cannot be undone");
+    assertShows(unasked("topic delete d --dry-run"), "this deletes 100 records");
+    unasked("topic alter d --config retention.ms=30d");
+    unasked("topic delete-records d 0 --before 10 --yes");
+    assertEquals(90, records("d"));
+
+    script("user create ops --new-password-file " + dir.resolve("password"));
+    script("acl create ops --topic d --operation alter-configs");
+    script("quota set ops --produce 1MiB");
+    declined("acl delete ops --all", "alter-configs", "Delete 1 ACL?");
+    declined("quota delete ops", "would remove: produce 1");
+    declined("user delete ops", "would delete user ops");
+    assertShows(
+        terminal(0, as("ops", "topic alter d --config retention.ms=7"), () -> "y"),
+        "an unknown number of records",
+        PROMPT,
+        "is now");
+  }
+
+  @Test
+  @Slow
+  void stalledBucketIsReportedBeforeTheQuestion() throws Exception {
+    try (var minio = Minio.start(dir.resolve("minio"));
+        var proxy = new BucketProxy(minio);
+        var other =
+            BrokerProcess.startBy(
+                S3Server.env(proxy.environment()),
+                dir.resolve("other"),
+                "--bucket",
+                S3Server.url("prod"))) {
+      String admin = " --admin 127.0.0.1:" + other.httpPort();
+      run("topic create t" + admin);
+      run("log append t --value x" + admin);
+      assertShows(terminal(1, "topic delete t" + admin, () -> "n"), "a recovery point has");
+      proxy.stall();
+      run("log append t --value y" + admin);
+      assertShows(
+          terminal(1, "topic delete t --timeout 8" + admin, () -> "n"),
+          "may be lost for good",
+          PROMPT);
+      assertShows(
+          terminal(1, "topic delete t" + admin, () -> "n"),
+          "this deletes 2 records",
+          "cannot be restored",
+          PROMPT);
+
+      Path file = Files.writeString(dir.resolve("f.yaml"), "topics: []");
+      assertShows(
+          run("apply --prune --allow-data-loss -f " + file + admin).err(),
+          "may lack the newest records");
+    }
+  }
+
+  private static void create(String topic) throws IOException {
+    script("topic create " + topic + " --config retention.ms=1d");
+    produce(topic);
+  }
+
+  private static void produce(String topic) throws IOException {
+    script("produce " + topic + " --file " + dir.resolve("records"));
+  }
+
+  private static long records(String topic) throws IOException {
+    return script("consume " + topic).lines().count();
+  }
+
+  private static String as(String user, String line) {
+    return "%s --user %s --password-file %s".formatted(line, user, dir.resolve("password"));
+  }
+
+  private static String script(String line) throws IOException {
+    return run(as("admin", line)).out();
+  }
+
+  private static Launcher.Result run(String line) throws IOException {
+    Launcher.Result result = WarmCommands.run(line.split(" ", -1));
+    assertEquals(0, result.exitCode(), result::toString);
+    return result;
+  }
+
+  private static void declined(String line, String... expected) throws Exception {
+    String before = script("export");
+    String screen = terminal(1, as("admin", line), () -> "n");
+    assertShows(screen, PROMPT, "no changes made");
+    assertShows(screen.substring(0, screen.indexOf(PROMPT)), expected);
+    assertEquals(before, script("export"));
+  }
+
+  private static String unasked(String line) throws Exception {
+    return terminal(0, as("admin", line), () -> "n");
+  }
+
+  /** Returns the screen. Calls {@code answer} when the prompt appears. */
+  private static String terminal(int exitCode, String line, Callable<String> answer)
+      throws Exception {
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "script is not installed");
+    Path screen = Files.createTempFile(dir, "screen", "");
+    var command = new ProcessBuilder("script", "-qec", Launcher.path() + " " + line, "/dev/null");
+    command.environment().put("MINIKAFKA_ADMIN", "127.0.0.1:" + broker.httpPort());
+    Process process = command.redirectOutput(screen.toFile()).start();
+    try (var keyboard = process.getOutputStream()) {
+      CommandLineRig.await(
+          screen, () -> !process.isAlive() || CommandLineRig.text(screen).contains(PROMPT));
+      if (process.isAlive()) {
+        keyboard.write((answer.call() + "\n").getBytes(UTF_8));
+        keyboard.flush();
+      }
+      assertTrue(process.waitFor(60, TimeUnit.SECONDS));
+    } finally {
+      process.destroy();
+    }
+    String text = Files.readString(screen).replace("\r", "");
+    assertEquals(exitCode, process.exitValue(), text);
+    return text;
+  }
+
+  private static void assertShows(String screen, String... expected) {
+    List.of(expected).forEach(text -> assertTrue(screen.contains(text), screen));
+  }
+}
