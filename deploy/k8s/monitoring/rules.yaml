@@ -52,6 +52,14 @@ spec:
           annotations:
             summary: The background scrub could not read a segment.
             runbook: docs/recover/alerts.md#minikafkasegmentunreadable
+        - alert: MinikafkaRetentionHeld
+          expr: minikafka_retention_held > 0
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: A lowered setting or a jump of the clock will delete data within an hour.
+            runbook: docs/recover/alerts.md#minikafkaretentionheld
         - alert: MinikafkaDiskLow
           expr: minikafka_disk_usable_bytes / minikafka_disk_capacity_bytes < 0.2
           for: 5m

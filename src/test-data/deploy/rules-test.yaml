@@ -52,6 +52,14 @@ tests:
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'minikafka_retention_held{instance="healthy"}', values: 0x59 1}
+      - {series: 'minikafka_retention_held{instance="broken"}', values: 0x56 1x3}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaRetentionHeld",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'minikafka_disk_usable_bytes{instance="healthy"}', values: 25x60}
       - {series: 'minikafka_disk_usable_bytes{instance="broken"}', values: 15x60}
       - {series: 'minikafka_disk_capacity_bytes{instance="healthy"}', values: 100x60}

@@ -211,6 +211,15 @@ public final class Coordinator {
     return look(groups -> groups.usage(around.wallClock().millis()));
   }
 
+  /** How many committed offsets have expired by the wall clock, but not by the expiry clock. */
+  public CompletableFuture<Long> heldOffsets() {
+    var sweep = new GroupEvent.Sweep(around::logStart, around::logEnd);
+    return look(
+        groups ->
+            groups.expiredOffsets(sweep, around.wallClock().millis())
+                - groups.expiredOffsets(sweep, around.expiryClock().millis()));
+  }
+
   /** Where the logs of partitions start; asked when it matters. */
   public LogStarts logStarts() {
     return around::logStart;

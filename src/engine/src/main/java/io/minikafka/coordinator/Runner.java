@@ -15,6 +15,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -232,7 +233,9 @@ final class Runner implements Mailbox.Handler<Mail> {
 
   private void step(GroupEvent event, long atNanos, Round round) {
     lastMs = Math.max(lastMs, toMs.applyAsLong(atNanos));
-    Step step = groups.on(event, lastMs, around.wallClock().millis());
+    InstantSource clock =
+        event instanceof GroupEvent.Sweep ? around.expiryClock() : around.wallClock();
+    Step step = groups.on(event, lastMs, clock.millis());
     keep(step, event.effect() == GroupEvent.Effect.ATOMIC_WRITE, round);
   }
 

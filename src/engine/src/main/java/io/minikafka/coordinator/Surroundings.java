@@ -17,10 +17,12 @@ import java.util.concurrent.Executor;
  * What the coordinator needs from around it.
  *
  * @param wallClock for what is written down
+ * @param expiryClock by which offsets and transactional IDs expire; it follows a jump only later
  * @param worker runs the rules, and may block; may be a single thread
  */
 public record Surroundings(
     InstantSource wallClock,
+    InstantSource expiryClock,
     Timers timers,
     Executor worker,
     Topics topics,

@@ -50,18 +50,12 @@ final class DeletionRules {
   void on(GroupEvent.Sweep sweep) {
     new TransactionRules(turn).lifecycle().sweep();
     for (Group group : List.copyOf(turn.table.groups.values())) {
-      if (group.isInUse() || !turn.table.transactions.ofGroup(group.name).isEmpty()) {
-        continue;
-      }
-      // As in Kafka. Without its offsets, a share group would skip the records that wait for it.
-      if (group.isShareGroup() && !group.offsets.commits.isEmpty()) {
+      if (!mayExpire(group)) {
         continue;
       }
       for (PartitionId partition : List.copyOf(group.offsets.commits.keySet())) {
         CommittedOffset commit = group.offsets.stored(partition).orElseThrow();
-        long sinceMs = Math.max(group.saved.emptySinceMs(), commit.committedAtMs());
-        if (turn.wallMs - sinceMs >= limits.offsetsRetentionMs()
-            && (limits.strictRetention() || isOfNothing(commit.offset(), partition, sweep))) {
+        if (hasExpired(group, partition, sweep)) {
           group.offsets.delete(turn, partition);
           turn.tell(
               new GroupNews.OffsetExpired(
@@ -73,6 +67,32 @@ final class DeletionRules {
         group.delete(turn);
       }
     }
+  }
+
+  long countExpired(GroupEvent.Sweep sweep) {
+    return turn.table.groups.values().stream()
+        .filter(this::mayExpire)
+        .mapToLong(
+            group ->
+                group.offsets.commits.keySet().stream()
+                    .filter(partition -> hasExpired(group, partition, sweep))
+                    .count())
+        .sum();
+  }
+
+  private boolean mayExpire(Group group) {
+    // As in Kafka. Without its offsets, a share group would skip the records that wait for it.
+    boolean keepsOffsets = group.isShareGroup() && !group.offsets.commits.isEmpty();
+    return !keepsOffsets
+        && !group.isInUse()
+        && turn.table.transactions.ofGroup(group.name).isEmpty();
+  }
+
+  private boolean hasExpired(Group group, PartitionId partition, GroupEvent.Sweep sweep) {
+    CommittedOffset commit = group.offsets.stored(partition).orElseThrow();
+    long sinceMs = Math.max(group.saved.emptySinceMs(), commit.committedAtMs());
+    return turn.wallMs - sinceMs >= limits.offsetsRetentionMs()
+        && (limits.strictRetention() || isOfNothing(commit.offset(), partition, sweep));
   }
 
   /** Whether the log has lost what a reader would go on with, or has nothing at all. */

@@ -188,6 +188,11 @@ public final class Groups {
     }
   }
 
+  /** How many offsets a sweep at this time would delete. */
+  public long expiredOffsets(GroupEvent.Sweep sweep, long wallMs) {
+    return new DeletionRules(new Turn(table, 0, wallMs)).countExpired(sweep);
+  }
+
   /** The estimated heap use of offsets and members. */
   public long memoryBytes() {
     return table.bytes();

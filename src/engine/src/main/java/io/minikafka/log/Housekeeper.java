@@ -55,7 +55,7 @@ final class Housekeeper {
   }
 
   private void round() {
-    context.producers().expire(context.wallClock().millis());
+    context.producers().expire(context.holds().time().heldMs());
     List<PartitionLog> due = new ArrayList<>();
     for (PartitionLog log : logs.get()) {
       if (task.isStopped()) {

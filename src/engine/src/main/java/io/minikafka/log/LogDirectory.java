@@ -41,6 +41,7 @@ import io.minikafka.log.remote.offload.BucketSetup;
 import io.minikafka.log.remote.offload.OffloadStats;
 import io.minikafka.log.remote.offload.Offloader;
 import io.minikafka.log.remote.offload.RemoteManifests;
+import io.minikafka.log.retention.RetentionMonitor;
 import io.minikafka.log.segment.ActiveIndexes;
 import io.minikafka.log.segment.ByteClock;
 import io.minikafka.log.segment.OpenSegments;
@@ -50,6 +51,7 @@ import io.minikafka.log.state.BucketAccess;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.RetentionHolds;
 import io.minikafka.log.write.TopicFiles;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
@@ -99,6 +101,7 @@ public final class LogDirectory implements PartitionStores {
   private final Checkpointer checkpointer;
   private final LogCleaner cleaner;
   private final Housekeeper housekeeper;
+  private final RetentionMonitor retention;
   private final LocalMeta meta;
   private final Reserve reserve;
   private final UnrecognizedFiles strangers;
@@ -293,10 +296,12 @@ public final class LogDirectory implements PartitionStores {
                 around.worker(),
                 failure),
             retentionPause,
+            new RetentionHolds(around.wallClock(), around.timers()),
             bucket);
     bucket.ifPresent(access -> context.freeSpace().reclaimFrom(access.store()::releaseSpace));
     this.offloader = bucket.map(_ -> new Offloader(context, meta));
     this.housekeeper = new Housekeeper(context, logs::values);
+    this.retention = new RetentionMonitor(context, meta, logs.values(), housekeeper::soon);
     this.unreplayed = replayJournal();
     checkpointFile.setJournalInUse(!unreplayed.isEmpty());
     this.flushing = Flushing.of(context, around.forcers(), checkpointer, unreplayed.isEmpty());
@@ -564,6 +569,10 @@ public final class LogDirectory implements PartitionStores {
     return found;
   }
 
+  public RetentionMonitor retention() {
+    return retention;
+  }
+
   public RetentionPause retentionPause() {
     return context.retentionPause();
   }
@@ -594,6 +603,7 @@ public final class LogDirectory implements PartitionStores {
   @Override
   public void close() throws IOException {
     housekeeper.end();
+    retention.stop();
     activeLimit.ifPresent(ActiveSegmentLimit::end);
     offloader.ifPresent(Offloader::stop);
     cleaner.end();

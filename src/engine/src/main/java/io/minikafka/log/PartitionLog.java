@@ -7,6 +7,7 @@ import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
+import io.minikafka.log.file.CompactionHistory;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.flush.FlushScheduler;
@@ -20,6 +21,7 @@ import io.minikafka.log.read.SegmentListing;
 import io.minikafka.log.read.TransactionReplay;
 import io.minikafka.log.repair.LogRepair;
 import io.minikafka.log.repair.LogScrub;
+import io.minikafka.log.retention.RetainedLog;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
@@ -66,7 +68,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p><b>Errors.</b> A failed append leaves the log as it was, and in a new epoch if bytes had to be
  * cut. If they cannot be cut the log is offline; if a force fails the whole data directory is.
  */
-public final class PartitionLog implements PartitionStore, LogMaintenance {
+public final class PartitionLog implements PartitionStore, LogMaintenance, RetainedLog {
   private final OpenLog log;
   private final KafkaBatchFlag kafkaBatches;
   private final LogWriter writer;
@@ -112,6 +114,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   }
 
   private void onNewEnd() {
+    log.setAppendMarks(log.appendMarks());
     ProducerReplay.run(log);
     log.transactions().onNewEnd();
   }
@@ -121,6 +124,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     return log.transactions();
   }
 
+  @Override
   public OpenLog openLog() {
     return log;
   }
@@ -257,7 +261,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   private void retain() {
     try {
-      if (trimmer.announce(log.context().wallClock().millis())) {
+      if (trimmer.announce()) {
         log.context().checkpoints().write();
         trimmer.apply();
       }
@@ -372,15 +376,20 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
       flusher.request(1);
     }
     log.state().content().sealed().forEach(segment -> segment.hotBlocks().releaseIfCold());
-    boolean announced = trimmer.announce(nowMs);
+    boolean announced = trimmer.announce();
     if (!announced) {
       remoteRetention.startIfDue();
     }
     return announced;
   }
 
-  /** Seals the active segment, unless it is empty. Blocks. */
-  void roll() throws IOException {
+  @Override
+  public CompactionHistory compactions() throws IOException {
+    return compactor.history();
+  }
+
+  @Override
+  public void roll() throws IOException {
     ActiveSegment active = log.state().content().active();
     Optional<SealedSegment> sealed = active == null ? Optional.empty() : writer.seal(active);
     if (sealed.isPresent()) {
@@ -425,7 +434,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   @Override
   public List<SegmentDescription> segments(long from, int limit) throws IOException {
-    return SegmentListing.of(log, from, limit, compactor.cleanTo());
+    return SegmentListing.of(log, from, limit, compactor.history().cleanTo());
   }
 
   @Override

@@ -101,6 +101,20 @@ public record StoreSettings(
         tiering);
   }
 
+  public StoreSettings withRetention(long ms, long bytes) {
+    return new StoreSettings(
+        segmentBytes,
+        segmentMs,
+        indexIntervalBytes,
+        bytes,
+        ms,
+        flushPolicy,
+        flushIntervalMs,
+        cleanup,
+        internal,
+        tiering);
+  }
+
   public StoreSettings withTiering(Tiering changed) {
     return new StoreSettings(
         segmentBytes,

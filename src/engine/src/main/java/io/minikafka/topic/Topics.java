@@ -267,6 +267,15 @@ public final class Topics {
         defaults.maxMessageBytes());
   }
 
+  /** See {@link io.minikafka.directory.DefaultRetention}. */
+  public Optional<StoreSettings> settingsUnder(UUID id, long retentionMs, long retentionBytes) {
+    var startup =
+        new PartitionSettings(
+            defaults.store().withRetention(retentionMs, retentionBytes),
+            defaults.maxMessageBytes());
+    return topic(id).map(topic -> topic.entry().own().over(dynamicDefaults.over(startup)).store());
+  }
+
   /** The topic defaults that the broker was started with. */
   public PartitionSettings startupDefaults() {
     return defaults;

@@ -13,6 +13,7 @@ import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -152,6 +153,8 @@ final class Rig {
   }
 
   Surroundings.FormatGate format = _ -> {};
+  Instant wallTime = TestLog.CLOCK.instant();
+  Instant expiryTime = wallTime;
 
   Rig() {
     this(new FakeStore());
@@ -172,7 +175,8 @@ final class Rig {
         new Coordinator(
             settings,
             new Surroundings(
-                TestLog.CLOCK,
+                () -> wallTime,
+                () -> expiryTime,
                 timers,
                 worker,
                 topics,

@@ -22,6 +22,7 @@ public final class TestCoordinators {
       Surroundings.Topics topics,
       EngineObserver observer) {
     return new Coordinator(
-        settings(600_000), new Surroundings(clock, timers, worker, topics, observer, _ -> {}));
+        settings(600_000),
+        new Surroundings(clock, clock, timers, worker, topics, observer, _ -> {}));
   }
 }

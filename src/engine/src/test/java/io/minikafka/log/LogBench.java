@@ -9,6 +9,7 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.remote.offload.BucketSetup;
+import io.minikafka.log.retention.RetentionMonitor;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
@@ -145,6 +146,16 @@ public final class LogBench implements AutoCloseable {
     return directory.open(ID, storeSettings);
   }
 
+  /** Turns on the holds of the clock and of the history. */
+  public void startHolds(OptionalLong historyMs) {
+    directory
+        .retention()
+        .start(
+            new RetentionMonitor.Settings(storeSettings(), false, historyMs),
+            (_, _, _) -> Optional.empty(),
+            _ -> Optional.of("topic"));
+  }
+
   public PartitionStore open() throws IOException {
     return open(storeSettings());
   }
@@ -194,6 +205,13 @@ public final class LogBench implements AutoCloseable {
       bytes += disk.size(logFile(base));
     }
     return bytes;
+  }
+
+  /** Like {@link #advanceMs}, in steps that do not look like a jump of the wall clock. */
+  public void runMs(long ms) {
+    for (long left = ms; left > 0; left -= 10_000) {
+      advanceMs(Math.min(left, 10_000));
+    }
   }
 
   /** Time passes on both clocks; what is due runs. */

@@ -143,6 +143,7 @@ final class TransactionWorld {
             new Surroundings(
                 clock,
                 clock,
+                clock,
                 process.worker,
                 new GroupTopics(topics, List.of()),
                 EngineObserver.NONE,

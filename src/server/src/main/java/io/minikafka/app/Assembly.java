@@ -36,6 +36,7 @@ import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.frontend.nativeprotocol.RequestDispatcher;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.remote.offload.BucketRequiredException;
+import io.minikafka.log.retention.RetentionMonitor;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.GroupMeters;
 import io.minikafka.net.DataServer;
@@ -179,6 +180,7 @@ final class Assembly {
    * @param coordinator empty until the topics are recovered, because it reads one of them
    */
   Topics makeTopics(LogDirectory logs, Supplier<Optional<Coordinator>> coordinator) {
+    logs.retention().awaitStart();
     logs.rememberLostWritesUntil(
         () -> coordinator.get().filter(Coordinator::hasServed).isPresent());
     Partition.Surroundings surroundings =
@@ -243,11 +245,26 @@ final class Assembly {
         .end(topics.size(), partitions, EngineGauges.offline(topics), nanos);
   }
 
+  /** Nothing expires before this call. */
+  void startRetention(Topics topics, LogDirectory logs) {
+    logs.retention()
+        .start(
+            new RetentionMonitor.Settings(
+                topics.startupDefaults().store(),
+                settings.storage().holdLoweredRetention(),
+                resources.bucket() == null
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(settings.bucket().historyMs())),
+            topics::settingsUnder,
+            topics::nameOf);
+  }
+
   Coordinator makeCoordinator(Topics topics, LogDirectory logs) {
     return new Coordinator(
         EngineSettings.groups(settings, budget),
         new Surroundings(
             around.clock,
+            logs.retention()::heldTime,
             threads.timers(),
             threads.groups(),
             new GroupTopics(topics, EngineSettings.offsetsLog(settings)),

@@ -28,8 +28,10 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.Groups;
 import io.minikafka.log.DirectoryStats;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.retention.RetentionMonitor;
 import io.minikafka.monitoring.BucketMeters;
 import io.minikafka.monitoring.DeadLetterMeters;
+import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.GroupGauges;
 import io.minikafka.monitoring.MeterReadings;
 import io.minikafka.monitoring.ScrubMeters;
@@ -47,6 +49,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -95,6 +98,7 @@ final class ControlAssembly {
   /** Call once, after the data port has opened. */
   ControlPlane start(DataServer server, int port, Recovery recovery) {
     startScrubber();
+    watchRetention();
     BrokerAdministration broker = makeBrokerAdministration(server, port, recovery);
     Optional<BucketAdministration> bucketAdministration = startBucket();
     return new ControlPlane(
@@ -121,6 +125,20 @@ final class ControlAssembly {
         bucketAdministration,
         security,
         stopping);
+  }
+
+  private void watchRetention() {
+    RetentionMonitor retention = logs.retention();
+    EngineGauges.registerRetentionHeld(around.registry(), retention::isAlerting);
+    PeriodicTask.async(
+            threads.timers(),
+            GROUP_LOOK_MS,
+            () ->
+                (retention.holdsClock()
+                        ? coordinator.heldOffsets()
+                        : CompletableFuture.completedFuture(0L))
+                    .thenAccept(retention::onOffsetsHeld))
+        .start();
   }
 
   private void startScrubber() {
@@ -293,6 +311,7 @@ final class ControlAssembly {
             resources::httpUse,
             history,
             readings::certificateExpiry,
+            logs.retention(),
             threads.worker(),
             threads.timers()));
   }

@@ -189,6 +189,7 @@ final class Engine {
     if (bucket != null) {
       bucket.checkPrefix(openedLogs, resources.threads().timers(), this::deposed);
     }
+    assembly.startRetention(madeTopics, openedLogs);
     Coordinator madeCoordinator = assembly.makeCoordinator(madeTopics, openedLogs);
     coordinator = Optional.of(madeCoordinator);
     TopicAdministration administration = assembly.makeAdministration(madeTopics);

@@ -8,12 +8,15 @@ import io.minikafka.broker.api.Connections;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Status;
+import io.minikafka.directory.HeldDeletions;
+import io.minikafka.directory.RetentionControl;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -60,6 +63,7 @@ public final class BrokerAdministration {
       Supplier<HttpUse> http,
       BrokerHistory history,
       Supplier<Optional<Instant>> certificateExpiry,
+      RetentionControl retention,
       Executor worker,
       Timers timers) {}
 
@@ -94,8 +98,26 @@ public final class BrokerAdministration {
                         counts(count),
                         groups,
                         around.history.samples(),
-                        around.certificateExpiry.get())),
+                        around.certificateExpiry.get(),
+                        around.retention.held())),
             around.worker);
+  }
+
+  /** Ends every retention hold, and the pause after a restore. Returns what was held. */
+  public CompletableFuture<Result<Optional<HeldDeletions>>> resumeRetention(
+      Caller caller, boolean validateOnly) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return Result.done(
+                validateOnly
+                    ? around.retention.held()
+                    : around.retention.resume(caller.principal() + " at " + caller.host()));
+          } catch (IOException e) {
+            return Result.refused(BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
+          }
+        },
+        around.worker);
   }
 
   private CompletableFuture<OptionalInt> groupCount(Status groups) {

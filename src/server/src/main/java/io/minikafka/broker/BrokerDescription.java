@@ -1,11 +1,13 @@
 package io.minikafka.broker;
 
 import io.minikafka.coordinator.Status;
+import io.minikafka.directory.HeldDeletions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 
 /**
  * A broker at one moment.
@@ -21,7 +23,22 @@ public record BrokerDescription(
     Counts counts,
     Status groups,
     List<BrokerHistory.Sample> history,
-    Optional<Instant> certificateExpiry) {
+    Optional<Instant> certificateExpiry,
+    Optional<HeldDeletions> retentionHold) {
+
+  /** With the names of only those topics that the caller may see. */
+  public BrokerDescription naming(Predicate<String> visible) {
+    return new BrokerDescription(
+        facts,
+        uptime,
+        disk,
+        counts,
+        groups,
+        history,
+        certificateExpiry,
+        retentionHold.map(held -> held.naming(visible)));
+  }
+
   /**
    * How much there is.
    *

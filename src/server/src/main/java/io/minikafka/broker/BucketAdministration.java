@@ -26,9 +26,6 @@ public interface BucketAdministration {
   /** The status after a request to the bucket and a check of its objects, or their timeout. */
   CompletableFuture<BucketStatus> probe();
 
-  /** Ends the pause that a restore of an earlier time began. Returns whether there was one. */
-  CompletableFuture<Result<Boolean>> resumeRetention(Caller caller, boolean validateOnly);
-
   BucketHistory history();
 
   /** Makes this broker the bucket's owner. */

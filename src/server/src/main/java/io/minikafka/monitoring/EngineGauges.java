@@ -6,6 +6,7 @@ import io.minikafka.partition.admin.LogStats;
 import io.minikafka.topic.Topic;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -94,5 +95,9 @@ public record EngineGauges(
 
   private static Stream<Partition> partitions(List<Topic> topics) {
     return topics.stream().flatMap(topic -> topic.partitions().stream());
+  }
+
+  public static void registerRetentionHeld(MeterRegistry registry, BooleanSupplier held) {
+    new Meters(registry).gauge(MeterNames.RETENTION_HELD, () -> held.getAsBoolean() ? 1 : 0);
   }
 }

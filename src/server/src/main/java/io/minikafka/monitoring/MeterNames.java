@@ -186,6 +186,11 @@ public enum MeterNames {
       "transactions.open", Kind.GAUGE, "", "Transactions that are ongoing or still completing."),
   TRANSACTION_OLDEST_AGE(
       "transaction.oldest.age", Kind.GAUGE, "seconds", "Age of the oldest open transaction, or 0."),
+  RETENTION_HELD(
+      "retention.held",
+      Kind.GAUGE,
+      "",
+      "1 while a lowered setting or a jump of the clock has deletions on hold."),
   SCRUB_BYTES("scrub", Kind.COUNTER, "bytes", "Bytes verified by the background scrub."),
   SCRUB_ERRORS(
       "scrub.errors", Kind.COUNTER, "", "Segments that the background scrub could not read."),

@@ -147,6 +147,11 @@ public final class EmbeddedBroker implements AutoCloseable {
     bench.disk.beforeForce = _ -> action.run();
   }
 
+  /** Makes the wall clock jump. */
+  public void moveClock(long ms) {
+    bench.clockOffsetMs += ms;
+  }
+
   public int port() {
     return port;
   }

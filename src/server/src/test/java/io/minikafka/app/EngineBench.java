@@ -11,7 +11,7 @@ import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -41,6 +41,8 @@ public final class EngineBench implements AutoCloseable {
   /** Creates the client of each engine. */
   Optional<Supplier<Bucket>> buckets = Optional.empty();
 
+  volatile long clockOffsetMs;
+
   /** What the engines said was fatal. */
   final List<String> fatal = Collections.synchronizedList(new ArrayList<>());
 
@@ -63,7 +65,7 @@ public final class EngineBench implements AutoCloseable {
                 Optional.empty(),
                 KafkaEnv.NONE,
                 buckets.map(Supplier::get),
-                InstantSource.system()),
+                () -> Instant.now().plusMillis(clockOffsetMs)),
             fatal::add);
     engines.add(engine);
     return engine;

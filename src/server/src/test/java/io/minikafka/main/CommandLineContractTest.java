@@ -90,6 +90,7 @@ class CommandLineContractTest {
           "export",
           "backup create target/unreachable.backup",
           "broker info",
+          "broker resume-retention",
           "bucket status",
           "bucket points",
           "bucket erase-history",

@@ -34,6 +34,7 @@ final class OneOfEach {
     new ScrubMeters(() -> 1, () -> 2, () -> 3).register(registry);
     new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
     new GroupMeters(registry);
+    EngineGauges.registerRetentionHeld(registry, () -> false);
     new GroupGauges(registry, StillCoordinator.make(), 10);
     BrokerStatus self = new BrokerStatus("a:8080", BrokerStatus.Role.LEADER, 0);
     new ClusterGauges("c", () -> self, Optional::empty, () -> 1, () -> 2, () -> 3, () -> 4)

@@ -7,6 +7,6 @@ import picocli.CommandLine.Command;
     name = "broker",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Inspect the broker.",
-    subcommands = {BrokerInfoCommand.class})
+    description = "Inspect the broker, or end a retention hold.",
+    subcommands = {BrokerInfoCommand.class, BrokerResumeRetentionCommand.class})
 public final class BrokerCommand {}

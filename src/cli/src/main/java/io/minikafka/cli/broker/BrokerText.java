@@ -5,6 +5,7 @@ import io.minikafka.Counted;
 import io.minikafka.admin.v1.Broker;
 import io.minikafka.admin.v1.BrokerCounts;
 import io.minikafka.admin.v1.BrokerDisk;
+import io.minikafka.admin.v1.BrokerRetentionHold;
 import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerSetting;
 import io.minikafka.admin.v1.BrokerStart;
@@ -24,6 +25,9 @@ final class BrokerText {
     disk(facts, told.getDisk());
     counts(facts, told.getCounts());
     facts.row("groups", groups(told));
+    if (told.hasRetentionHold()) {
+      facts.row("retention hold", hold(told.getRetentionHold()));
+    }
     facts.print(out);
     if (told.getChangedSettingsCount() > 0) {
       out.println();
@@ -46,6 +50,23 @@ final class BrokerText {
                 .formatted(Formats.instant(broker.getStartedAt()), seconds(broker.getUptime())))
         .row("start", start(told.getStart()))
         .row("flush policy", told.getFlushPolicy());
+  }
+
+  static String hold(BrokerRetentionHold hold) {
+    return hold.getWarning().isEmpty()
+        ? String.join(", and ", hold.getReasonsList()) + "; nothing is overdue"
+        : hold.getWarning();
+  }
+
+  static JsonObject holdJson(BrokerRetentionHold hold) {
+    return new JsonObject()
+        .putNonEmpty("warning", hold.getWarning())
+        .put("reasons", hold.getReasonsList())
+        .putIf(hold.hasRemaining(), "remainingSeconds", hold.getRemaining())
+        .put("recordCount", hold.getRecordCount())
+        .put("recordBytes", hold.getRecordBytes())
+        .put("committedOffsetCount", hold.getCommittedOffsetCount())
+        .put("recoveryPointCount", hold.getRecoveryPointCount());
   }
 
   private static String start(BrokerStart start) {
@@ -171,6 +192,7 @@ final class BrokerText {
                 .put("pinnedBytes", disk.getPinnedBytes())
                 .putIf(disk.hasFileSystemBytes(), "fileSystemBytes", disk.getFileSystemBytes())
                 .putIf(disk.hasUsableBytes(), "usableBytes", disk.getUsableBytes()))
+        .putIf(told.hasRetentionHold(), "retentionHold", holdJson(told.getRetentionHold()))
         .putAll(counts(told));
   }
 

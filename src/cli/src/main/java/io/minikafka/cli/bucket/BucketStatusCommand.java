@@ -1,10 +1,12 @@
 package io.minikafka.cli.bucket;
 
 import io.minikafka.Counted;
+import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
 import io.minikafka.admin.v1.BucketRequests;
 import io.minikafka.admin.v1.BucketServiceDescribeRequest;
 import io.minikafka.admin.v1.BucketServiceDescribeResponse;
 import io.minikafka.cli.command.AdminCommand;
+import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
@@ -34,20 +36,32 @@ final class BucketStatusCommand extends AdminCommand {
   public Integer call() throws IOException {
     var request = BucketServiceDescribeRequest.newBuilder().setProbe(true).build();
     BucketServiceDescribeResponse status = admin.bucket(stub -> stub.describe(request));
+    String held = retentionWarning(admin);
     if (output.isJson()) {
-      json(status).print();
+      json(status).putNonEmpty("retentionWarning", held).print();
     } else {
-      print(status);
+      print(status, held);
     }
     return check && !status.getHealthy() ? 1 : 0;
   }
 
-  private void print(BucketServiceDescribeResponse status) {
+  /** What a hold or a pause will delete; empty if nothing. */
+  static String retentionWarning(AdminOption admin) throws IOException {
+    return admin
+        .broker(stub -> stub.describe(BrokerServiceDescribeRequest.getDefaultInstance()))
+        .getRetentionHold()
+        .getWarning();
+  }
+
+  private void print(BucketServiceDescribeResponse status, String held) {
     Table facts = new Table("BUCKET", status.getUrl().isEmpty() ? "none" : status.getUrl());
     if (status.getHealthy()) {
       facts.row("state", "healthy");
     }
     status.getProblemsList().forEach(problem -> facts.row("problem", problem));
+    if (!held.isEmpty()) {
+      facts.row("warning", held);
+    }
     if (status.getUrl().isEmpty()) {
       facts.print(out());
       return;

@@ -9,6 +9,7 @@ import io.minikafka.log.segment.EntryCursor;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.RetentionTime;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.TransactionIndex;
 import io.minikafka.record.BatchMarker;
@@ -91,8 +92,8 @@ final class Compaction {
     if (!cleanup.compacts() || log.isClosed() || log.state().isOffline()) {
       return Optional.empty();
     }
-    long nowMs = log.context().wallClock().millis();
-    List<SealedSegment> segments = cleanable(log, cleanup, nowMs);
+    RetentionTime time = log.context().holds().time();
+    List<SealedSegment> segments = cleanable(log, cleanup, time);
     long dirty = 0;
     long all = 0;
     for (SealedSegment segment : segments) {
@@ -101,8 +102,8 @@ final class Compaction {
     }
     boolean due =
         (dirty > 0 && dirty >= cleanup.minDirtyRatio() * all)
-            || (all > 0 && history.hasDue(nowMs, cleanup.deleteRetentionMs()))
-            || exceedsMaxLag(segments, history, cleanup, nowMs);
+            || (all > 0 && history.hasDue(time.heldMs(), cleanup.deleteRetentionMs()))
+            || exceedsMaxLag(segments, history, cleanup, time.wallMs());
     return due ? Optional.of(new Compaction(log, history, segments, buffers)) : Optional.empty();
   }
 
@@ -122,7 +123,7 @@ final class Compaction {
   }
 
   /** From the oldest on, until one is not safe on disk or too young. */
-  private static List<SealedSegment> cleanable(OpenLog log, Cleanup cleanup, long nowMs)
+  private static List<SealedSegment> cleanable(OpenLog log, Cleanup cleanup, RetentionTime time)
       throws IOException {
     LogState now = log.state();
     List<SealedSegment> found = new ArrayList<>();
@@ -137,7 +138,9 @@ final class Compaction {
       boolean mayBe =
           segment.isForced()
               && segment.nextOffset() <= Math.min(now.durable(), stable)
-              && (cleanup.minLagMs() == 0 || !isYoung(segment, cleanup, nowMs));
+              && (cleanup.minLagMs() == 0
+                  || segment.nextOffset() <= log.markedOlderThan(cleanup.minLagMs(), time)
+                  || !isYoung(segment, cleanup, time));
       if (!mayBe) {
         break;
       }
@@ -146,11 +149,11 @@ final class Compaction {
     return found;
   }
 
-  private static boolean isYoung(SealedSegment segment, Cleanup cleanup, long nowMs)
+  private static boolean isYoung(SealedSegment segment, Cleanup cleanup, RetentionTime time)
       throws IOException {
     long last = segment.lastAppendTime();
     // Of a damaged one nobody knows; it is not rewritten, and must not hold up those behind it.
-    return last != SealedSegment.TIME_NOT_KNOWN && last > nowMs - cleanup.minLagMs();
+    return last != SealedSegment.TIME_NOT_KNOWN && last > time.nowFor(last) - cleanup.minLagMs();
   }
 
   void report(long nanos) {
@@ -279,7 +282,7 @@ final class Compaction {
                 log.state().start(),
                 mappedTo,
                 intactTo,
-                log.context().wallClock().millis(),
+                log.context().holds().time().heldMs(),
                 cleanup.deleteRetentionMs()));
   }
 
@@ -397,7 +400,7 @@ final class Compaction {
     if (!full || seenTo < mappedTo) {
       return DONE;
     }
-    segments = cleanable(log, cleanup, log.context().wallClock().millis());
+    segments = cleanable(log, cleanup, log.context().holds().time());
     transactions = new TransactionCleaning(log.transactions());
     newest = beginPass();
     return PASS_DONE;

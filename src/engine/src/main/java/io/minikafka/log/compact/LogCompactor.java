@@ -1,10 +1,13 @@
 package io.minikafka.log.compact;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.minikafka.log.file.CompactionFile;
 import io.minikafka.log.file.CompactionHistory;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.state.IoSupplier;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.RetentionTime;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -27,6 +30,11 @@ public final class LogCompactor {
   private Optional<Compaction> running = Optional.empty();
   private long beganNanos;
   private boolean stopped;
+
+  /** How far a history with times in the future reached at {@link #futureNanos}; otherwise 0. */
+  private long futureTo;
+
+  private long futureNanos;
 
   public LogCompactor(OpenLog log) {
     this.log = log;
@@ -59,6 +67,10 @@ public final class LogCompactor {
         known = believed(found);
         history = known;
       }
+      if (known != null) {
+        known = withoutFutureTimes(known);
+        history = known;
+      }
       running = known == null ? Optional.empty() : Compaction.ifDue(log, known, buffers);
       beganNanos = log.context().timers().nanoTime();
       return running.isPresent();
@@ -67,10 +79,28 @@ public final class LogCompactor {
     }
   }
 
-  /** All below it was seen by a compaction; blocks. */
-  public long cleanTo() throws IOException {
+  /**
+   * Tombstones that were first seen under a clock that was ahead would stay until that time. They
+   * expire by the running time instead, which is also right if the clock is behind now.
+   */
+  private CompactionHistory withoutFutureTimes(CompactionHistory known) {
+    RetentionTime time = log.context().holds().time();
+    long nanos = log.context().timers().nanoTime();
+    long waitedMs = NANOSECONDS.toMillis(nanos - futureNanos);
+    if (futureTo > 0 && waitedMs < log.settings().cleanup().deleteRetentionMs()) {
+      return known;
+    }
+    CompactionHistory corrected =
+        futureTo > 0 ? known.seenBy(futureTo, time.heldMs() - waitedMs) : known;
+    futureTo = time.isFuture(corrected.latestMs()) ? corrected.cleanTo() : 0;
+    futureNanos = nanos;
+    return corrected;
+  }
+
+  /** What the compactions have seen; blocks. */
+  public CompactionHistory history() throws IOException {
     CompactionHistory known = history;
-    return (known == null ? believed(load()) : known).cleanTo();
+    return known == null ? believed(load()) : known;
   }
 
   private void tellUnreadable() {
@@ -133,6 +163,7 @@ public final class LogCompactor {
         return ended;
       }
       running = Optional.empty();
+      futureTo = 0;
       return work.run();
     } finally {
       lock.unlock();

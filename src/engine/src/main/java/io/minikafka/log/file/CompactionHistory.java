@@ -52,7 +52,30 @@ public record CompactionHistory(List<Run> runs) {
 
   /** Whether there is any tombstone that may go. */
   public boolean hasDue(long nowMs, long retentionMs) {
-    return runs.stream().anyMatch(run -> run.tombstones > 0 && isOver(run, nowMs, retentionMs));
+    return dueTombstones(nowMs, retentionMs) > 0;
+  }
+
+  public long dueTombstones(long nowMs, long retentionMs) {
+    return runs.stream()
+        .filter(run -> isOver(run, nowMs, retentionMs))
+        .mapToLong(Run::tombstones)
+        .sum();
+  }
+
+  /** The highest time of any compaction. */
+  public long latestMs() {
+    return runs.stream().mapToLong(Run::lastMs).max().orElse(Long.MIN_VALUE);
+  }
+
+  /** Records that all below the offset had been seen at this time. */
+  public CompactionHistory seenBy(long offset, long timeMs) {
+    int ordinal = ordinalOf(offset);
+    // A run that spans the offset counts on both sides, until the next compaction counts again.
+    long tombstones =
+        runs.stream().limit(ordinalOf(offset - 1) + 1L).mapToLong(Run::tombstones).sum();
+    List<Run> next = new ArrayList<>(runs.subList(ordinal, runs.size()));
+    next.addFirst(new Run(offset, timeMs, timeMs, tombstones));
+    return new CompactionHistory(List.copyOf(next));
   }
 
   private static boolean isOver(Run run, long nowMs, long retentionMs) {

@@ -18,6 +18,9 @@ public final class FreeSpace {
   /** Enough to compact or repair a segment of the default size several times over. */
   private static final long MAX_DEFAULT_BYTES = 256 << 20;
 
+  /** Several seconds of writes at full speed. */
+  private static final long MAX_MARGIN_BYTES = 2L << 30;
+
   /** Even a tiny append can allocate a block. */
   private static final int BLOCK_BYTES = 4096;
 
@@ -53,6 +56,27 @@ public final class FreeSpace {
     cache = cluster != null ? null : release;
   }
 
+  /** Whether appends will soon be refused, even with the cache's space. May block. */
+  public boolean isFilling() {
+    try {
+      long marginBytes = Math.min(disk.totalBytes(data) / 10, MAX_MARGIN_BYTES);
+      return freeAfterReclaiming(marginBytes) - reservedBytes < marginBytes;
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  private long freeAfterReclaiming(long bytes) throws IOException {
+    LongPredicate release = cache;
+    long free = disk.usableBytes(data);
+    while (release != null
+        && free - reservedBytes < bytes
+        && release.test(bytes + reservedBytes - free)) {
+      free = disk.usableBytes(data);
+    }
+    return free;
+  }
+
   public static long defaultReserve(long volumeBytes) {
     return Math.min(volumeBytes / 8, MAX_DEFAULT_BYTES);
   }
@@ -65,17 +89,11 @@ public final class FreeSpace {
     if (limit.isPresent()) {
       throw new NoRoomException(limit.get());
     }
-    LongPredicate release = cache;
-    boolean unchecked = reservedBytes == 0 && release == null;
+    boolean unchecked = reservedBytes == 0 && cache == null;
     if (unchecked || allowance.addAndGet(-Math.max(bytes, BLOCK_BYTES)) >= 0) {
       return;
     }
-    long free = disk.usableBytes(data);
-    while (release != null
-        && free - reservedBytes < bytes
-        && release.test(bytes + reservedBytes - free)) {
-      free = disk.usableBytes(data);
-    }
+    long free = freeAfterReclaiming(bytes);
     long spare = free - reservedBytes;
     if (spare < bytes && reservedBytes > 0) {
       throw new NoRoomException(

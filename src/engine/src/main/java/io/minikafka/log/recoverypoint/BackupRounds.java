@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.log.file.Hold;
 import io.minikafka.log.recoverypoint.BucketBackup.Claim;
 import io.minikafka.log.recoverypoint.BucketBackup.State;
 import io.minikafka.log.recoverypoint.store.Head;
@@ -298,6 +299,7 @@ final class BackupRounds {
 
   private void resume(Head head, boolean isCurrent) throws IOException {
     points.resume(head);
+    holdIfLonger(head.history());
     keepsHistory |= head.hasHistory();
     if (!isCurrent) {
       points.uploadAgain(_ -> true);
@@ -329,7 +331,7 @@ final class BackupRounds {
   private Head nextHead(boolean released) throws IOException {
     HistoryEntry latest = points.history().latest();
     if (keepsHistory) {
-      points.setHistory(HistoryRules.thin(points.history(), settings.historyMs()));
+      points.setHistory(HistoryRules.thin(points.history(), historyMs()));
     } else if (latest.isSound() || points.history().newestSound().isEmpty()) {
       points.setHistory(points.history().withEntries(List.of(latest)));
     } else {
@@ -337,12 +339,33 @@ final class BackupRounds {
       throw new IOException(
           "it has problems, and the last sound point cannot be kept beside it until all brokers are upgraded and the disk has space");
     }
+    around.hold().onPointsHeld(heldPoints());
     return new Head(
         latest.point(),
         points.timeMs(),
         released,
         settings.deleteDelayMs(),
         keepsHistory ? points.history() : PointHistory.of(latest.point(), points.timeMs()));
+  }
+
+  private long historyMs() {
+    return Math.max(settings.historyMs(), around.hold().heldHistoryMs());
+  }
+
+  /** A head's writer has applied its own setting, so any older point shows that to be longer. */
+  private void holdIfLonger(PointHistory stored) {
+    if (HistoryRules.countBetween(stored, historyMs(), Long.MAX_VALUE) > 0) {
+      around.hold().onLongerHistory();
+    }
+  }
+
+  private int heldPoints() {
+    long heldMs = historyMs();
+    // With those that reach the new limit during the hold.
+    return heldMs > settings.historyMs()
+        ? HistoryRules.countBetween(
+            points.history(), settings.historyMs() - Hold.DURATION_MS, heldMs)
+        : 0;
   }
 
   private void requireRunning() throws IOException {
@@ -392,6 +415,7 @@ final class BackupRounds {
     if (current.isPresent()) {
       Head replaced = prefix.readHead(current.get());
       keepsHistory |= replaced.hasHistory();
+      holdIfLonger(replaced.history());
       HistoryEntry own = points.history().latest();
       points.setHistory(
           replaced

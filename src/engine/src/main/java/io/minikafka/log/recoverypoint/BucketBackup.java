@@ -11,6 +11,7 @@ import io.minikafka.log.recoverypoint.store.PointHistory;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.recoverypoint.store.Requests;
 import io.minikafka.log.remote.RemoteSegment;
+import io.minikafka.log.retention.HistoryHold;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -82,7 +83,13 @@ public final class BucketBackup {
   /**
    * @param executor must be able to run 17 blocking tasks at once
    */
-  public record Surroundings(InstantSource wallClock, Timers timers, Executor executor) {}
+  public record Surroundings(
+      InstantSource wallClock, Timers timers, Executor executor, HistoryHold hold) {
+    /** Applies a shorter history at once. */
+    public Surroundings(InstantSource wallClock, Timers timers, Executor executor) {
+      this(wallClock, timers, executor, HistoryHold.NONE);
+    }
+  }
 
   /** Whether this broker may write to the bucket. */
   public enum State {

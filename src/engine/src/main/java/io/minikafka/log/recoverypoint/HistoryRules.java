@@ -67,6 +67,11 @@ final class HistoryRules {
     return history.withEntries(kept.reversed());
   }
 
+  /** How many points only the longer of two settings keeps. */
+  static int countBetween(PointHistory history, long shorterMs, long longerMs) {
+    return thin(history, longerMs).entries().size() - thin(history, shorterMs).entries().size();
+  }
+
   private static boolean isScheduled(HistoryEntry entry, long ageMs, int newerPoints) {
     if (ageMs < HOUR_MS) {
       return newerPoints < MAX_RECENT || spans(entry, MINUTE_MS);

@@ -52,6 +52,7 @@ public record LogContext(
     Quarantine quarantine,
     ProducerRegistry producers,
     RetentionPause retentionPause,
+    RetentionHolds holds,
     Optional<BucketAccess> bucket) {
 
   /**

@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.log.file.AppendMark;
 import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.recovery.RecoveredLog;
@@ -58,6 +59,7 @@ public final class OpenLog {
   private volatile StoreSettings settings;
   private volatile PartitionStore.Listener listener = NO_LISTENER;
   private volatile boolean closed;
+  private volatile List<AppendMark> appendMarks = List.of();
 
   public OpenLog(Path directory, RecoveredLog recovered, StoreSettings settings, LogContext context)
       throws IOException {
@@ -122,6 +124,39 @@ public final class OpenLog {
 
   public StoreSettings settings() {
     return settings;
+  }
+
+  /** The settings that retention may act on; see {@link RetentionHolds#apply}. */
+  public StoreSettings heldSettings() {
+    return context.holds().apply(id, settings);
+  }
+
+  /** By rising offset; empty unless the log's append times are in the future. */
+  public List<AppendMark> appendMarks() {
+    return appendMarks;
+  }
+
+  /** Drops the marks after the log's end, because new records will reuse their offsets. */
+  public void setAppendMarks(List<AppendMark> marks) {
+    appendMarks =
+        marks.isEmpty()
+            ? List.of()
+            : marks.stream().filter(mark -> mark.offset() <= state.end()).toList();
+  }
+
+  /** The offset below which the marks show all records to be older than the limit; otherwise 0. */
+  public long markedOlderThan(long limitMs, RetentionTime time) {
+    long offset = 0;
+    // Otherwise the append times were right, and the marks are from a clock that was behind.
+    if (time.isFuture(state.content().lastAppendTime())) {
+      for (AppendMark mark : appendMarks) {
+        if (!time.hasExpired(mark.wallMs(), limitMs)) {
+          break;
+        }
+        offset = mark.offset();
+      }
+    }
+    return offset;
   }
 
   public LogState state() {

@@ -5,6 +5,7 @@ import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.RetentionTime;
 import io.minikafka.partition.StoreOfflineException;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.admin.DeletionOutlook;
@@ -57,12 +58,12 @@ public final class LogTrimmer {
    *
    * @return whether there is anything to be done once a checkpoint has been forced
    */
-  public boolean announce(long nowMs) throws IOException {
+  public boolean announce() throws IOException {
     LogState now = log.state();
     if (log.isClosed() || now.isOffline()) {
       return false;
     }
-    if (!announceStart(now, retainedFrom(now, nowMs))) {
+    if (!announceStart(now, retainedFrom(now, log.context().holds().time()))) {
       // The next look sees what was left.
       return false;
     }
@@ -77,7 +78,7 @@ public final class LogTrimmer {
 
   /** Moves the start. Returns false if the state or settings that it was chosen by are outdated. */
   boolean retainFrom(long start, LogState seen, StoreSettings settings) throws IOException {
-    if (!settings.equals(log.settings())
+    if (!settings.equals(log.heldSettings())
         || !mayDelete(log.state(), settings)
         || !announceStart(seen, start)) {
       return false;
@@ -110,7 +111,10 @@ public final class LogTrimmer {
         || !deletes(settings)) {
       return -1;
     }
-    return content.bytes() - content.sealed().getFirst().bytes() - settings.retentionBytes();
+    long remaining = content.bytes() - content.sealed().getFirst().bytes();
+    // Every append asks, so the holds are consulted only when they matter.
+    long limit = remaining < settings.retentionBytes() ? -1 : log.heldSettings().retentionBytes();
+    return limit < 0 ? -1 : remaining - limit;
   }
 
   /**
@@ -179,8 +183,8 @@ public final class LogTrimmer {
    * Where the log may begin: after the oldest sealed segments that are more than is to be kept, or
    * older. Only durable ones, never the active one.
    */
-  private long retainedFrom(LogState now, long nowMs) throws IOException {
-    StoreSettings settings = log.settings();
+  private long retainedFrom(LogState now, RetentionTime time) throws IOException {
+    StoreSettings settings = log.heldSettings();
     long bytes = now.content().bytes();
     long start = now.start();
     if (!deletes(settings)) {
@@ -191,13 +195,14 @@ public final class LogTrimmer {
           settings.retentionBytes() >= 0 && bytes - segment.bytes() >= settings.retentionBytes();
       boolean mayGo =
           segment.isForced() && segment.nextOffset() <= now.durable() && isStable(segment);
-      if (!mayGo || !(tooMuch || isExpired(segment, nowMs))) {
+      if (!mayGo || !(tooMuch || isExpired(segment, settings.retentionMs(), time))) {
         break;
       }
       bytes -= segment.bytes();
       start = Math.max(start, segment.nextOffset());
     }
-    return start;
+    long stable = Math.min(now.durable(), log.transactions().firstUnstableOffset());
+    return Math.max(start, Math.min(stable, log.markedOlderThan(settings.retentionMs(), time)));
   }
 
   private boolean deletes(StoreSettings settings) {
@@ -208,13 +213,13 @@ public final class LogTrimmer {
     return segment.nextOffset() <= log.transactions().firstUnstableOffset();
   }
 
-  private boolean isExpired(SealedSegment segment, long nowMs) throws IOException {
-    long retentionMs = log.settings().retentionMs();
+  private static boolean isExpired(SealedSegment segment, long retentionMs, RetentionTime time)
+      throws IOException {
     if (retentionMs < 0) {
       return false;
     }
     long last = segment.lastAppendTime();
-    return last == SealedSegment.NO_BATCH || nowMs - last > retentionMs;
+    return last == SealedSegment.NO_BATCH || time.hasExpired(last, retentionMs);
   }
 
   /** See {@link io.minikafka.partition.admin.LogMaintenance#deletionOutlook}; may block. */

@@ -42,7 +42,7 @@ public final class RemoteRetention {
   }
 
   /** Whether it is larger, or spans more time, than a local segment would. */
-  static boolean hasSections(OffloadedSegment segment, StoreSettings settings) {
+  public static boolean hasSections(OffloadedSegment segment, StoreSettings settings) {
     return segment.bytes() > settings.segmentBytes()
         || segment.lastAppendTime() - segment.firstAppendTime() >= settings.rollMs();
   }
@@ -58,7 +58,7 @@ public final class RemoteRetention {
 
   /** Never blocks. */
   public void startIfDue() {
-    if (dueSegment(log.state(), log.settings()) != null && running.compareAndSet(false, true)) {
+    if (dueSegment(log.state(), log.heldSettings()) != null && running.compareAndSet(false, true)) {
       try {
         log.context().bucket().orElseThrow().uploads().execute(this::run);
       } catch (RejectedExecutionException e) {
@@ -99,7 +99,7 @@ public final class RemoteRetention {
 
   private void run() {
     LogState state = log.state();
-    StoreSettings settings = log.settings();
+    StoreSettings settings = log.heldSettings();
     try {
       OffloadedSegment segment = dueSegment(state, settings);
       if (segment != null) {
@@ -159,7 +159,6 @@ public final class RemoteRetention {
   }
 
   private boolean isExpired(long appendMs, StoreSettings settings) {
-    return settings.retentionMs() >= 0
-        && appendMs < log.context().wallClock().millis() - settings.retentionMs();
+    return log.context().holds().time().hasExpired(appendMs, settings.retentionMs());
   }
 }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,6 +129,30 @@ class CompactionTest {
     log.store.flush(1);
     log.bench.advanceMs(30_000);
     assertEquals(log.newestBelow(log.activeBase()), log.read());
+  }
+
+  @Test
+  void aJumpOfTheClockDoesNotExpireATombstone() throws IOException {
+    log.bench.startHolds(OptionalLong.empty());
+    log.append("a=1").append("a").compact();
+    log.bench.millis += 1L << 35;
+    log.append("b=1").seal();
+    assertEquals("a", log.read().get(1L));
+    assertEquals(1, log.bench.directory.retention().resume("test").orElseThrow().records());
+    log.bench.advanceMs(30_000);
+    assertNull(log.read().get(1L));
+  }
+
+  @Test
+  void aTombstoneExpiresAfterAClockThatWasAheadIsCorrected() throws IOException {
+    log.bench.millis += 1L << 35;
+    log.append("a=1");
+    log.bench.millis -= 1L << 35;
+    log.append("a").compact();
+    log.bench.advanceMs(KeyedLog.DELETE_RETENTION_MS - 30_000 - 1);
+    assertEquals("a", log.read().get(1L));
+    log.bench.advanceMs(120_000);
+    assertNull(log.read().get(1L));
   }
 
   @Test

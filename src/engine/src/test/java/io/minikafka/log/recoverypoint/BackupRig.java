@@ -14,6 +14,7 @@ import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.recoverypoint.store.StoredPoints;
 import io.minikafka.log.remote.offload.BucketSetup;
+import io.minikafka.log.retention.HistoryHold;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.result.BrokerError;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -49,6 +51,10 @@ final class BackupRig {
   BucketBackup.Settings settings = new BucketBackup.Settings(MINUTE, HOUR, 7 * DAY);
   UnaryOperator<IncrementalSnapshot> onSnapshot = UnaryOperator.identity();
   UnaryOperator<Timers> timers = UnaryOperator.identity();
+
+  /** Whether the next start has retention holds, which release 0.5.0 lacks. */
+  boolean holds;
+
   LogBench bench;
   BackupRounds rounds;
 
@@ -79,6 +85,9 @@ final class BackupRig {
     for (String topic : topics.keySet()) {
       stores.put(topic, bench.directory.open(id(topic), topics.get(topic)));
     }
+    if (holds) {
+      bench.startHolds(OptionalLong.of(settings.historyMs()));
+    }
     rounds =
         new BackupRounds(
             new Prefix(bucket, () -> new UUID(random.nextLong(), random.nextLong())),
@@ -89,7 +98,8 @@ final class BackupRig {
             new BucketBackup.Surroundings(
                 () -> Instant.ofEpochMilli(bench.millis),
                 timers.apply(bench.timers),
-                Runnable::run));
+                Runnable::run,
+                holds ? bench.directory.retention() : HistoryHold.NONE));
     bench.directory.startOffloading(() -> rounds.state() == BucketBackup.State.OWNER);
   }
 

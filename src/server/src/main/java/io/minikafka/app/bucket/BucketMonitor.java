@@ -141,26 +141,6 @@ final class BucketMonitor implements BucketAdministration {
   }
 
   @Override
-  public CompletableFuture<Result<Boolean>> resumeRetention(Caller caller, boolean validateOnly) {
-    return validateOnly
-        ? CompletableFuture.completedFuture(Result.done(logs.retentionPause().isPaused()))
-        : CompletableFuture.supplyAsync(() -> endPause(caller), executor);
-  }
-
-  private Result<Boolean> endPause(Caller caller) {
-    try {
-      boolean changed = logs.retentionPause().set(false);
-      if (changed) {
-        LOG.log(
-            Level.INFO, "Retention was resumed by {0} at {1}", caller.principal(), caller.host());
-      }
-      return Result.done(changed);
-    } catch (IOException e) {
-      return Result.refused(BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
-    }
-  }
-
-  @Override
   public synchronized CompletableFuture<BucketStatus> probe() {
     if (probe.isDone()) {
       probe = CompletableFuture.supplyAsync(this::probeError, executor);

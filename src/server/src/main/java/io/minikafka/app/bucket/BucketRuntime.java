@@ -157,7 +157,7 @@ public final class BucketRuntime implements AutoCloseable {
             new LogSegments(logs, parts),
             new BucketBackup.Settings(
                 settings.recoveryPointIntervalMs(), settings.deleteDelayMs(), settings.historyMs()),
-            new BucketBackup.Surroundings(clock, timers, backups));
+            new BucketBackup.Surroundings(clock, timers, backups, logs.retention()));
     backup = Optional.of(started);
     started.start();
     logs.startOffloading(started::ownsBucket);

@@ -48,6 +48,14 @@ final class Attention {
               : broker.getGroups().getReason();
       alerts.add(new Alert(Tone.BAD, "Groups are unavailable: " + reason));
     }
+    String held = broker.getRetentionHold().getWarning();
+    if (!held.isEmpty()) {
+      alerts.add(
+          new Alert(
+              Tone.WARNING,
+              "Retention is on hold: %s. To delete now, run 'minikafka broker resume-retention'."
+                  .formatted(held)));
+    }
     long left = broker.getCertificateExpiresAt().getSeconds() - now.getEpochSecond();
     if (broker.hasCertificateExpiresAt() && left < CERTIFICATE_WARNING_S) {
       String expires = Cell.duration(Duration.newBuilder().setSeconds(left).build()).label();

@@ -10,6 +10,8 @@ import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
+import io.minikafka.admin.v1.BrokerServiceResumeRetentionRequest;
+import io.minikafka.admin.v1.BrokerServiceResumeRetentionResponse;
 import io.minikafka.broker.BrokerAdministration;
 import io.minikafka.frontend.grpc.convert.BrokerMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
@@ -41,7 +43,9 @@ public class BrokerGrpcService implements BrokerService {
       BrokerServiceDescribeRequest request, Access access) {
     return ask(
             (broker, _) -> broker.describe(),
-            found -> BrokerMessages.description(found, request.getIncludeHistory()))
+            found ->
+                BrokerMessages.description(
+                    found.naming(access::seesTopic), request.getIncludeHistory()))
         .map(
             all ->
                 access.allowsCluster(DESCRIBE_CONFIGS)
@@ -74,6 +78,18 @@ public class BrokerGrpcService implements BrokerService {
             BrokerServiceCloseConnectionResponse.newBuilder()
                 .setConnection(BrokerMessages.connection(closed))
                 .build());
+  }
+
+  @Override
+  public Uni<BrokerServiceResumeRetentionResponse> resumeRetention(
+      BrokerServiceResumeRetentionRequest request) {
+    return ask(
+        (broker, caller) -> broker.resumeRetention(caller, request.getValidateOnly()),
+        held -> {
+          var response = BrokerServiceResumeRetentionResponse.newBuilder();
+          held.map(BrokerMessages::hold).ifPresent(response::setHold);
+          return response.build();
+        });
   }
 
   private <T, A> Uni<A> ask(

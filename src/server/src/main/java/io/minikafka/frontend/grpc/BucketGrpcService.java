@@ -75,9 +75,12 @@ public class BucketGrpcService implements BucketService {
   @Override
   public Uni<BucketServiceResumeRetentionResponse> resumeRetention(
       BucketServiceResumeRetentionRequest request) {
-    return withBucket(
-        (bucket, caller) -> bucket.resumeRetention(caller, request.getValidateOnly()),
-        paused -> BucketServiceResumeRetentionResponse.newBuilder().setWasPaused(paused).build());
+    return calls.ask(
+        (controls, caller) -> controls.broker().resumeRetention(caller, request.getValidateOnly()),
+        held ->
+            BucketServiceResumeRetentionResponse.newBuilder()
+                .setWasPaused(held.isPresent())
+                .build());
   }
 
   @Override

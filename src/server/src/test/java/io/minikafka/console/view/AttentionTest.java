@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
+import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.Transaction;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Tone;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,17 @@ class AttentionTest {
     assertEquals(List.of(), withFreePercent(20));
     assertEquals(List.of(Tone.WARNING), withFreePercent(19));
     assertEquals(List.of(Tone.BAD), withFreePercent(4));
+  }
+
+  @Test
+  void aRetentionHoldIsReportedOnlyIfItDeletesSomething() {
+    var broker = BrokerServiceDescribeResponse.newBuilder();
+    broker.getCountsBuilder().setGroups(0);
+    broker.getRetentionHoldBuilder().addReasons("the clock jumped");
+    assertEquals(List.of(), new Attention().broker(broker.build(), Instant.EPOCH).alerts());
+    broker.getRetentionHoldBuilder().setWarning("3 records will be deleted");
+    String text = new Attention().broker(broker.build(), Instant.EPOCH).alerts().getFirst().text();
+    assertTrue(text.contains("3 records will be deleted"), text);
   }
 
   @Test

@@ -54,6 +54,8 @@ class AuditTest extends GroupChangesBench {
           "this broker has no share consumers: see DeadLettersIT",
           "LogService/Flush",
           "nothing changes that anybody sees",
+          "BrokerService/ResumeRetention",
+          "this broker holds nothing: see the transcript of retention-hold.md",
           "TopicService/Restore",
           "it needs a bucket: see TopicRestoreTest",
           "LogService/RepairPartition",

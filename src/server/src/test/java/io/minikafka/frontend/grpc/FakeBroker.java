@@ -26,6 +26,8 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupReply;
 import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.TestCoordinators;
+import io.minikafka.directory.HeldDeletions;
+import io.minikafka.directory.RetentionControl;
 import io.minikafka.disk.Disk;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
@@ -255,11 +257,24 @@ public class FakeBroker implements BrokerAccess {
                             timers,
                             () -> now),
                         Optional::empty,
+                        new NothingHeld(),
                         worker,
                         timers)),
                 Optional.empty(),
                 TestSecurity.disabled(timers),
                 stopping));
+  }
+
+  private static final class NothingHeld implements RetentionControl {
+    @Override
+    public Optional<HeldDeletions> held() {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<HeldDeletions> resume(String by) {
+      return held();
+    }
   }
 
   /** Runs each task without its delay. */

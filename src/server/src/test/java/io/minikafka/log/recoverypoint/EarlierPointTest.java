@@ -51,8 +51,10 @@ class EarlierPointTest {
       assertEquals(List.of(0, 1, 2, 3, 4, 10, 11, 12), rig.consume());
       assertTrue(rig.admin().status().problems().toString().contains("resume-retention"));
       rig.broker.awaitGauge("minikafka.bucket.retention.paused", 1);
-      assertEquals(Result.done(true), rig.admin().resumeRetention(Caller.BROKER, true).join());
-      assertEquals(Result.done(true), rig.admin().resumeRetention(Caller.BROKER, false).join());
+      for (boolean dryRun : List.of(true, false)) {
+        var held = rig.broker.controls().broker().resumeRetention(Caller.BROKER, dryRun).join();
+        assertEquals(Result.done(true), held.map(Optional::isPresent));
+      }
       await(() -> rig.admin().status().problems().isEmpty());
     }
   }

@@ -47,7 +47,10 @@ final class LogOffload {
   /** May block. */
   List<SealedSegment> due(LogState state) throws IOException {
     try {
-      return OffloadRules.due(state, log.settings(), log.context().wallClock().millis());
+      // Append times in the future would keep segments local, and an early offload loses nothing.
+      long nowMs =
+          log.appendMarks().isEmpty() ? log.context().wallClock().millis() : Long.MAX_VALUE;
+      return OffloadRules.due(state, log.settings(), nowMs);
     } catch (NoSuchFileException e) {
       if (log.isClosed() || !state.equals(log.state())) {
         return List.of();

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,21 @@ class RemoteRetentionTest {
     rig.uploads.hold();
     rig.waitSeconds(180);
     assertEquals(0, rig.uploads.waiting(), "nothing is read until more is due");
+  }
+
+  @Test
+  void aJumpOfTheClockIsHeldInsideARemoteSegment() throws IOException {
+    OffloadRig rig = filled(OffloadRig.SETTINGS);
+    rig.bench.startHolds(OptionalLong.empty());
+    rig.configure(OffloadRig.SETTINGS.withRetention(86_400_000, -1));
+    rig.bench.millis += 1L << 35;
+    rig.waitSeconds(120);
+    assertEquals(0, rig.store.snapshot().start());
+
+    long announced = rig.bench.directory.retention().resume("test").orElseThrow().records();
+    rig.waitSeconds(60);
+    assertEquals(rig.store.snapshot().end(), announced);
+    assertEquals(announced, rig.store.snapshot().start());
   }
 
   @Test

@@ -5,6 +5,7 @@ import com.google.protobuf.Timestamp;
 import io.minikafka.admin.v1.Broker;
 import io.minikafka.admin.v1.BrokerCounts;
 import io.minikafka.admin.v1.BrokerDisk;
+import io.minikafka.admin.v1.BrokerRetentionHold;
 import io.minikafka.admin.v1.BrokerSample;
 import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerSetting;
@@ -19,6 +20,7 @@ import io.minikafka.broker.DiskUse;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.coordinator.Status;
+import io.minikafka.directory.HeldDeletions;
 import java.time.Instant;
 
 /** Converts broker information to gRPC messages. Stateless. */
@@ -29,6 +31,7 @@ public final class BrokerMessages {
       BrokerDescription told, boolean withHistory) {
     var message = BrokerServiceDescribeResponse.newBuilder();
     told.certificateExpiry().ifPresent(at -> message.setCertificateExpiresAt(timestamp(at)));
+    told.retentionHold().ifPresent(held -> message.setRetentionHold(hold(held)));
     if (withHistory) {
       told.history().forEach(sample -> message.addHistory(sample(sample)));
     }
@@ -41,6 +44,19 @@ public final class BrokerMessages {
         .setDisk(disk(told.disk()))
         .setCounts(counts(told.counts()))
         .setGroups(groups(told.groups()))
+        .build();
+  }
+
+  public static BrokerRetentionHold hold(HeldDeletions held) {
+    var message = BrokerRetentionHold.newBuilder();
+    held.remaining().ifPresent(left -> message.setRemaining(duration(left)));
+    return message
+        .setWarning(held.deletesAnything() ? held.summary() : "")
+        .addAllReasons(held.reasons())
+        .setRecordCount(held.records())
+        .setRecordBytes(held.bytes())
+        .setCommittedOffsetCount(held.committedOffsets())
+        .setRecoveryPointCount(held.recoveryPoints())
         .build();
   }
 

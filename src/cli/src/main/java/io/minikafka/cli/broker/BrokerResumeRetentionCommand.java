@@ -1,0 +1,43 @@
+package io.minikafka.cli.broker;
+
+import io.minikafka.admin.v1.BrokerServiceResumeRetentionRequest;
+import io.minikafka.cli.command.ConfirmedCommand;
+import io.minikafka.cli.output.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "resume-retention",
+    description = "End a retention hold, and delete what it has kept.",
+    footer = {
+      "",
+      "A lowered setting or a jump of the clock holds its deletions for an hour. 'backup restore --at' pauses retention until this command.",
+      "",
+      "Examples:",
+      "  minikafka broker resume-retention --dry-run",
+      "  minikafka broker resume-retention --yes"
+    })
+final class BrokerResumeRetentionCommand extends ConfirmedCommand {
+  BrokerResumeRetentionCommand() {
+    super("Resume retention now?");
+  }
+
+  @Override
+  protected Outcome send(boolean validateOnly) throws IOException {
+    var request =
+        BrokerServiceResumeRetentionRequest.newBuilder().setValidateOnly(validateOnly).build();
+    var response = admin.broker(stub -> stub.resumeRetention(request));
+    boolean held = response.hasHold();
+    List<String> change =
+        validateOnly
+            ? List.of(BrokerText.hold(response.getHold()), "would resume retention now")
+            : List.of("resumed retention");
+    return new Outcome(
+        held,
+        new JsonObject()
+            .put("wasPaused", held)
+            .putIf(held, "retentionHold", BrokerText.holdJson(response.getHold())),
+        held ? change : List.of("retention is not on hold"));
+  }
+}

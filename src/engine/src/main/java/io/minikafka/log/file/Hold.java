@@ -1,0 +1,33 @@
+package io.minikafka.log.file;
+
+/**
+ * Delays the deletions that one change causes.
+ *
+ * @param value the setting's earlier value, or how far the clock has jumped
+ * @param sinceMs the wall-clock time just after the change
+ * @param remainingMs of running time
+ */
+public record Hold(Cause cause, long value, long sinceMs, long remainingMs) {
+  public static final long DURATION_MS = 3_600_000;
+
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
+  /** The value of a setting under a release that did not store it. Acts as no limit. */
+  public static final long UNKNOWN = Long.MAX_VALUE - 1;
+
+  /** The ordinals are stored. */
+  public enum Cause {
+    CLOCK,
+    RETENTION_MS,
+    RETENTION_BYTES,
+    HISTORY
+  }
+
+  public static Hold begin(Cause cause, long value, long wallMs) {
+    return new Hold(cause, value, wallMs, DURATION_MS);
+  }
+
+  public Hold after(long elapsedMs) {
+    return new Hold(cause, value, sinceMs, remainingMs - elapsedMs);
+  }
+}

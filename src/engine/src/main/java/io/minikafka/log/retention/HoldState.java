@@ -1,0 +1,111 @@
+package io.minikafka.log.retention;
+
+import static io.minikafka.codec.Field.field;
+
+import io.minikafka.PartitionId;
+import io.minikafka.codec.BufferSink;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.Codecs;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.codec.Messages;
+import io.minikafka.directory.MetaStore;
+import io.minikafka.log.file.AppendMark;
+import io.minikafka.log.file.Hold;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.state.LogContext;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the next process needs to continue the holds, and to notice a change.
+ *
+ * @param wallMs when it was written
+ */
+record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<AppendMark> marks) {
+  static final String NAME = "retention-hold";
+
+  /** The longest time between two writes. */
+  static final long REFRESH_MS = 900_000;
+
+  private static final System.Logger LOG = System.getLogger(HoldState.class.getName());
+
+  private static final Codec<RetentionLimits> LIMITS =
+      Messages.of(
+          RetentionLimits::new,
+          field("retentionMs", Codecs.I64, RetentionLimits::retentionMs),
+          field("retentionBytes", Codecs.I64, RetentionLimits::retentionBytes),
+          field("historyMs", Codecs.I64, RetentionLimits::historyMs));
+
+  private static final Codec<Hold> HOLD =
+      Messages.of(
+          (cause, value, sinceMs, remainingMs) ->
+              new Hold(cause(cause), value, sinceMs, remainingMs),
+          field(
+              "cause",
+              Codecs.U8,
+              (Hold hold) -> List.of(Hold.Cause.values()).indexOf(hold.cause())),
+          field("value", Codecs.I64, Hold::value),
+          field("sinceMs", Codecs.I64, Hold::sinceMs),
+          field("remainingMs", Codecs.I64, Hold::remainingMs));
+
+  private static final Codec<AppendMark> MARK =
+      Messages.of(
+          (topic, partition, offset, wallMs) ->
+              new AppendMark(new PartitionId(topic, partition), offset, wallMs),
+          field("topicId", Codecs.ID, (AppendMark mark) -> mark.partition().topicId()),
+          field("partition", Codecs.U32, (AppendMark mark) -> mark.partition().partition()),
+          field("offset", Codecs.I64, AppendMark::offset),
+          field("wallMs", Codecs.I64, AppendMark::wallMs));
+
+  private static final Codec<HoldState> CODEC =
+      Messages.of(
+          HoldState::new,
+          field("wallMs", Codecs.I64, HoldState::wallMs),
+          field("limits", LIMITS, HoldState::limits),
+          field("holds", Codecs.list(HOLD), HoldState::holds),
+          field("marks", Codecs.list(MARK), HoldState::marks));
+
+  private static Hold.Cause cause(int code) {
+    if (code >= Hold.Cause.values().length) {
+      throw new MalformedException("unknown cause " + code);
+    }
+    return Hold.Cause.values()[code];
+  }
+
+  ByteBuffer encode() {
+    return BufferSink.encode(CODEC, this);
+  }
+
+  /** A later release may add fields at the end. */
+  static HoldState decode(ByteBuffer value) {
+    return CODEC.read(value.slice().order(ByteOrder.LITTLE_ENDIAN));
+  }
+
+  /**
+   * Empty also if it is unreadable, because the holds for unknown settings then protect the data.
+   */
+  static Optional<HoldState> load(MetaStore meta) {
+    try {
+      return meta.read(NAME).map(stored -> decode(stored.value()));
+    } catch (IOException | MalformedException e) {
+      LOG.log(System.Logger.Level.WARNING, "Replacing {0}: {1}", meta.place(NAME), e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  void save(MetaStore meta, LogContext context) throws IOException {
+    long version = 0;
+    try {
+      version = meta.read(NAME).map(MetaStore.Versioned::version).orElse(0L);
+    } catch (IOException e) {
+      if (!(e.getCause() instanceof MalformedException)) {
+        throw e;
+      }
+      context.disk().delete(LogFiles.meta(context.data()).resolve(NAME));
+    }
+    meta.replace(NAME, encode(), version);
+  }
+}

@@ -1,0 +1,190 @@
+package io.minikafka.log.state;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.minikafka.PartitionId;
+import io.minikafka.Timers;
+import io.minikafka.directory.DefaultRetention;
+import io.minikafka.log.file.Hold;
+import io.minikafka.log.file.Hold.Cause;
+import io.minikafka.partition.StoreSettings;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The holds of a data directory. While one lasts, deletion follows the earlier setting or clock, so
+ * routine retention continues. Each counts down on the monotonic clock.
+ *
+ * <p>Every reading of the time compares the two clocks, so no deletion can act on a jump before its
+ * hold exists. Any thread; never blocks.
+ */
+public final class RetentionHolds {
+  /** A smaller step of the wall clock is not a jump. */
+  public static final long MAX_CLOCK_STEP_MS = 300_000;
+
+  /** Nobody can notice a hold while the process is frozen. */
+  private static final long MAX_COUNTED_MS = 60_000;
+
+  private final InstantSource wallClock;
+  private final Timers timers;
+
+  private volatile boolean recovering;
+  private volatile List<Hold> holds = List.of();
+
+  /** Null until {@link #start}. */
+  private volatile @Nullable DefaultRetention topics;
+
+  // Guarded by this.
+  private long lastWallMs;
+  private long lastMonotonicMs;
+  private boolean historyMeasured;
+
+  public RetentionHolds(InstantSource wallClock, Timers timers) {
+    this.wallClock = wallClock;
+    this.timers = timers;
+  }
+
+  /** Nothing expires until {@link #start}, because the holds depend on what recovery finds. */
+  public void awaitStart() {
+    recovering = true;
+  }
+
+  /**
+   * @param wallMs the time from which the holds were derived
+   */
+  public synchronized void start(List<Hold> initial, long wallMs, DefaultRetention defaults) {
+    holds = List.copyOf(initial);
+    lastWallMs = wallMs;
+    lastMonotonicMs = NANOSECONDS.toMillis(timers.nanoTime());
+    topics = defaults;
+    recovering = false;
+  }
+
+  /** The holds, and the wall-clock time that they account for. */
+  public record Snapshot(long wallMs, List<Hold> holds) {
+    public RetentionTime time() {
+      return new RetentionTime(
+          wallMs,
+          holds.isEmpty()
+              ? holds
+              : holds.stream().filter(hold -> hold.cause() == Cause.CLOCK).toList());
+    }
+  }
+
+  public synchronized Snapshot snapshot() {
+    long wallMs = wallClock.millis();
+    if (topics == null) {
+      return new Snapshot(
+          wallMs, recovering ? List.of(Hold.begin(Cause.CLOCK, wallMs, Long.MAX_VALUE)) : holds);
+    }
+    long elapsedMs = NANOSECONDS.toMillis(timers.nanoTime()) - lastMonotonicMs;
+    if (!holds.isEmpty() && elapsedMs > 0) {
+      countDown(Math.min(elapsedMs, MAX_COUNTED_MS));
+    }
+    holds = afterClockStep(holds, wallMs - lastWallMs - elapsedMs, wallMs, MAX_CLOCK_STEP_MS);
+    lastWallMs = wallMs;
+    lastMonotonicMs += elapsedMs;
+    return new Snapshot(wallMs, holds);
+  }
+
+  public RetentionTime time() {
+    return snapshot().time();
+  }
+
+  private void countDown(long elapsedMs) {
+    holds =
+        holds.stream()
+            .map(
+                hold ->
+                    hold.cause() != Cause.HISTORY || historyMeasured ? hold.after(elapsedMs) : hold)
+            .filter(hold -> hold.remainingMs() > 0)
+            .toList();
+  }
+
+  /** A step forward begins a hold. A step back corrects the newest jumps. */
+  public static List<Hold> afterClockStep(
+      List<Hold> before, long stepMs, long wallMs, long toleranceMs) {
+    if (stepMs > toleranceMs) {
+      return with(before, Hold.begin(Cause.CLOCK, stepMs, wallMs));
+    }
+    if (stepMs >= -MAX_CLOCK_STEP_MS) {
+      return before;
+    }
+    List<Hold> after = new ArrayList<>();
+    long backMs = -stepMs;
+    for (Hold hold : before.reversed()) {
+      if (hold.cause() != Cause.CLOCK || backMs <= 0) {
+        after.add(hold);
+        continue;
+      }
+      if (hold.value() - backMs > toleranceMs) {
+        after.add(new Hold(Cause.CLOCK, hold.value() - backMs, wallMs, hold.remainingMs()));
+      }
+      backMs -= hold.value();
+    }
+    return List.copyOf(after.reversed());
+  }
+
+  private static List<Hold> with(List<Hold> before, Hold added) {
+    return Stream.concat(before.stream(), Stream.of(added)).toList();
+  }
+
+  public synchronized void begin(Cause cause, long value) {
+    Snapshot now = snapshot();
+    holds = with(now.holds, Hold.begin(cause, value, now.wallMs));
+  }
+
+  public synchronized void end(Predicate<Hold> ended) {
+    holds = snapshot().holds.stream().filter(ended.negate()).toList();
+  }
+
+  /**
+   * A hold of the history raises no alert until the bucket has responded, so it counts from then.
+   */
+  public synchronized void onHistoryMeasured() {
+    var _ = snapshot();
+    historyMeasured = true;
+  }
+
+  /** The highest earlier value of a setting that is on hold; 0 if there is none. */
+  public long earlier(Cause cause) {
+    long value = 0;
+    for (Hold hold : holds) {
+      value = hold.cause() == cause ? Math.max(value, hold.value()) : value;
+    }
+    return value;
+  }
+
+  /** A log's settings, with the earlier limits where it follows a default that is on hold. */
+  public StoreSettings apply(PartitionId id, StoreSettings settings) {
+    if (recovering) {
+      return settings.withRetention(-1, -1);
+    }
+    DefaultRetention defaults = topics;
+    if (holds.isEmpty() || defaults == null) {
+      return settings;
+    }
+    long ms = earlier(Cause.RETENTION_MS);
+    long bytes = earlier(Cause.RETENTION_BYTES);
+    if (ms == 0 && bytes == 0) {
+      return settings;
+    }
+    // The higher of both, because a topic's new settings reach its logs a moment later.
+    return defaults
+        .settingsUnder(id.topicId(), ms, bytes)
+        .map(
+            held ->
+                settings.withRetention(
+                    higher(held.retentionMs(), settings.retentionMs()),
+                    higher(held.retentionBytes(), settings.retentionBytes())))
+        .orElseGet(() -> settings.withRetention(-1, -1));
+  }
+
+  private static long higher(long held, long current) {
+    return held < 0 || held >= Hold.UNKNOWN || current < 0 ? -1 : Math.max(held, current);
+  }
+}

@@ -1,0 +1,113 @@
+package io.minikafka.app;
+
+import static io.minikafka.app.EngineBench.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.minikafka.Caller;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.directory.HeldDeletions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class EngineRetentionHoldTest {
+  private static final String[] CHART = {
+    "storage.hold-lowered-retention", "true", "storage.retention-check-interval-ms", "50"
+  };
+
+  @TempDir Path root;
+
+  @Test
+  void aTopicCanBeExemptedAfterTheDefaultWasLowered() throws Exception {
+    try (var broker = EmbeddedBroker.start(root, CHART)) {
+      fill(broker, "ledger");
+      fill(broker, "clicks");
+      broker.restart("log.retention-ms", "1");
+      awaitRetentionPass(broker);
+      broker.awaitGauge("minikafka.retention.held", 1);
+      assertEquals(200, held(broker).records());
+
+      try (Admin admin = broker.admin()) {
+        var unlimited =
+            new AlterConfigOp(new ConfigEntry("retention.ms", "-1"), AlterConfigOp.OpType.SET);
+        admin
+            .incrementalAlterConfigs(
+                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "ledger"), List.of(unlimited)))
+            .all()
+            .get();
+        assertEquals(List.of("clicks"), held(broker).topics());
+        assertFalse(held(broker).naming(_ -> false).summary().contains("clicks"));
+        assertEquals(0, start(admin, "clicks"));
+
+        broker.controls().broker().resumeRetention(Caller.BROKER, false).join();
+        await(() -> start(admin, "clicks") == 100);
+        assertEquals(0, start(admin, "ledger"));
+        broker.awaitGauge("minikafka.retention.held", 0);
+      }
+    }
+  }
+
+  @Test
+  void holdsContinueOnAnEmptyVolume() throws Exception {
+    Path data = root.resolve("data");
+    try (var broker = EmbeddedBroker.start(data, new MemoryBucket()::newClient, CHART)) {
+      fill(broker, "ledger");
+      broker.restart("log.retention-ms", "1", "bucket.history-ms", "30", "bucket.restore", "true");
+      broker.moveClock(86_400_000);
+      List<String> reasons = held(broker).reasons();
+      assertEquals(3, reasons.size());
+      broker.stop();
+      EngineBench.delete(data);
+      broker.restart();
+
+      awaitRetentionPass(broker);
+      assertEquals(reasons, held(broker).reasons());
+      assertEquals(100, held(broker).records());
+      await(() -> held(broker).recoveryPoints() > 0);
+    }
+  }
+
+  /** A topic's own limit is not held. */
+  private static void awaitRetentionPass(EmbeddedBroker broker) throws Exception {
+    fill(broker, "scratch", "retention.ms", "1");
+    try (Admin admin = broker.admin()) {
+      await(() -> start(admin, "scratch") == 100);
+    }
+  }
+
+  private static void fill(EmbeddedBroker broker, String topic, String... configs) {
+    broker.createTopic(topic, 1, configs);
+    try (var producer = broker.producer()) {
+      for (int i = 0; i < 100; i++) {
+        var _ = producer.send(new ProducerRecord<>(topic, new byte[10]));
+      }
+    }
+  }
+
+  private static long start(Admin admin, String topic) throws Exception {
+    var partition = new TopicPartition(topic, 0);
+    return admin
+        .listOffsets(Map.of(partition, OffsetSpec.earliest()))
+        .partitionResult(partition)
+        .get()
+        .offset();
+  }
+
+  private static HeldDeletions held(EmbeddedBroker broker) {
+    return EmbeddedBroker.value(broker.controls().broker().describe().join())
+        .retentionHold()
+        .orElseThrow();
+  }
+}
