@@ -8,6 +8,7 @@ services:
       - 127.0.0.1:8080:8080
     environment: &settings
       MINIKAFKA_CLUSTER_PEERS: s3://events/cluster
+      MINIKAFKA_DEPLOYMENT_NAME: ${COMPOSE_PROJECT_NAME:-demo}
       MINIKAFKA_ADVERTISED_HOST: localhost
       MINIKAFKA_CLUSTER_CACHE_BYTES: 1GiB
       MINIKAFKA_BUCKET_CACHE_BYTES: 512MiB

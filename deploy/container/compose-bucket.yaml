@@ -9,8 +9,8 @@ services:
     environment:
       MINIKAFKA_ADVERTISED_HOST: localhost
       MINIKAFKA_BUCKET_URL: s3://events/demo
-      # False for the first start, when the bucket has nothing to restore.
-      MINIKAFKA_BUCKET_RESTORE: ${RESTORE:-false}
+      # The owner of the prefix. A broker with this name and an empty volume restores from it.
+      MINIKAFKA_DEPLOYMENT_NAME: ${COMPOSE_PROJECT_NAME:-demo}
       AWS_ENDPOINT_URL: http://s3:8333
       AWS_ACCESS_KEY_ID: demo
       AWS_SECRET_ACCESS_KEY: demo-secret

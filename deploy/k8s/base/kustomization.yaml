@@ -20,3 +20,9 @@ configMapGenerator:
       - MINIKAFKA_SHUTDOWN_DELAY_MS=5000
       # Outside a cluster, only pod 0 may start.
       - MINIKAFKA_STATEFULSET_POD=${POD_NAME:}
+      # The owner of the data, so that a copy in another namespace or Kubernetes cluster cannot use it.
+      # A second StatefulSet in the same namespace needs another name.
+      - MINIKAFKA_DEPLOYMENT_NAME=${POD_NAMESPACE}/minikafka
+      - MINIKAFKA_DEPLOYMENT_FINGERPRINT_FILE=/etc/minikafka/kubernetes/ca.crt
+      # A lower default retention deletes nothing for an hour.
+      - MINIKAFKA_STORAGE_HOLD_LOWERED_RETENTION=true

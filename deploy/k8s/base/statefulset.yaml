@@ -84,11 +84,18 @@ spec:
               mountPath: /var/lib/minikafka
             - name: tmp
               mountPath: /tmp
+            - name: kubernetes-ca
+              mountPath: /etc/minikafka/kubernetes
+              readOnly: true
       volumes:
         # Java and Vert.x keep small files here.
         - name: tmp
           emptyDir:
             sizeLimit: 64Mi
+        # Every namespace has this ConfigMap, and it differs between Kubernetes clusters.
+        - name: kubernetes-ca
+          configMap:
+            name: kube-root-ca.crt
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -4,7 +4,7 @@
 image:
   # There is no published image. Build one, and push it to your registry.
   repository: minikafka
-  # The default is the chart's appVersion.
+  # The default is the chart's appVersion. Quote a tag that looks like a number.
   tag: ""
   pullPolicy: ""
 imagePullSecrets: []
@@ -41,9 +41,14 @@ bucket:
   existingSecret: ""
   # The role to assume with webIdentity.
   roleArn: ""
-  # Whether a single broker with an empty volume restores from the bucket. Also set it to install
-  # a cluster on a bucket on a prefix that has data.
+  # Makes an empty prefix an error, and lets a single broker and a cluster convert into each other.
+  # A broker restores its own release's data without it.
   restore: false
+
+# Data belongs to one release, in one namespace of one Kubernetes cluster.
+deployment:
+  # Takes the data of a release that is gone. The refused broker logs this value, which works once.
+  takeOver: ""
 
 cluster:
   enabled: false
@@ -55,7 +60,7 @@ cluster:
   cacheGiB: 4
   # Whether pods of one kind need different machines. Turn it off only for a trial.
   antiAffinity: true
-  # The lowest minikafka.cluster.settings-version. helm upgrade raises that setting by itself.
+  # Changes need no version. A higher one forces the shared settings at the next takeover.
   settingsVersion: 0
   # The remaining values are only for the backend bookkeeper.
   # Mutual TLS within the cluster uses the Secrets NAME-broker-tls and NAME-storage-tls. Helm
@@ -133,17 +138,23 @@ backup:
   size: 80Gi
   storageClass: ""
 
-# A Job runs "minikafka apply" after each install and upgrade.
+# A Job runs "minikafka apply" after each install, upgrade and rollback.
 apply:
-  # The file's contents, as YAML or as one string.
-  # file:
+  # The file's contents, as text. Without the |, Helm parses them first, and hides a repeated key.
+  # file: |
   #   topics:
   #     - {name: orders, partitions: 6}
   # The contents of the schema files that it names, by file name.
   schemaFiles: {}
+  # Such as ["--prune-sections=users,acls"], which revokes what the file no longer names.
   flags: []
   # Secrets with passwords. The Job sees each key as /secrets/SECRET/KEY.
   secrets: []
+
+# For all Jobs, including backups.
+jobs:
+  # The defaults are 256Mi of memory, a request of 100m CPU, and the brokers' CPU limit if they have one.
+  resources: {}
 
 # For the brokers' pods.
 extraEnv: []

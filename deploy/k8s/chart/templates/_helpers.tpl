@@ -14,9 +14,9 @@
 {{ if eq (include "minikafka.mode" .) "cluster" }}true{{ end }}
 {{- end }}
 
-{{/* Whether the bucket has the only copy. An empty prefix is then an error, except at the first start. */}}
+{{/* Whether the bucket has the only copy, and Helm can tell the first start from later ones. */}}
 {{- define "minikafka.startsFromBucket" -}}
-{{ if has (include "minikafka.mode" .) (list "no-volume" "bucket-cluster") }}true{{ end }}
+{{ if has (include "minikafka.mode" .) (list "no-volume" "bucket-cluster") }}{{ include "minikafka.canLookUp" . }}{{ end }}
 {{- end }}
 
 {{/*

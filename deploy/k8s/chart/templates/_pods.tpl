@@ -29,7 +29,10 @@ spec:
 {{/* The fields that all containers have. Takes (list $ image). */}}
 {{- define "minikafka.container" -}}
 {{- $root := first . -}}
-{{- $tag := (last .).tag | default $root.Values.image.tag | default $root.Chart.AppVersion -}}
+{{- $tag := $root.Chart.AppVersion -}}
+{{- range without (list $root.Values.image.tag (last .).tag) "" nil -}}
+{{- $tag = . -}}
+{{- end -}}
 image: {{ print (last .).repository ":" (include "minikafka.text" $tag) | quote }}
 {{- with $root.Values.image.pullPolicy }}
 imagePullPolicy: {{ . }}
@@ -59,16 +62,25 @@ affinity:
 {{- end }}
 {{- end }}
 
+{{/* A ResourceQuota that requires a CPU limit of the brokers requires one of the Jobs too. */}}
+{{- define "minikafka.jobResources" -}}
+{{- $given := (.Values.jobs).resources | default dict -}}
+{{- $limits := merge (dict) ($given.limits | default dict) (pick .Values.resources.limits "cpu") (dict "memory" "256Mi") -}}
+{{- $requests := merge (dict) ($given.requests | default dict) (dict "cpu" "100m" "memory" $limits.memory) -}}
+{{ dict "requests" $requests "limits" $limits | toYaml }}
+{{- end }}
+
 {{/*
 The pod template of a Job that runs a script as the broker's admin. Takes a dict with root, name and
-script, and optionally args, env, workingDir and mounts. A mount has a name, a path and a source.
+script, and optionally args, env, workingDir, restartPolicy and mounts. A mount has a name, a path
+and a source.
 */}}
 {{- define "minikafka.jobPod" -}}
 {{- $root := .root -}}
 {{- $env := merge (include "minikafka.commandSettings" $root | fromYaml) (.env | default dict) -}}
 {{- $_ := set $env "MINIKAFKA_ADMIN" (print (include "minikafka.name" $root) ":8080") -}}
 {{ include "minikafka.pod" (list $root (dict "minikafka-client" "true" "app.kubernetes.io/instance" $root.Release.Name)) }}
-  restartPolicy: Never
+  restartPolicy: {{ .restartPolicy | default "Never" }}
   containers:
     - name: {{ .name }}
       {{- include "minikafka.container" (list $root $root.Values.image) | nindent 6 }}
@@ -84,9 +96,7 @@ script, and optionally args, env, workingDir and mounts. A mount has a name, a p
       args: {{ prepend . "sh" | toJson }}
       {{- end }}
       env: {{- include "minikafka.env" $env | trim | nindent 8 }}
-      resources:
-        requests: {cpu: 100m, memory: 256Mi}
-        limits: {memory: 256Mi}
+      resources: {{- include "minikafka.jobResources" $root | nindent 8 }}
       volumeMounts:
         - {name: tmp, mountPath: /tmp}
         {{- if $root.Values.tls.enabled }}

@@ -1,7 +1,11 @@
-{{/* A container's env entries, from a dict. */}}
+{{/* A container's env entries, from a dict. A value that is itself a dict is a configMapKeyRef. */}}
 {{- define "minikafka.env" -}}
 {{- range $name, $value := . }}
-{{- if not (kindIs "invalid" $value) }}
+{{- if kindIs "map" $value }}
+- name: {{ $name }}
+  valueFrom:
+    configMapKeyRef: {{ toJson $value }}
+{{- else if not (kindIs "invalid" $value) }}
 - name: {{ $name }}
   value: {{ include "minikafka.text" $value | quote }}
 {{- end }}
@@ -21,12 +25,35 @@ MINIKAFKA_PASSWORD_FILE: /etc/minikafka/admin/password
 {{- end }}
 {{- end }}
 
+{{- define "minikafka.bucketAccess" -}}
+{{- $bucket := .Values.bucket }}
+{{- with $bucket.region }}
+AWS_REGION: {{ quote . }}
+{{- end }}
+{{- with $bucket.endpoint }}
+AWS_ENDPOINT_URL_S3: {{ quote . }}
+{{- end }}
+{{- if eq $bucket.credentials "secret" }}
+AWS_ACCESS_KEY_ID_FILE: /etc/minikafka/bucket/AWS_ACCESS_KEY_ID
+AWS_SECRET_ACCESS_KEY_FILE: /etc/minikafka/bucket/AWS_SECRET_ACCESS_KEY
+{{- else if eq $bucket.credentials "webIdentity" }}
+AWS_ROLE_ARN: {{ quote $bucket.roleArn }}
+AWS_WEB_IDENTITY_TOKEN_FILE: /etc/minikafka/bucket/token
+{{- end }}
+{{- end }}
+
 {{/* The settings that follow from the values. The broker expands ${VARIABLE}. */}}
 {{- define "minikafka.brokerSettings" -}}
 {{- $name := include "minikafka.name" . -}}
 MINIKAFKA_ADVERTISED_HOST: {{ $name }}.${POD_NAMESPACE}.svc
 MINIKAFKA_SHUTDOWN_DELAY_MS: 5000
 MINIKAFKA_STATEFULSET_POD: ${POD_NAME:}
+MINIKAFKA_STORAGE_HOLD_LOWERED_RETENTION: true
+MINIKAFKA_DEPLOYMENT_NAME: ${POD_NAMESPACE}/{{ $name }}
+MINIKAFKA_DEPLOYMENT_FINGERPRINT_FILE: /etc/minikafka/kubernetes/ca.crt
+{{- with (.Values.deployment).takeOver }}
+MINIKAFKA_DEPLOYMENT_TAKE_OVER: {{ quote . }}
+{{- end }}
 {{- include "minikafka.commandSettings" . }}
 
 {{- if .Values.tls.enabled }}
@@ -47,21 +74,11 @@ MINIKAFKA_CONSOLE_ALLOWED_HOSTS: {{ quote .Values.external.host }}
 {{- end }}
 
 {{- $bucket := .Values.bucket }}
+{{- with include "minikafka.bucketUrl" . }}
+MINIKAFKA_BUCKET_URL: {{ quote . }}
+{{- end }}
 {{- if $bucket.url }}
-MINIKAFKA_BUCKET_URL: {{ quote $bucket.url }}
-{{- with $bucket.region }}
-AWS_REGION: {{ quote . }}
-{{- end }}
-{{- with $bucket.endpoint }}
-AWS_ENDPOINT_URL_S3: {{ quote . }}
-{{- end }}
-{{- if eq $bucket.credentials "secret" }}
-AWS_ACCESS_KEY_ID_FILE: /etc/minikafka/bucket/AWS_ACCESS_KEY_ID
-AWS_SECRET_ACCESS_KEY_FILE: /etc/minikafka/bucket/AWS_SECRET_ACCESS_KEY
-{{- else if eq $bucket.credentials "webIdentity" }}
-AWS_ROLE_ARN: {{ quote $bucket.roleArn }}
-AWS_WEB_IDENTITY_TOKEN_FILE: /etc/minikafka/bucket/token
-{{- end }}
+{{- include "minikafka.bucketAccess" . }}
 {{- if $bucket.restore }}
 MINIKAFKA_BUCKET_RESTORE: true
 {{- else if include "minikafka.startsFromBucket" . }}
@@ -86,28 +103,14 @@ MINIKAFKA_CLUSTER_TLS_CERT_FILE: /etc/minikafka/cluster/tls.crt
 MINIKAFKA_CLUSTER_TLS_KEY_FILE: /etc/minikafka/cluster/tls.key
 MINIKAFKA_CLUSTER_TLS_CA_FILE: /etc/minikafka/cluster/ca.crt
 {{- else }}
-MINIKAFKA_CLUSTER_PEERS: {{ quote $bucket.url }}
+MINIKAFKA_CLUSTER_PEERS: {{ include "minikafka.bucketUrl" . | quote }}
 {{- end }}
 MINIKAFKA_CLUSTER_ADMIN_ADDRESS: ${POD_NAME}.{{ $name }}-headless.${POD_NAMESPACE}.svc:8080
+MINIKAFKA_CLUSTER_SETTINGS_VERSION: {{ int .Values.cluster.settingsVersion }}
 MINIKAFKA_CLUSTER_CACHE_BYTES: {{ .Values.cluster.cacheGiB }}GiB
 {{- if $bucket.url }}
 {{- /* A quarter of the cache volume. The broker sees the node's disk, not the volume's limit. */}}
 MINIKAFKA_BUCKET_CACHE_BYTES: {{ mul 512 .Values.cluster.cacheGiB }}MiB
 {{- end }}
 {{- end }}
-{{- end }}
-
-{{/*
-A cluster accepts changed shared settings only with a higher version. The version stays while the
-settings do, so that other upgrades restart no broker. Takes (list $ checksum).
-*/}}
-{{- define "minikafka.settingsVersion" -}}
-{{- $root := first . -}}
-{{- $live := include "minikafka.lookup" (list $root "apps/v1" "StatefulSet" (include "minikafka.name" $root)) | fromJson | dig "metadata" "annotations" dict -}}
-{{- $version := get $live "minikafka/settings-version" | int -}}
-{{- if and $live (ne (get $live "minikafka/settings-checksum") (last .)) -}}
-{{- /* The time in minutes, because after a rollback or reinstall the cluster has more than the live version. */ -}}
-{{- $version = max (add1 $version) (div (unixEpoch now) 60) -}}
-{{- end -}}
-{{ max $version $root.Values.cluster.settingsVersion }}
 {{- end }}

@@ -1,36 +1,50 @@
 {{- /*
-Storage nodes form a new cluster, and brokers without volumes accept an empty prefix, only while the
-bootstrap ConfigMap exists. Hooks create it for the first start and delete it afterwards, so that
-lost data is never replaced by an empty log. The next upgrade completes an interrupted install.
+The bootstrap ConfigMap exists only until the first start with new storage has succeeded. Afterwards
+empty storage nodes, and an empty prefix that had the only copy, are errors, so that lost data is
+never replaced by an empty log. The next upgrade completes an interrupted install.
 */}}
+{{- define "minikafka.firstStartScript" -}}
+{{- if .Values.cluster.enabled }}
+until minikafka cluster status --check; do sleep 5; done
+{{- end }}
+{{- if .Values.bucket.url }}
+until minikafka bucket status >/tmp/status && grep -q '^ownership  *owner' /tmp/status; do
+  cat /tmp/status
+  sleep 5
+done
+{{- end }}
+{{- end }}
+
+{{- if include "minikafka.canLookUp" . }}
 {{- $name := include "minikafka.name" . }}
-{{- $mode := include "minikafka.mode" . }}
-{{- if and (ne $mode "single") (include "minikafka.canLookUp" .) }}
-{{- $recorded := include "minikafka.lookup" (list . "v1" "ConfigMap" (print $name "-data-mode")) | fromJson }}
 {{- $pending := include "minikafka.lookup" (list . "v1" "ConfigMap" (print $name "-bootstrap")) | fromJson }}
-{{- $isNew := and .Release.IsInstall (not $recorded) (not .Values.bucket.restore) }}
-{{- if eq $mode "cluster" }}
-{{- $isNew = or .Release.IsInstall (not $recorded) }}
+{{- $new := dict }}
+{{- if and .Values.bucket.url (not (include "minikafka.recorded" (list . "bucket"))) }}
+{{- $_ := set $new "newBucket" "true" }}
+{{- if and .Release.IsInstall (not .Values.bucket.restore) }}
+{{- $_ = set $new "restore" "false" }}
+{{- end }}
+{{- end }}
+{{- if and (include "minikafka.hasStorageNodes" .) (or .Release.IsInstall (not (include "minikafka.recorded" (list . "mode")))) }}
+{{- $_ := set $new "bootstrap" "true" }}
 {{- range until 3 }}
 {{- if include "minikafka.lookup" (list $ "v1" "PersistentVolumeClaim" (printf "data-%s-storage-%d" $name .)) | fromJson }}
-{{- $isNew = false }}
+{{- $_ = unset $new "bootstrap" }}
 {{- end }}
 {{- end }}
 {{- end }}
 
-{{- if $isNew }}
+{{- if $new }}
 ---
 apiVersion: v1
 kind: ConfigMap
 {{ include "minikafka.metadata" (list . "-bootstrap") }}
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
-data:
-  bootstrap: "true"
-  restore: "false"
+data: {{- merge $new ($pending.data | default dict) | toYaml | nindent 2 }}
 {{- end }}
 
-{{- if or $isNew $pending }}
+{{- if or $new $pending (and .Release.IsInstall .Values.bucket.url) }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -42,8 +56,11 @@ kind: Job
 spec:
   activeDeadlineSeconds: 1800
   template:
-    {{- $script := printf "until minikafka %s status --check; do sleep 5; done" (.Values.cluster.enabled | ternary "cluster" "bucket") }}
+    {{- $script := include "minikafka.firstStartScript" . | trim | default "true" }}
     {{- include "minikafka.jobPod" (dict "root" . "name" "wait" "script" $script) | nindent 4 }}
+{{- end }}
+
+{{- if or $new $pending }}
 ---
 # Helm deletes the ConfigMap to create this hook, so no Job needs access to Kubernetes' API.
 apiVersion: v1

@@ -1,7 +1,9 @@
 {{- $name := include "minikafka.name" . }}
 {{- $mode := include "minikafka.mode" . }}
 {{- $cluster := .Values.cluster }}
-{{- $credentials := empty .Values.bucket.url | ternary "" .Values.bucket.credentials }}
+{{- $readsRecords := not (include "minikafka.canLookUp" .) }}
+{{- $keepsRecordedBucket := and $readsRecords (not .Values.bucket.url) }}
+{{- $credentials := empty .Values.bucket.url | ternary ($keepsRecordedBucket | ternary "secret" "") .Values.bucket.credentials }}
 {{- $hasRole := has $credentials (list "role" "webIdentity") }}
 {{- $selector := include "minikafka.brokerLabels" . | fromYaml }}
 {{- $labels := deepCopy $selector }}
@@ -14,24 +16,17 @@
 {{- $_ := set $settings $key $value }}
 {{- end }}
 {{- end }}
-{{- $checksum := list $settings .Values.extraEnv | toJson | sha256sum }}
-{{- $version := include "minikafka.settingsVersion" (list . $checksum) }}
 {{- if $cluster.enabled }}
 {{- /* A standby relays its clients to the leader, so the NetworkPolicy must admit it. */}}
 {{- $_ := set $labels "minikafka-client" "true" }}
 {{- $_ = set $requests "ephemeral-storage" $cacheSize }}
-{{- $_ = set $settings "MINIKAFKA_CLUSTER_SETTINGS_VERSION" $version }}
 {{- else if eq $mode "no-volume" }}
 {{- $_ := set $requests "ephemeral-storage" .Values.persistence.size }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "minikafka.metadata" (list . "") }}
-  {{- if $cluster.enabled }}
-  annotations:
-    minikafka/settings-checksum: {{ quote $checksum }}
-    minikafka/settings-version: {{ quote $version }}
-  {{- else if eq $mode "single" }}
+  {{- if eq $mode "single" }}
   annotations:
     minikafka/volume: {{ .Values.persistence.size }} {{ .Values.persistence.storageClass }}
   {{- end }}
@@ -50,9 +45,29 @@ spec:
       serviceAccountName: {{ $name }}
       {{- end }}
       terminationGracePeriodSeconds: {{ if eq $mode "no-volume" }}180{{ else if .Values.bucket.url }}90{{ else }}60{{ end }}
+      {{- /* Kubernetes itself refuses to add or remove a claim template. */}}
+      {{- if and $readsRecords (ne $mode "single") }}
+      initContainers:
+        - name: check-mode
+          {{- include "minikafka.container" (list . .Values.image) | nindent 10 }}
+          command:
+            - sh
+            - -euc
+            - |
+              [ "$RECORDED_MODE" != "$MODE" ] || exit 0
+              echo "Changing the mode from '$RECORDED_MODE' to '$MODE' would strand this release's data. Apply the earlier values."
+              exit 1
+          {{- $env := dict "MODE" (include "minikafka.location" . | fromYaml).mode "RECORDED_MODE" (dict "name" (print $name "-data-mode") "key" "mode") }}
+          env: {{- include "minikafka.env" $env | trim | nindent 12 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+      {{- end }}
       containers:
         - name: minikafka
           {{- include "minikafka.container" (list . .Values.image) | nindent 10 }}
+          {{- if $keepsRecordedBucket }}
+          envFrom:
+            - configMapRef: {name: {{ $name }}-bucket-access, optional: true}
+          {{- end }}
           {{- /* Not a ConfigMap: a pod that a rollout has not reached must restart with its old settings. */}}
           env:
             - name: POD_NAME
@@ -61,7 +76,11 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
-            {{- if include "minikafka.startsFromBucket" . }}
+            {{- if $readsRecords }}
+            - name: RECORDED_BUCKET
+              valueFrom:
+                configMapKeyRef: {name: {{ $name }}-data-bucket, key: bucket}
+            {{- else if include "minikafka.startsFromBucket" . }}
             - name: BOOTSTRAP_RESTORE
               valueFrom:
                 configMapKeyRef: {name: {{ $name }}-bootstrap, key: restore, optional: true}
@@ -95,6 +114,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/minikafka}
             - {name: tmp, mountPath: /tmp}
+            - {name: kubernetes-ca, mountPath: /etc/minikafka/kubernetes, readOnly: true}
             {{- if .Values.tls.enabled }}
             - {name: tls, mountPath: /etc/minikafka/tls, readOnly: true}
             {{- end }}
@@ -113,6 +133,8 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
+        - name: kubernetes-ca
+          configMap: {name: kube-root-ca.crt}
         {{- if .Values.tls.enabled }}
         - name: tls
           secret:
@@ -142,6 +164,9 @@ spec:
         - name: bucket
           secret:
             secretName: {{ .Values.bucket.existingSecret | default (print $name "-bucket") | quote }}
+            {{- if $keepsRecordedBucket }}
+            optional: true
+            {{- end }}
             defaultMode: 288 # 0440
         {{- else if eq $credentials "webIdentity" }}
         - name: bucket

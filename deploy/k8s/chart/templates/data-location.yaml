@@ -1,23 +1,21 @@
 {{- /*
 Two ConfigMaps record where the data is, and outlive the release as the data does. Helm compares
 them with the values before it changes anything. Argo CD cannot, but it applies them first, and
-stops when Kubernetes refuses to change an immutable ConfigMap.
+stops when Kubernetes refuses to change an immutable ConfigMap. kubectl does not stop, so its pods
+read the records themselves.
 */}}
 {{- $name := include "minikafka.name" . }}
 {{- $mode := include "minikafka.mode" . }}
 {{- $storage := .Values.cluster.storage }}
-{{- $records := dict
-  "mode" (.Values.cluster.enabled | ternary (print $mode " " .Values.cluster.id) $mode)
-  "bucket" (trimSuffix "/" .Values.bucket.url) }}
-{{- range $key, $wanted := $records }}
+{{- range $key, $wanted := include "minikafka.location" . | fromYaml }}
 {{- $suffix := print "-data-" $key }}
-{{- $recorded := include "minikafka.lookup" (list $ "v1" "ConfigMap" (print $name $suffix)) | fromJson | dig "data" $key "" }}
+{{- $recorded := include "minikafka.recorded" (list $ $key) }}
 {{- if and $recorded (ne $recorded $wanted) }}
 {{- $modes := list (splitList " " $recorded | first) $mode | sortAlpha | join " " }}
 {{- if and (eq $key "mode") (has $modes (list "bucket-cluster single" "bucket-cluster no-volume")) }}
 {{- fail (printf "changing the mode from %q to %q needs a clean stop, and nothing was changed. %s" $recorded $wanted (include "minikafka.conversionSteps" $)) }}
 {{- end }}
-{{- fail (printf "changing the %s from %q to %q would strand this release's data; see docs/operate/helm.md#refused-changes. If that data is no longer needed, uninstall the release and run: kubectl -n %s delete configmap %s%s" $key $recorded $wanted $.Release.Namespace $name $suffix) }}
+{{- fail (printf "changing the %s from %q to %q would strand this release's data; see docs/operate/helm.md#refused-changes. %s" $key $recorded $wanted (include "minikafka.discardSteps" $)) }}
 {{- end }}
 ---
 apiVersion: v1
@@ -29,6 +27,15 @@ kind: ConfigMap
 immutable: {{ not (empty $wanted) }}
 data:
   {{ $key }}: {{ quote $wanted }}
+{{- end }}
+
+{{- if and .Values.bucket.url (not (include "minikafka.canLookUp" .)) }}
+---
+# For pods whose values have lost the recorded bucket, as after a revert.
+apiVersion: v1
+kind: ConfigMap
+{{ include "minikafka.metadata" (list . "-bucket-access") }}
+data: {{- include "minikafka.bucketAccess" . | trim | nindent 2 }}
 {{- end }}
 
 {{- /* Kubernetes would refuse another claim template only after Helm has changed other resources. */}}

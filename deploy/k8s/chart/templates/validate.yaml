@@ -4,6 +4,19 @@
 {{- fail (printf "choose another release name: %s must start with a letter, and have no dot and at most 40 characters" $name) }}
 {{- end }}
 
+{{- range $key, $tag := dict "image.tag" .Values.image.tag "cluster.storage.image.tag" .Values.cluster.storage.image.tag }}
+{{- if include "minikafka.isAmbiguous" (list $tag 99) }}
+{{- $set := eq $key "image.tag" | ternary $name (print $name "-storage") }}
+{{- $live := include "minikafka.lookup" (list $ "apps/v1" "StatefulSet" $set) }}
+{{- if not (regexMatch (printf `"image":"[^"]*:%s"` (toJson $tag)) $live) }}
+{{- fail (printf "Helm has read %s as the number %s, which may not be what you typed. Quote it" $key (toJson $tag)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- $applied := include "minikafka.lookup" (list . "v1" "ConfigMap" (print $name "-apply")) | fromJson | dig "data" "minikafka.yaml" "" }}
+{{- include "minikafka.checkNames" (list .Values.apply.file "apply.file" (print $applied "\n")) }}
+
 {{- with .Values.tls }}
 {{- if and .enabled (eq (empty .existingSecret) (empty .issuerRef)) }}
 {{- fail "tls.enabled needs either tls.existingSecret or tls.issuerRef" }}
@@ -60,6 +73,7 @@
   "MINIKAFKA_CLUSTER_PEERS" "use cluster.enabled"
   "MINIKAFKA_CLUSTER_SETTINGS_VERSION" "use cluster.settingsVersion"
   "MINIKAFKA_DATA_DIR" "the data must stay on its volume"
+  "MINIKAFKA_DEPLOYMENT_NAME" "a copy of these values would share it; to move data, use deployment.takeOver"
   "MINIKAFKA_PORT" "the Services use port 9092"
   "MINIKAFKA_SECURITY_ENABLED" "use auth.enabled"
   "MINIKAFKA_TLS_CERT_FILE" "use tls.enabled"

@@ -7,8 +7,6 @@ configMapGenerator:
   - name: minikafka-settings
     behavior: merge
     literals:
-      # A variable, because a component overrides the settings of the file that includes it.
-      - MINIKAFKA_BUCKET_RESTORE=${BOOTSTRAP_RESTORE:true}
       - MINIKAFKA_BUCKET_REQUIRE_OWNERSHIP=true
       # Also how long the last recovery point is retried. The grace period must hold it twice.
       - MINIKAFKA_SHUTDOWN_FLUSH_TIMEOUT_MS=60000

@@ -8,7 +8,7 @@ configMapGenerator:
   - name: minikafka-settings
     behavior: merge
     literals:
-      # Brokers with the same ID form one cluster, whatever their namespaces.
+      # Each cluster on the storage nodes needs an ID of its own.
       - MINIKAFKA_CLUSTER_ID=${POD_NAMESPACE}
 patches:
   - path: broker.yaml

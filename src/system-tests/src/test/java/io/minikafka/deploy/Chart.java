@@ -58,8 +58,8 @@ record Chart(Path directory, Path scratch) {
     return resources;
   }
 
-  void assertRefuses(String values, String message) throws Exception {
-    Tools.Result result = template(values);
+  void assertRefuses(String values, String message, String... flags) throws Exception {
+    Tools.Result result = template(values, flags);
     assertEquals(1, result.exitCode(), values);
     assertTrue(result.err().contains(message), result.err());
   }

@@ -63,7 +63,7 @@ class ChartAgreementTest {
         "overlays/production",
         List.of("bucket", "bucket-cluster"),
         UNUSED_MONITOR,
-        // The component takes the URL from a variable, and its users turn the restore on.
+        // The component takes the URL from a variable, and cannot tell the first start.
         " env (MINIKAFKA_CLUSTER_PEERS|MINIKAFKA_BUCKET_RESTORE|BOOTSTRAP_RESTORE) ");
   }
 
@@ -74,7 +74,7 @@ class ChartAgreementTest {
         "overlays/production",
         List.of("bucket", "bucket-web-identity", "no-volume"),
         UNUSED_MONITOR,
-        " env BOOTSTRAP_RESTORE ");
+        " env (MINIKAFKA_BUCKET_RESTORE|BOOTSTRAP_RESTORE) ");
   }
 
   @Test
@@ -91,7 +91,7 @@ class ChartAgreementTest {
   private void assertAgree(
       String values, String overlay, List<String> components, String... different)
       throws Exception {
-    Set<String> chart = fields(Chart.offline(dir).render(values));
+    Set<String> chart = fields(Chart.seeing(Map.of(), dir).render(values, "--no-hooks"));
     Set<String> kustomize = fields(Chart.parse(Kustomize.combine(dir, overlay, components)));
     List<Pattern> expected =
         Stream.concat(ALWAYS_DIFFERENT.stream(), Stream.of(different))

@@ -39,7 +39,7 @@ class ChartTest {
     assertFalse(examples.isEmpty());
     String all = valuesFile(String.join("", examples));
     Tools.run(Chart.DIRECTORY, "helm", "lint", ".", "--strict", all);
-    var resources = Chart.offline(dir).render("", all, "--name-template=shop");
+    var resources = Chart.seeing(Map.of(), dir).render("", all, "--name-template=shop");
     resources.keySet().forEach(name -> assertTrue(name.contains("/shop-minikafka"), name));
     assertEquals(
         "shop-minikafka:8080",
@@ -164,6 +164,38 @@ class ChartTest {
         resources.get("ConfigMap/minikafka-apply").at("/data/a.avsc").asText());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          image: {tag: 1.0}                       | image.tag as the number 1,
+          cluster: {storage: {image: {tag: 0.0}}} | cluster.storage.image.tag as the number 0,
+          apply: {file: {topics: [{name: no}]}}   | apply.file.topics.0.name as false
+          apply: {file: {acls: [{topic: 010}]}}   | apply.file.acls.0.topic as 8
+          """)
+  void refusesANameThatHelmMayHaveChanged(String yaml, String message) throws Exception {
+    Chart.offline(dir).assertRefuses("", message, valuesFile(yaml));
+  }
+
+  @Test
+  void aReleaseKeepsTheNumbersThatItAlreadyUsesAsNames() throws Exception {
+    var live = install("image.tag=1,apply.file.topics[0].name=8");
+    String values =
+        valuesFile("image: {tag: 1}\napply: {file: {topics: [{name: 8}, {name: 2027}]}}");
+    assertEquals(
+        live.get(BROKERS), Chart.seeing(live, dir).render("", values, UPGRADE).get(BROKERS));
+  }
+
+  @Test
+  void aFileAsTextReachesTheCommandAsTyped() throws Exception {
+    String file = "topics: [{name: no}]\ntopics: [{name: 010}]\n";
+    var resources =
+        Chart.offline(dir).render("", valuesFile("apply:\n  file: |\n" + file.indent(4)));
+    assertEquals(
+        file, resources.get("ConfigMap/minikafka-apply").at("/data/minikafka.yaml").asText());
+  }
+
   @Test
   void theOutsideAddressIsAdvertisedAndInTheCertificate() throws Exception {
     var resources =
@@ -250,15 +282,12 @@ class ChartTest {
   }
 
   @Test
-  void theSettingsVersionRisesOnlyWithAChangedSetting() throws Exception {
+  void aChangedSettingNeedsNoVersionAndHoldsALowerRetention() throws Exception {
     String values = CLUSTER + ",settings.MINIKAFKA_LOG_RETENTION_MS=30d";
-    var changed = Chart.seeing(install(CLUSTER), dir).render(values, UPGRADE);
-    int version =
-        Integer.parseInt(variable(changed.get(BROKERS), "MINIKAFKA_CLUSTER_SETTINGS_VERSION"));
-    assertTrue(
-        version > 1000, "must exceed the version that an uninstalled release left in the cluster");
-    assertEquals(
-        changed.get(BROKERS), Chart.seeing(changed, dir).render(values, UPGRADE).get(BROKERS));
+    JsonNode brokers = Chart.seeing(install(CLUSTER), dir).render(values, UPGRADE).get(BROKERS);
+    assertEquals(install(values).get(BROKERS), brokers);
+    assertEquals("0", variable(brokers, "MINIKAFKA_CLUSTER_SETTINGS_VERSION"));
+    assertEquals("true", variable(brokers, "MINIKAFKA_STORAGE_HOLD_LOWERED_RETENTION"));
   }
 
   @Test
@@ -289,6 +318,7 @@ class ChartTest {
 
   private static String variable(JsonNode workload, String name) {
     return workload
+        .findPath("containers")
         .findPath("env")
         .valueStream()
         .filter(variable -> variable.path("name").asText().equals(name))

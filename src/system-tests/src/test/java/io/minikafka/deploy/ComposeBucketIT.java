@@ -30,20 +30,20 @@ class ComposeBucketIT {
   @Test
   void aNewBrokerRestoresWhatTheFirstOneStored() throws Exception {
     Tools.require("weed");
-    ComposeFile first = compose(false);
-    Process server = startServer(first);
+    ComposeFile compose = compose("compose-bucket.yaml");
+    Process server = startServer(compose);
     try {
-      JsonNode check = first.service("s3").at("/healthcheck/test");
+      JsonNode check = compose.service("s3").at("/healthcheck/test");
       awaitSuccess(List.of("sh", "-c", check.get(1).asText()), server);
-      try (var broker = startBroker(first, "first", server, "-Dminikafka.topics=orders")) {
+      try (var broker = startBroker(compose, "first", server, "-Dminikafka.topics=orders")) {
         broker.terminate();
       }
-      try (var broker = startBroker(compose(true), "second", server)) {
+      try (var broker = startBroker(compose, "second", server)) {
         Tools.run(new ProcessBuilder(command(broker, List.of("topic", "describe", "orders"))), 0);
       }
       // The check runs again and again, so creating the bucket must not have emptied it.
       awaitSuccess(List.of("sh", "-c", check.get(1).asText()), server);
-      startBroker(compose(true), "third", server).close();
+      startBroker(compose, "third", server).close();
     } finally {
       server.destroyForcibly().waitFor();
     }
@@ -52,8 +52,8 @@ class ComposeBucketIT {
   @Test
   void theClustersSecondBrokerHasWhatTheFirstOneAcknowledged() throws Exception {
     Tools.require("weed");
-    ComposeFile cluster = compose("compose-bucket-cluster.yaml", false);
-    ComposeFile extended = compose(cluster.service("s3").at("/extends/file").asText(), false);
+    ComposeFile cluster = compose("compose-bucket-cluster.yaml");
+    ComposeFile extended = compose(cluster.service("s3").at("/extends/file").asText());
     Process server = startServer(extended);
     try {
       awaitSuccess(
@@ -80,15 +80,11 @@ class ComposeBucketIT {
     return S3Server.env(variables);
   }
 
-  private ComposeFile compose(boolean restore) throws Exception {
-    return compose("compose-bucket.yaml", restore);
-  }
-
-  private ComposeFile compose(String file, boolean restore) throws Exception {
+  private ComposeFile compose(String file) throws Exception {
     return ComposeFile.read(
         file,
         yaml ->
-            yaml.replace("${RESTORE:-false}", "" + restore)
+            yaml.replace("${COMPOSE_PROJECT_NAME:-demo}", "demo")
                 .replace("s3:8333", "127.0.0.1:" + s3Port)
                 .replace("s3:9333", "127.0.0.1:%d.%d".formatted(masterPort, masterGrpcPort))
                 .replace("-ip=s3", "-ip=127.0.0.1")

@@ -322,10 +322,10 @@ class KustomizeTest {
     StatefulSet set = only(StatefulSet.class, resources).getFirst();
     assertEquals(List.of(), set.getSpec().getVolumeClaimTemplates());
     assertNull(volume(set, "data").getEmptyDir().getSizeLimit());
-    assertEquals(
-        "${BOOTSTRAP_RESTORE:true}",
-        settings(broker(resources), resources).get("MINIKAFKA_BUCKET_RESTORE"));
     var settings = settings(broker(resources), resources);
+    assertNull(settings.get("MINIKAFKA_BUCKET_RESTORE"), "it would refuse the first start");
+    assertEquals("${POD_NAMESPACE}/minikafka", settings.get("MINIKAFKA_DEPLOYMENT_NAME"));
+    assertMounted(broker(resources), settings.get("MINIKAFKA_DEPLOYMENT_FINGERPRINT_FILE"));
     assertEquals("true", settings.get("MINIKAFKA_BUCKET_REQUIRE_OWNERSHIP"));
     // The base's 60 s are enough for the other steps of a shutdown.
     long flushS = Long.parseLong(settings.get("MINIKAFKA_SHUTDOWN_FLUSH_TIMEOUT_MS")) / 1000;
