@@ -28,6 +28,11 @@ public record SettingsRules(SharedSettings own, String address) {
       Pattern.compile(
           "minikafka\\.((log|group)\\..*|bucket\\.history-ms|cluster\\.replicas)|KAFKA_LOG_.*");
 
+  /** The settings that decide how a connection proves its client's identity. */
+  private static final Pattern CLIENT_IDENTITY =
+      Pattern.compile(
+          "minikafka\\.(tls\\..*|security\\.(enabled|use-common-name))|the default listener");
+
   /**
    * Why this broker must not lead. It names no values, because the health check shows it to anyone.
    *
@@ -115,8 +120,8 @@ public record SettingsRules(SharedSettings own, String address) {
   }
 
   /**
-   * Whether this standby may forward HTTP requests. With other security settings, it could vouch
-   * for a client certificate that the leader does not accept.
+   * Whether this standby may forward HTTP requests. With other TLS settings, it could vouch for a
+   * client certificate that the leader does not accept.
    *
    * @param stored may be older than the leader's takeover
    */
@@ -126,6 +131,6 @@ public record SettingsRules(SharedSettings own, String address) {
     }
     return overrides(stored)
         || own.differentFrom(stored.settings()).stream()
-            .noneMatch(name -> name.matches("minikafka\\.(security|tls)\\..*"));
+            .noneMatch(CLIENT_IDENTITY.asMatchPredicate());
   }
 }

@@ -173,6 +173,10 @@ class SettingsRulesTest {
     storeAsRelease050();
     StoredSettings open = stored.orElseThrow();
     assertTrue(new SettingsRules(SHORT, "b").mayForward(open, 7));
+    var superUsers = new SharedSettings(0, Map.of("minikafka.security.super-users", "ops"));
+    assertTrue(new SettingsRules(superUsers, "b").mayForward(open, 7));
+    var clientCa = new SharedSettings(0, Map.of("minikafka.tls.client-ca-file", "set"));
+    assertFalse(new SettingsRules(clientCa, "b").mayForward(open, 7));
     assertFalse(new SettingsRules(SECURED, "b").mayForward(open, 0));
     assertTrue(new SettingsRules(new SharedSettings(8, SECURED.values()), "b").mayForward(open, 7));
     assertFalse(new SettingsRules(OPEN, "b").mayForward(open, 8));

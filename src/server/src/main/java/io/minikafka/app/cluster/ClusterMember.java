@@ -355,9 +355,12 @@ public final class ClusterMember {
     }
     if (conflict.isPresent()) {
       // It relays its clients. A StatefulSet replaces the next pod only once this one is ready,
-      // and must also roll back settings with which no broker can serve.
+      // and must also roll back settings with which no broker can serve. Pod 0 is the last, and
+      // waits for a leader so that the rollout cannot succeed without one.
       Optional<String> leader = agreement.otherLeader();
-      boolean ready = leader.isPresent() || settings.statefulsetPod().isPresent();
+      boolean ready =
+          leader.isPresent()
+              || settings.statefulsetPod().filter(pod -> !pod.endsWith("-0")).isPresent();
       report(
           "This broker cannot take over: ", new NodeState.Standby(ready, conflict.get(), leader));
       return false;

@@ -104,15 +104,15 @@ class BucketClusterIT {
   @Test
   @Slow
   void aRollbackRestoresTheEarlierSettings() throws Exception {
-    String version = "-Dminikafka.cluster.settings-version=1";
+    String version = "-Dminikafka.cluster.settings-version=";
     install(WEEK);
-    roll(DAY, version);
+    roll(DAY, version + 1);
     assertServes(DAY);
     roll(WEEK);
     assertServes(WEEK);
 
     // An upgrade fails after its first pod has led, and the other pod has restarted.
-    restart(1, DAY, version + "0");
+    restart(1, DAY, version + 2);
     restart(0, WEEK);
     assertServes(DAY);
     restart(1, WEEK);
@@ -130,6 +130,9 @@ class BucketClusterIT {
     install(secured);
     restart(1, WEEK);
     leader().node.kill();
+    Operator standby = pods.get(1).operator;
+    standby.await("the lease to expire", status -> status.getBrokersCount() == 1);
+    assertTrue(standby.isReady(), "a rollout must be able to continue");
     restart(0, secured);
     assertEquals(pods.get(0), leader());
 
@@ -137,8 +140,7 @@ class BucketClusterIT {
     pods.get(1).node.terminate();
     pods.get(0).node.terminate();
     pods.get(0).node.start(WEEK).awaitOutput("start a second broker");
-    assertTrue(pods.get(0).operator.isReady(), "a rollout must be able to continue");
-    assertFalse(pods.get(0).operator.status().getHealthy());
+    assertFalse(pods.get(0).operator.isReady(), "a rollout must not succeed without a leader");
 
     restart(1, WEEK);
     assertServes(WEEK);
