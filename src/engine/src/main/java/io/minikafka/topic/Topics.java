@@ -267,7 +267,7 @@ public final class Topics {
         defaults.maxMessageBytes());
   }
 
-  /** See {@link io.minikafka.directory.DefaultRetention}. */
+  /** See {@link io.minikafka.partition.DefaultRetention}. */
   public Optional<StoreSettings> settingsUnder(UUID id, long retentionMs, long retentionBytes) {
     var startup =
         new PartitionSettings(

@@ -74,6 +74,7 @@ class OperationsIT {
     pages.remove(BucketClusterGuideIT.PAGE);
 
     pages.remove(UndoGuideIT.PAGE);
+    pages.remove(RetentionHoldGuideIT.PAGE);
     String only = System.getProperty("page");
     pages.removeIf(page -> only != null && !page.endsWith(only + ".md"));
     return pages;

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.Timers;
-import io.minikafka.directory.DefaultRetention;
 import io.minikafka.directory.HeldDeletions;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.RetentionControl;
@@ -16,6 +15,7 @@ import io.minikafka.log.state.RetentionHolds;
 import io.minikafka.log.state.RetentionHolds.Snapshot;
 import io.minikafka.log.state.RetentionTime;
 import io.minikafka.partition.Cleanup;
+import io.minikafka.partition.DefaultRetention;
 import io.minikafka.partition.Retention;
 import io.minikafka.partition.StoreSettings;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
-import io.minikafka.directory.DefaultRetention;
 import io.minikafka.log.file.Hold;
 import io.minikafka.log.file.Hold.Cause;
+import io.minikafka.partition.DefaultRetention;
 import io.minikafka.partition.StoreSettings;
 import java.time.InstantSource;
 import java.util.ArrayList;

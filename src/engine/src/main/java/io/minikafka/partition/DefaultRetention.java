@@ -1,6 +1,5 @@
-package io.minikafka.directory;
+package io.minikafka.partition;
 
-import io.minikafka.partition.StoreSettings;
 import java.util.Optional;
 import java.util.UUID;
 
