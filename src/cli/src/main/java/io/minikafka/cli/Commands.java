@@ -22,6 +22,7 @@ import io.minikafka.cli.security.UserCommand;
 import io.minikafka.cli.topic.OffsetsCommand;
 import io.minikafka.cli.topic.TopicCommand;
 import io.minikafka.cli.transaction.TransactionCommand;
+import io.minikafka.cli.upgrade.UpgradeCommand;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -57,6 +58,7 @@ public final class Commands {
     all.put("bench", BenchCommand.class);
     all.put("broker", BrokerCommand.class);
     all.put("cluster", ClusterCommand.class);
+    all.put("upgrade", UpgradeCommand.class);
     all.put("connections", ConnectionsCommand.class);
     all.put("user", UserCommand.class);
     all.put("acl", AclCommand.class);

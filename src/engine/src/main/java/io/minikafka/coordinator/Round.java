@@ -29,6 +29,11 @@ final class Round {
   /** The format version that the data directory must have before the append. */
   int requiredFormat = FormatVersion.INITIAL;
 
+  /**
+   * Whether a record follows from an operator's config of retries or dead letters, or a redrive.
+   */
+  boolean usesDeadLetters;
+
   /** Whether the rules were asked anything. */
   boolean stepped;
 

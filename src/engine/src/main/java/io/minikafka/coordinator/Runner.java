@@ -1,6 +1,7 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.coordinator.GroupReply.Failed;
+import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.Answer;
 import io.minikafka.group.GroupEvent;
@@ -9,6 +10,7 @@ import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
+import io.minikafka.group.NegativeCommits;
 import io.minikafka.group.Step;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
@@ -240,7 +242,9 @@ final class Runner implements Mailbox.Handler<Mail> {
   }
 
   private void keep(Step step, boolean isAllOrNothing, Round round) {
-    for (GroupRecord record : step.records()) {
+    boolean substitutes = around.meta().formatVersion() < FormatVersion.NEGATIVE_OFFSETS;
+    for (GroupRecord original : step.records()) {
+      GroupRecord record = NegativeCommits.toStored(original, substitutes, around::logStart);
       boolean isOfOffset =
           record.key() instanceof GroupRecord.CommitKey
               || record.key() instanceof GroupRecord.ResetKey;
@@ -251,6 +255,7 @@ final class Runner implements Mailbox.Handler<Mail> {
               (isOfOffset || record.key() instanceof GroupRecord.TransactionKey)
                   && !isAllOrNothing);
       round.requiredFormat = Math.max(round.requiredFormat, formatVersion(record));
+      round.usesDeadLetters |= record.format() == GroupRecord.Format.DEAD_LETTERS;
       if (record instanceof GroupRecord.Commit) {
         round.commits++;
       }
@@ -272,7 +277,7 @@ final class Runner implements Mailbox.Handler<Mail> {
       case INITIAL -> FormatVersion.INITIAL;
       case KAFKA -> FormatVersion.KAFKA;
       case KAFKA_4_GROUPS -> FormatVersion.KAFKA_4_GROUPS;
-      case NEGATIVE_OFFSETS -> FormatVersion.HISTORY;
+      case NEGATIVE_OFFSETS -> FormatVersion.NEGATIVE_OFFSETS;
       case DEAD_LETTERS -> FormatVersion.DEAD_LETTERS;
     };
   }
@@ -310,7 +315,10 @@ final class Runner implements Mailbox.Handler<Mail> {
   private void append(Round round, Consumer<Optional<Failed>> done) {
     if (round.requiredFormat > FormatVersion.INITIAL) {
       try {
-        around.format().require(round.requiredFormat);
+        if (round.usesDeadLetters) {
+          around.meta().raiseFormat(FormatRaise.DEAD_LETTERS);
+        }
+        around.meta().requireFormat(round.requiredFormat);
       } catch (IOException e) {
         // Handled like a full disk, its usual cause: nothing was appended, and writes back off.
         String message = "cannot upgrade the data format: " + e.getMessage();

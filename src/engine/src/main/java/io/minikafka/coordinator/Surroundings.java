@@ -3,9 +3,9 @@ package io.minikafka.coordinator;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.group.TopicsView;
 import io.minikafka.partition.Partition;
-import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
  * @param wallClock for what is written down
  * @param expiryClock by which offsets and transactional IDs expire; it follows a jump only later
  * @param worker runs the rules, and may block; may be a single thread
+ * @param meta only for its format version
  */
 public record Surroundings(
     InstantSource wallClock,
@@ -27,13 +28,7 @@ public record Surroundings(
     Executor worker,
     Topics topics,
     EngineObserver observer,
-    FormatGate format) {
-
-  /** Durably raises the format version of the data directory. May block. */
-  @FunctionalInterface
-  public interface FormatGate {
-    void require(int version) throws IOException;
-  }
+    MetaStore meta) {
 
   /** The topics, as far as groups are concerned. Any thread. */
   public interface Topics {

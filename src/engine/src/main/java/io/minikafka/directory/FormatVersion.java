@@ -3,10 +3,10 @@ package io.minikafka.directory;
 /**
  * The format versions of a data directory. A build refuses a directory above its {@link #LATEST}.
  * To add a feature that older builds would misread, add a version here and call {@link
- * MetaStore#requireFormat} before its first write.
+ * MetaStore#requireFormat} before its first write. That fails until a {@link FormatRaise}.
  */
 public final class FormatVersion {
-  /** Native batches and groups. Every directory starts here. */
+  /** Native batches and groups. */
   public static final int INITIAL = 1;
 
   /** Kafka batches, producer state, classic groups, and Kafka's topic configs and names. */
@@ -24,7 +24,32 @@ public final class FormatVersion {
   /** Retry delays and dead-letter topics of share groups. */
   public static final int DEAD_LETTERS = 5;
 
+  /** Negative committed offsets as such. Lower versions store a substitute. */
+  public static final int NEGATIVE_OFFSETS = 5;
+
   public static final int LATEST = HISTORY;
 
+  /**
+   * Clients may use all versions up to this one on any data. Releases up to 0.5.0 stored a version
+   * only at its first use, so a lower one does not show that the data is older. Never raise this.
+   */
+  public static final int BASELINE = KAFKA_4_GROUPS;
+
+  /** What an operator is told about a bucket below {@link #HISTORY}. */
+  public static final String NO_HISTORY =
+      "the bucket keeps only the latest recovery point until you run 'minikafka upgrade finalize'";
+
   private FormatVersion() {}
+
+  /** The oldest release that reads this version of the directory or of the topic catalog. */
+  public static String firstRelease(int version) {
+    return switch (version) {
+      case INITIAL -> "0.1.0";
+      case KAFKA -> "0.2.0";
+      case KAFKA_4_GROUPS -> "0.3.0";
+      case BUCKET -> "0.4.0";
+      case HISTORY -> "0.5.0";
+      default -> throw new IllegalArgumentException("no release for format " + version);
+    };
+  }
 }

@@ -37,10 +37,15 @@ public interface MetaStore {
   }
 
   /**
-   * Raises the {@link FormatVersion} to at least this, durably when it returns. Blocks only if
-   * {@link #formatVersion} is lower.
+   * Call before a write that needs this {@link FormatVersion}. Blocks only if {@link
+   * #formatVersion} is lower, to store a version up to {@link FormatVersion#BASELINE}.
+   *
+   * @throws IOException also if the version needs {@link #raiseFormat} first
    */
   default void requireFormat(int version) throws IOException {}
+
+  /** Raises the version for an operator, durably when it returns. Blocks only if it is lower. */
+  default void raiseFormat(FormatRaise cause) throws IOException {}
 
   /** Call before writing a higher version of a format that a value has of its own. May block. */
   default void checkRaise(StoredFormat format, int version) throws IOException {}

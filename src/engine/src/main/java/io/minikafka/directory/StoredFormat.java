@@ -2,19 +2,29 @@ package io.minikafka.directory;
 
 import java.util.Locale;
 
-/** The stored formats that have versions of their own. */
+/**
+ * The stored formats that have versions of their own. A new version of any of them takes the number
+ * of a new {@link FormatVersion}, and is refused until the directory has that.
+ */
 public enum StoredFormat {
   /** See {@link FormatVersion}. */
-  DIRECTORY(FormatVersion.LATEST),
-  /** The topic catalog. */
-  CATALOG(5),
+  DIRECTORY(FormatVersion.LATEST, FormatVersion.BASELINE),
+  /** The topic catalog. Its version falls again when the configs that need it are removed. */
+  CATALOG(5, 5),
   /** A cluster's root record and ledgers. */
-  LEDGERS(1);
+  LEDGERS(1, 1);
 
   private final int latest;
+  private final int baseline;
 
-  StoredFormat(int latest) {
+  StoredFormat(int latest, int baseline) {
     this.latest = latest;
+    this.baseline = baseline;
+  }
+
+  /** The highest version that may be written whatever version the directory has. */
+  public int baseline() {
+    return baseline;
   }
 
   /** The highest version that this build reads. */

@@ -26,7 +26,7 @@ public sealed interface GroupRecord {
     DEAD_LETTERS
   }
 
-  /** The oldest format that has this record. The directory is raised to it before the append. */
+  /** The oldest format that has this record. The directory must have it before the append. */
   default Format format() {
     if (this instanceof Commit commit && commit.value.count(DeliveredRange::isWaiting) > 0) {
       return Format.DEAD_LETTERS;

@@ -217,7 +217,8 @@ public final class GroupRecordCodec {
     if (value.isEmpty()) {
       return new GroupRecord.Tombstone(read);
     }
-    return readValue(protocols, read, value.get().duplicate().order(ByteOrder.LITTLE_ENDIAN));
+    return NegativeCommits.fromStored(
+        readValue(protocols, read, value.get().duplicate().order(ByteOrder.LITTLE_ENDIAN)));
   }
 
   private static GroupRecord.Key readKey(List<GroupProtocol> protocols, ByteBuffer in) {

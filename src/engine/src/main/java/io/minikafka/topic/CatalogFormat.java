@@ -9,10 +9,12 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.record.Crc32c;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -89,6 +91,15 @@ public final class CatalogFormat {
           field("node", SETTINGS, Rows::node));
 
   private CatalogFormat() {}
+
+  /** The version of the stored catalog. Blocks. */
+  public static int storedVersion(MetaStore meta) throws IOException {
+    return meta.read(NAME)
+        .map(
+            stored ->
+                (int) stored.value().slice().order(ByteOrder.LITTLE_ENDIAN).getShort(VERSION_AT))
+        .orElse(1);
+  }
 
   static ByteBuffer encode(CatalogContent content) {
     Rows rows =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.Rig.Reply;
+import io.minikafka.directory.FormatGate;
 import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
@@ -218,8 +219,8 @@ class FullDiskTest {
   void kafkaRecordsAreNotWrittenUntilTheFormatIsUpgraded() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
-    rig.format =
-        _ -> {
+    rig.meta.gate =
+        (_, _) -> {
           throw new IOException("full");
         };
     var offset = new PartitionOffset(new PartitionId(Rig.ORDERS, 0), 6, 0, "");
@@ -227,7 +228,7 @@ class FullDiskTest {
     LongFunction<GroupEvent> event = ticket -> new GroupEvent.Kafka(ticket, "g", commit);
     assertEquals(BrokerError.DISK_FULL, rig.ask(1, event).failed().error());
     assertEquals(5, rig.committed("g", 0));
-    rig.format = _ -> {};
+    rig.meta.gate = FormatGate.OPEN;
     rig.advanceMs(Runner.RETRY_MS);
     rig.ask(1, event);
     assertEquals(6, rig.committed("g", 0));

@@ -10,6 +10,7 @@ import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.FakeStore;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
@@ -152,7 +153,7 @@ final class Rig {
     }
   }
 
-  Surroundings.FormatGate format = _ -> {};
+  final FakeStores.FakeMeta meta = new FakeStores().meta;
   Instant wallTime = TestLog.CLOCK.instant();
   Instant expiryTime = wallTime;
 
@@ -175,13 +176,7 @@ final class Rig {
         new Coordinator(
             settings,
             new Surroundings(
-                () -> wallTime,
-                () -> expiryTime,
-                timers,
-                worker,
-                topics,
-                observed,
-                version -> format.require(version)));
+                () -> wallTime, () -> expiryTime, timers, worker, topics, observed, meta));
   }
 
   /** A coordinator that serves, over a log that is durable at once. */

@@ -3,10 +3,11 @@ package io.minikafka.coordinator;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.group.TestLimits;
+import io.minikafka.partition.FakeStores;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 
-/** Builds coordinators with default limits, for storage that has no format version. */
+/** Builds coordinators with default limits. */
 public final class TestCoordinators {
   private TestCoordinators() {}
 
@@ -23,6 +24,6 @@ public final class TestCoordinators {
       EngineObserver observer) {
     return new Coordinator(
         settings(600_000),
-        new Surroundings(clock, clock, timers, worker, topics, observer, _ -> {}));
+        new Surroundings(clock, clock, timers, worker, topics, observer, new FakeStores().meta()));
   }
 }

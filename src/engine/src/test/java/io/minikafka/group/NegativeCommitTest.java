@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NegativeCommitTest {
   private static final GroupEvent.LogStarts STARTS = _ -> OptionalLong.of(0);
@@ -76,6 +78,34 @@ class NegativeCommitTest {
     driver.advance(ClassicDriver.LIMITS.offsetsRetentionMs());
     driver.tell(new GroupEvent.Sweep(STARTS, ENDS));
     assertEquals(List.of(), stored());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-2, '', true, 7, minikafka-offset:7:-2:",
+    "-1, a:b, true, 7, minikafka-offset:7:-1:a:b",
+    "-2, a, false, -2, a",
+    "9, minikafka-offset:7:-2:, true, 9, minikafka-offset:7:-2:",
+    "7, minikafka-offset:7:-2:, false, 7, minikafka-offset:7:7:minikafka-offset:7:-2:"
+  })
+  void aSubstituteHasTheLogStartAndReadsBackUnchanged(
+      long offset, String metadata, boolean substitute, long storedOffset, String storedMetadata) {
+    List<GroupRecord> stored = commitAndReset(storedOffset, storedMetadata);
+    List<GroupRecord> records = commitAndReset(offset, metadata);
+    assertEquals(
+        stored,
+        records.stream()
+            .map(one -> NegativeCommits.toStored(one, substitute, _ -> OptionalLong.of(7)))
+            .toList());
+    assertEquals(records, stored.stream().map(NegativeCommits::fromStored).toList());
+  }
+
+  private static List<GroupRecord> commitAndReset(long offset, String metadata) {
+    var value = new CommittedOffset(offset, 0, 1, metadata);
+    return List.of(
+        new GroupRecord.Commit(new GroupRecord.CommitKey("g", PARTITION), value),
+        new GroupRecord.Reset(
+            new GroupRecord.ResetKey("g", PARTITION), new ResetOffset(2, 3, Optional.of(value))));
   }
 
   private void commit(long offset) {

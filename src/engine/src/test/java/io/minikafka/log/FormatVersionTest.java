@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
+import io.minikafka.directory.MetaStore;
+import io.minikafka.directory.StoredFormat;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.kafkabatch.Compression;
 import io.minikafka.kafkabatch.KafkaBatches;
+import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.StampedBatch;
@@ -19,6 +23,7 @@ import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -143,10 +148,44 @@ class FormatVersionTest {
   }
 
   @Test
+  void aWriteCannotRaiseAFormatAboveItsBaseline() throws IOException {
+    startWithNativeData(1);
+    MetaStore meta = bench.directory.meta();
+    var refused = assertThrows(IOException.class, () -> meta.requireFormat(4));
+    assertTrue(refused.getMessage().contains("upgrade finalize"), refused::getMessage);
+    assertThrows(IOException.class, () -> meta.checkRaise(StoredFormat.CATALOG, 6));
+    assertEquals(FormatVersion.INITIAL, meta.formatVersion());
+
+    meta.raiseFormat(FormatRaise.FINALIZE);
+    assertEquals(Set.of(FormatVersion.LATEST), versions());
+    assertThrows(IOException.class, () -> meta.requireFormat(FormatVersion.LATEST + 1));
+    for (StoredFormat format : StoredFormat.values()) {
+      meta.checkRaise(format, format.latest());
+      assertTrue(
+          format == StoredFormat.DIRECTORY
+              || format.latest() == format.baseline()
+              || format.latest() > FormatVersion.HISTORY,
+          format + " needs the number of a new directory version");
+    }
+  }
+
+  @Test
+  void theManualListsEveryCauseOfARaise() throws IOException {
+    String page = Files.readString(Path.of("docs/operate/upgrade.md"));
+    for (FormatRaise cause : FormatRaise.values()) {
+      String row =
+          "| %s | %d | %s |"
+              .formatted(
+                  cause.action(), cause.version(), FormatVersion.firstRelease(cause.version()));
+      assertTrue(page.contains(row), row);
+    }
+  }
+
+  @Test
   void aLaterVersionIsRefusedUntouchedEvenWithoutCheckpoints() throws IOException {
     startWithNativeData(1);
     bench.directory.meta().requireFormat(FormatVersion.KAFKA);
-    bench.directory.meta().requireFormat(FormatVersion.LATEST + 1);
+    ((LocalMeta) bench.directory.meta()).adoptFormat(FormatVersion.KAFKA, FormatVersion.LATEST + 1);
     assertEquals(Set.of(FormatVersion.LATEST + 1), versions());
     disk.processKill();
     disk.delete(LogFiles.checkpoint(DATA));

@@ -2,8 +2,11 @@ package io.minikafka.partition;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Blob;
+import io.minikafka.directory.FormatGate;
+import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.directory.StoredFormat;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
@@ -136,6 +139,7 @@ public final class FakeStores implements PartitionStores {
     private final Map<String, Versioned> values = new HashMap<>();
 
     public int replacements;
+    public FormatGate gate = FormatGate.OPEN;
 
     /** How the next replacement fails. */
     public Optional<Fault> fault = Optional.empty();
@@ -189,7 +193,13 @@ public final class FakeStores implements PartitionStores {
     }
 
     @Override
-    public synchronized void requireFormat(int version) {
+    public void raiseFormat(FormatRaise cause) throws IOException {
+      requireFormat(cause.version());
+    }
+
+    @Override
+    public synchronized void requireFormat(int version) throws IOException {
+      gate.checkRaise(StoredFormat.DIRECTORY, version);
       format = Math.max(format, version);
     }
 

@@ -147,7 +147,7 @@ final class TransactionWorld {
                 process.worker,
                 new GroupTopics(topics, List.of()),
                 EngineObserver.NONE,
-                stores.meta()::requireFormat));
+                stores.meta()));
     await(coordinator.start());
   }
 

@@ -269,7 +269,7 @@ final class Assembly {
             threads.groups(),
             new GroupTopics(topics, EngineSettings.offsetsLog(settings)),
             new GroupMeters(around.registry),
-            logs.meta()::requireFormat));
+            logs.meta()));
   }
 
   TopicAdministration makeAdministration(Topics topics) {

@@ -11,6 +11,7 @@ import io.minikafka.broker.BrokerHistory;
 import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.DiskUse;
+import io.minikafka.broker.UpgradeAdministration;
 import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.deadletter.DeadLetterQueues;
 import io.minikafka.broker.deadletter.DeadLetterTopics;
@@ -123,6 +124,8 @@ final class ControlAssembly {
         registry,
         broker,
         bucketAdministration,
+        new UpgradeAdministration(
+            logs.meta(), storage.formats(), bucketAdministration.isPresent(), threads.worker()),
         security,
         stopping);
   }

@@ -178,6 +178,7 @@ final class Engine {
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
     openedLogs.gateFormats(storage.formats());
+    StartupFormat.raise(openedLogs, settings);
     warnOfDroppedBucket(openedLogs);
     continueFromCleanStop(openedLogs);
     Security security = assembly.loadSecurity(openedLogs);

@@ -42,5 +42,6 @@ public record ControlPlane(
     Optional<BuiltInRegistry> registry,
     BrokerAdministration broker,
     Optional<BucketAdministration> bucket,
+    UpgradeAdministration upgrade,
     Security security,
     StopSignal stopping) {}

@@ -25,7 +25,7 @@ enum ServeFlag {
       "--bucket",
       "s3://NAME/PREFIX",
       "minikafka.bucket.url",
-      "Move old segments to this bucket, and back up everything else there every minute."),
+      "Move old segments to this bucket, and back up everything else there every minute. Adding one raises the data to format 5."),
   SEGMENT_BYTES(
       "--segment-bytes",
       "BYTES",

@@ -3,6 +3,8 @@ package io.minikafka.app;
 import static io.minikafka.app.EngineBench.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
@@ -10,6 +12,11 @@ import io.minikafka.broker.BucketStatus;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.BucketFixture;
 import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.log.file.LocalMeta;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.recoverypoint.store.Prefix;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,10 +114,41 @@ class BucketFormatsTest {
   }
 
   @Test
-  void thePointOfFormat4BeginsTheHistory() throws Exception {
+  void format4IsBackedUpAndRestoredWithoutARaise() throws Exception {
+    BucketFixture.read(FIXTURES.resolve("v4-bucket.zip"), dir.resolve("lost"), bucket);
+    try (var broker = start(dir.resolve("lost"), bucket, false)) {
+      assertWholeAndWritable(broker);
+    }
+    assertFormat4(dir.resolve("lost"));
+    try (var broker = start(dir.resolve("restored"), bucket, true)) {
+      assertHolds(broker, ORDERS.topic(), RECORDS + 1);
+      var upgrade = EmbeddedBroker.value(broker.controls().upgrade().status().join());
+      assertEquals("0.4.0", upgrade.oldestRelease());
+      assertTrue(upgrade.warnings().toString().contains("deletions cannot be undone"));
+      var refused =
+          assertThrows(
+              AssertionError.class,
+              () -> restore(broker, ORDERS.topic(), OptionalLong.empty(), "copy"));
+      assertTrue(refused.getMessage().contains("upgrade finalize"), refused::getMessage);
+    }
+    assertFormat4(dir.resolve("restored"));
+  }
+
+  private void assertFormat4(Path data) throws IOException {
+    assertEquals(4, LocalMeta.storedFormat(new LocalDisk(), LogFiles.meta(data)));
+    assertFalse(new Prefix(bucket).currentHead().orElseThrow().getValue().hasHistory());
+  }
+
+  @Test
+  void thePointOfFormat4BeginsTheHistoryOnceFinalized() throws Exception {
     BucketFixture.read(FIXTURES.resolve("v4-bucket.zip"), dir, bucket);
     try (var broker = start(dir, bucket, false)) {
-      await(() -> status(broker).history().points() == 1);
+      await(() -> status(broker).problems().isEmpty());
+      EmbeddedBroker.value(
+          broker.controls().upgrade().finalizeUpgrade(Caller.BROKER, false).join());
+      assertEquals(List.of(), broker.controls().upgrade().bucketWarnings());
+      broker.restart();
+      await(() -> status(broker).history().points() > 0);
       restore(broker, ORDERS.topic(), status(broker).history().oldestMs(), "copy");
       assertHolds(broker, "copy", RECORDS);
     }

@@ -1,5 +1,7 @@
 package io.minikafka.app;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.Caller;
 import io.minikafka.FreePorts;
@@ -67,6 +69,19 @@ public final class EmbeddedBroker implements AutoCloseable {
       throw e;
     }
     return broker;
+  }
+
+  /** Fills a directory with the data of an earlier release, such as {@code v1/clean.tar.gz}. */
+  public static void unpackFixture(String name, Path directory) throws Exception {
+    var tar =
+        new ProcessBuilder(
+            "tar",
+            "-xzf",
+            "src/test-data/formats/" + name,
+            "--strip-components=1",
+            "-C",
+            "" + directory);
+    assertEquals(0, tar.start().waitFor());
   }
 
   /** Shuts down cleanly; {@link #restart} starts again. */

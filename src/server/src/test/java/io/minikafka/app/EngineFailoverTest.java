@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.minikafka.Caller;
 import io.minikafka.FreePorts;
 import io.minikafka.app.cluster.TakeoverCheck;
 import io.minikafka.app.kafkaenv.KafkaEnv;
@@ -24,6 +25,8 @@ import io.minikafka.directory.StoredFormat;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -365,6 +368,17 @@ class EngineFailoverTest {
       readable.put(StoredFormat.DIRECTORY, 2);
       admin.createTopics(topic).all().get();
     }
+
+    var upgrade = leader.engine.controls().orElseThrow().upgrade();
+    for (boolean dryRun : List.of(true, false)) {
+      assertEquals(
+          Result.refused(BrokerError.NOT_POSSIBLE, "no directory " + FormatVersion.LATEST),
+          upgrade.finalizeUpgrade(Caller.BROKER, dryRun).join());
+    }
+    readable.put(StoredFormat.DIRECTORY, FormatVersion.LATEST);
+    assertEquals(
+        2, EmbeddedBroker.value(upgrade.finalizeUpgrade(Caller.BROKER, false).join()).format());
+    assertTrue(EmbeddedBroker.value(upgrade.status().join()).isFinalized());
     assertEquals(List.of(), leader.fatal);
   }
 

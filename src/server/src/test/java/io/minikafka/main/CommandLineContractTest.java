@@ -96,6 +96,8 @@ class CommandLineContractTest {
           "bucket erase-history",
           "bucket accept-loss",
           "bucket claim",
+          "upgrade status",
+          "upgrade finalize",
           "bucket resume-retention",
           "cluster status",
           "cluster decommission s4",

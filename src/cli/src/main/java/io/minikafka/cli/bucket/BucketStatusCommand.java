@@ -59,6 +59,7 @@ final class BucketStatusCommand extends AdminCommand {
       facts.row("state", "healthy");
     }
     status.getProblemsList().forEach(problem -> facts.row("problem", problem));
+    status.getWarningsList().forEach(warning -> facts.row("warning", warning));
     if (!held.isEmpty()) {
       facts.row("warning", held);
     }
@@ -115,6 +116,7 @@ final class BucketStatusCommand extends AdminCommand {
     }
     boolean hasPoint = status.hasRecoveryPointAt();
     return json.put("ownership", ownership(status))
+        .put("warnings", status.getWarningsList())
         .putIf(hasPoint, "recoveryPointAt", status.getRecoveryPointAt())
         .putIf(hasPoint, "recoveryPointAgeSeconds", status.getRecoveryPointAge())
         .putIf(hasPoint, "recoveryPointBytes", status.getRecoveryPointBytes())

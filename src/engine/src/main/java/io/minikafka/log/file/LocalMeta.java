@@ -7,6 +7,7 @@ import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.directory.FormatGate;
+import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.StoredFormat;
@@ -14,6 +15,7 @@ import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.FsyncFailedException;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -43,6 +45,7 @@ public final class LocalMeta implements MetaStore {
 
   private static final MetadataEnvelope ENVELOPE =
       new MetadataEnvelope("MKM1", FormatVersion.LATEST);
+  private static final System.Logger LOG = System.getLogger(LocalMeta.class.getName());
   private static final String NAME_PATTERN = "[a-z0-9][a-z0-9-]{0,99}";
   private static final Codec<Versioned> BODY =
       Messages.of(
@@ -174,7 +177,7 @@ public final class LocalMeta implements MetaStore {
   /** At startup: completes an interrupted raise, and restores the version where it was lost. */
   public void adoptFormat(int ofMeta, int ofCheckpoint) throws IOException {
     formatVersion = Math.min(ofMeta, ofCheckpoint);
-    requireFormat(Math.max(ofMeta, ofCheckpoint));
+    var _ = storeFormat(Math.max(ofMeta, ofCheckpoint));
   }
 
   @Override
@@ -186,7 +189,23 @@ public final class LocalMeta implements MetaStore {
   public void requireFormat(int version) throws IOException {
     if (formatVersion < version) {
       checkRaise(StoredFormat.DIRECTORY, version);
-      raiseFormat(version);
+      if (storeFormat(version)) {
+        LOG.log(
+            Level.INFO,
+            "The data directory now has format version {0}, which releases before {1} cannot open",
+            version,
+            FormatVersion.firstRelease(version));
+      }
+    }
+  }
+
+  @Override
+  public void raiseFormat(FormatRaise cause) throws IOException {
+    if (formatVersion < cause.version()) {
+      gate.checkRaise(StoredFormat.DIRECTORY, cause.version());
+      if (storeFormat(cause.version()) && cause != FormatRaise.NEW_DATA) {
+        LOG.log(Level.INFO, cause.notice());
+      }
     }
   }
 
@@ -197,12 +216,18 @@ public final class LocalMeta implements MetaStore {
 
   @Override
   public void checkRaise(StoredFormat format, int version) throws IOException {
+    if (version > format.baseline() && version > formatVersion) {
+      throw new IOException(
+          "this needs %s format %d; run 'minikafka upgrade finalize' first"
+              .formatted(format.text(), version));
+    }
     gate.checkRaise(format, version);
   }
 
-  private synchronized void raiseFormat(int version) throws IOException {
+  /** Returns whether the version was lower. */
+  private synchronized boolean storeFormat(int version) throws IOException {
     if (formatVersion >= version) {
-      return;
+      return false;
     }
     checkpoints.raise(version);
     for (String name : disk.list(directory)) {
@@ -212,11 +237,7 @@ public final class LocalMeta implements MetaStore {
     }
     write(FORMAT, new Versioned(ByteBuffer.allocate(0), 1), version, reserve::runMakingRoom);
     formatVersion = version;
-    System.getLogger(LocalMeta.class.getName())
-        .log(
-            System.Logger.Level.INFO,
-            "The data directory now has format version {0}; builds without support for it will refuse to start on it",
-            version);
+    return true;
   }
 
   private void rewrite(String name, int format) throws IOException {

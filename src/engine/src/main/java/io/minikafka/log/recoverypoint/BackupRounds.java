@@ -3,8 +3,10 @@ package io.minikafka.log.recoverypoint;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.bucket.BucketException;
+import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.log.file.Hold;
 import io.minikafka.log.recoverypoint.BucketBackup.Claim;
 import io.minikafka.log.recoverypoint.BucketBackup.State;
@@ -65,6 +67,8 @@ final class BackupRounds {
 
   /** Whether the prefix has a history, which release 0.4.0 cannot read. */
   private boolean keepsHistory;
+
+  private boolean warnedOfNoHistory;
 
   /** The time in the last head that is known to be stored. */
   private OptionalLong pointMs = OptionalLong.empty();
@@ -149,7 +153,7 @@ final class BackupRounds {
   void capture() throws IOException {
     request(() -> points.store());
     if (!keepsHistory) {
-      throw new IOException("the bucket keeps no history until all brokers are upgraded");
+      throw new IOException(FormatVersion.NO_HISTORY);
     }
   }
 
@@ -216,7 +220,7 @@ final class BackupRounds {
       return waitMs;
     }
     requireRunning();
-    raiseFormat();
+    chooseFormat(heads.isEmpty());
     storePoint.run();
     Head head = nextHead(last);
     if (NANOSECONDS.toMillis(around.timers().nanoTime() - checkedNanos) > RECHECK_MS) {
@@ -316,15 +320,21 @@ final class BackupRounds {
   }
 
   /**
-   * Keeps older brokers out. While a cluster still has one, recovery points go on without a
-   * history.
+   * A prefix of release 0.4.0 gets no history until the operator raises the directory's format. A
+   * directory's first prefix has one from the start, unless a cluster still has an older broker.
    */
-  private void raiseFormat() {
+  private void chooseFormat(boolean prefixIsEmpty) {
     try {
-      meta.requireFormat(FormatVersion.HISTORY);
-      keepsHistory = true;
+      if (keepsHistory || (prefixIsEmpty && meta.read(DirectorySnapshot.OWNER_KEYS).isEmpty())) {
+        meta.raiseFormat(FormatRaise.NEW_BUCKET);
+      }
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "The bucket keeps no history yet: {0}", e.getMessage());
+      LOG.log(Level.WARNING, "Cannot raise the format for the bucket: {0}", e.getMessage());
+    }
+    keepsHistory |= meta.formatVersion() >= FormatVersion.HISTORY;
+    if (!keepsHistory && !warnedOfNoHistory) {
+      warnedOfNoHistory = true;
+      LOG.log(Level.WARNING, "Deletions cannot be undone: {0}", FormatVersion.NO_HISTORY);
     }
   }
 
@@ -337,7 +347,8 @@ final class BackupRounds {
     } else {
       points.setHistory(HistoryRules.thin(points.history(), 0));
       throw new IOException(
-          "it has problems, and the last sound point cannot be kept beside it until all brokers are upgraded and the disk has space");
+          "it has problems and would replace the last sound point, because "
+              + FormatVersion.NO_HISTORY);
     }
     around.hold().onPointsHeld(heldPoints());
     return new Head(
@@ -409,7 +420,7 @@ final class BackupRounds {
   void claim() throws IOException {
     forgetBucket();
     requireRunning();
-    raiseFormat();
+    chooseFormat(false);
     points.store();
     Optional<OwnerKey> current = current(prefix.heads());
     if (current.isPresent()) {

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.directory.Backup;
+import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogBench;
@@ -280,7 +281,7 @@ class HistoryTest {
   }
 
   @Test
-  void aClusterWritesHeadsOfTheLastReleaseUntilAllItsBrokersAreUpgraded() throws IOException {
+  void aClusterWritesHeadsWithoutAHistoryUntilTheUpgradeIsFinalized() throws IOException {
     BackupRig cluster = new BackupRig(2, new MemoryBucket());
     cluster.start();
     cluster.bench.directory.gateFormats(
@@ -299,6 +300,10 @@ class HistoryTest {
 
     cluster.disk.processKill();
     cluster.start();
+    cluster.passHours(4);
+    assertEquals(FormatVersion.INITIAL, cluster.bench.directory.meta().formatVersion());
+
+    cluster.bench.directory.meta().raiseFormat(FormatRaise.FINALIZE);
     cluster.append("t", "x");
     cluster.passHours(4);
     assertEquals(FormatVersion.HISTORY, cluster.bench.directory.meta().formatVersion());

@@ -8,11 +8,16 @@ import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionResponse;
 import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
+import io.minikafka.admin.v1.BrokerServiceDescribeUpgradeRequest;
+import io.minikafka.admin.v1.BrokerServiceDescribeUpgradeResponse;
+import io.minikafka.admin.v1.BrokerServiceFinalizeUpgradeRequest;
+import io.minikafka.admin.v1.BrokerServiceFinalizeUpgradeResponse;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
 import io.minikafka.admin.v1.BrokerServiceResumeRetentionRequest;
 import io.minikafka.admin.v1.BrokerServiceResumeRetentionResponse;
 import io.minikafka.broker.BrokerAdministration;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.frontend.grpc.convert.BrokerMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.result.Result;
@@ -51,6 +56,35 @@ public class BrokerGrpcService implements BrokerService {
                 access.allowsCluster(DESCRIBE_CONFIGS)
                     ? all
                     : all.toBuilder().clearChangedSettings().build());
+  }
+
+  @Override
+  public Uni<BrokerServiceDescribeUpgradeResponse> describeUpgrade(
+      BrokerServiceDescribeUpgradeRequest request) {
+    return calls.ask(
+        (controls, _) -> controls.upgrade().status(),
+        status ->
+            BrokerServiceDescribeUpgradeResponse.newBuilder()
+                .setFinalized(status.isFinalized())
+                .setFormatVersion(status.format())
+                .setLatestFormatVersion(FormatVersion.LATEST)
+                .setOldestRelease(status.oldestRelease())
+                .addAllWarnings(status.warnings())
+                .setBlocker(status.blocker())
+                .build());
+  }
+
+  @Override
+  public Uni<BrokerServiceFinalizeUpgradeResponse> finalizeUpgrade(
+      BrokerServiceFinalizeUpgradeRequest request) {
+    return calls.ask(
+        (controls, caller) -> controls.upgrade().finalizeUpgrade(caller, request.getValidateOnly()),
+        before ->
+            BrokerServiceFinalizeUpgradeResponse.newBuilder()
+                .setPreviousFormatVersion(before.format())
+                .setFormatVersion(FormatVersion.LATEST)
+                .setOldestRelease(FormatVersion.firstRelease(FormatVersion.LATEST))
+                .build());
   }
 
   @Override

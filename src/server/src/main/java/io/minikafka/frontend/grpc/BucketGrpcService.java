@@ -51,7 +51,14 @@ public class BucketGrpcService implements BucketService {
   @Override
   public Uni<BucketServiceDescribeResponse> describe(BucketServiceDescribeRequest request) {
     return calls.ask(
-        (controls, _) -> describe(controls.bucket(), request.getProbe()).thenApply(Result::done),
+        (controls, _) ->
+            describe(controls.bucket(), request.getProbe())
+                .thenApply(
+                    status ->
+                        status.toBuilder()
+                            .addAllWarnings(controls.upgrade().bucketWarnings())
+                            .build())
+                .thenApply(Result::done),
         response -> response);
   }
 

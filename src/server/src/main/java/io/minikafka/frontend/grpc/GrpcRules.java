@@ -18,6 +18,7 @@ import io.minikafka.admin.v1.AclServiceDeleteRequest;
 import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
+import io.minikafka.admin.v1.BrokerServiceDescribeUpgradeRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
 import io.minikafka.admin.v1.BucketServiceDescribeRequest;
 import io.minikafka.admin.v1.ClusterServiceDecommissionRequest;
@@ -156,6 +157,7 @@ record GrpcRules(Access access, ControlPlane controls) {
       case GroupServiceListDeadLettersRequest r -> access.check(DESCRIBE, GROUP, r.getGroup());
       case GroupServiceRedriveDeadLettersRequest r -> access.check(READ, GROUP, r.getGroup());
       case BrokerServiceDescribeRequest _,
+          BrokerServiceDescribeUpgradeRequest _,
           BrokerServiceListConnectionsRequest _,
           BucketServiceDescribeRequest _,
           ClusterServiceDescribeRequest _,

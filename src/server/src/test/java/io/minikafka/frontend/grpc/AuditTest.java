@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
+import io.minikafka.admin.v1.BrokerServiceFinalizeUpgradeRequest;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceDeleteOffsetsRequest;
@@ -248,6 +249,16 @@ class AuditTest extends GroupChangesBench {
                         .setValidateOnly(trial)
                         .build()),
             "'g'"));
+    all.put(
+        "BrokerService/FinalizeUpgrade",
+        new Change(
+            trial ->
+                BrokerServiceGrpc.newBlockingStub(client.channel)
+                    .finalizeUpgrade(
+                        BrokerServiceFinalizeUpgradeRequest.newBuilder()
+                            .setValidateOnly(trial)
+                            .build()),
+            "finalized"));
     all.put(
         "BrokerService/CloseConnection",
         new Change(

@@ -9,6 +9,7 @@ import io.minikafka.broker.BrokerHistory;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.DiskUse;
 import io.minikafka.broker.HttpUse;
+import io.minikafka.broker.UpgradeAdministration;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.api.StopSignal;
@@ -26,6 +27,7 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupReply;
 import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.TestCoordinators;
+import io.minikafka.directory.FormatGate;
 import io.minikafka.directory.HeldDeletions;
 import io.minikafka.directory.RetentionControl;
 import io.minikafka.disk.Disk;
@@ -261,6 +263,7 @@ public class FakeBroker implements BrokerAccess {
                         worker,
                         timers)),
                 Optional.empty(),
+                new UpgradeAdministration(stores.meta(), FormatGate.OPEN, false, worker),
                 TestSecurity.disabled(timers),
                 stopping));
   }

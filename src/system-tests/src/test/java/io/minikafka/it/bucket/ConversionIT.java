@@ -167,9 +167,7 @@ class ConversionIT extends BrokersOnMinio {
     await(() -> !keys("recovery/").containsAll(points));
 
     launcher = System.getProperty("it.previous.launcher");
-    Broker old =
-        new Broker("old", "--bucket", eager).serves().prints("belongs to another data directory");
-    run(1, "bucket", "claim", "--yes", old.admin());
+    new Broker("old", "--bucket", eager).refuses("belongs to a cluster");
     run(1, "backup", "restore", "--bucket", URL, "--data-dir=" + root.resolve("restored"));
     assertTrue(keys("cluster/").containsAll(log));
   }

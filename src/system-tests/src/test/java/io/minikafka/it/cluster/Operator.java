@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
+import io.minikafka.admin.v1.BucketServiceDescribeRequest;
+import io.minikafka.admin.v1.BucketServiceDescribeResponse;
+import io.minikafka.admin.v1.BucketServiceGrpc;
 import io.minikafka.admin.v1.ClusterServiceDescribeRequest;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.ClusterServiceGrpc;
@@ -19,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Looks at a cluster through one broker's HTTP port, without TLS or credentials. */
@@ -28,12 +32,26 @@ public record Operator(String adminAddress) {
   }
 
   ClusterServiceDescribeResponse status(int timeoutS) {
+    return call(
+        channel ->
+            ClusterServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(timeoutS, SECONDS)
+                .describe(ClusterServiceDescribeRequest.getDefaultInstance()));
+  }
+
+  public BucketServiceDescribeResponse bucketStatus() {
+    return call(
+        channel ->
+            BucketServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(Node.LIMIT_S, SECONDS)
+                .describe(BucketServiceDescribeRequest.getDefaultInstance()));
+  }
+
+  private <T> T call(Function<ManagedChannel, T> request) {
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget("dns:///" + adminAddress).usePlaintext().build();
     try {
-      return ClusterServiceGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(timeoutS, SECONDS)
-          .describe(ClusterServiceDescribeRequest.getDefaultInstance());
+      return request.apply(channel);
     } finally {
       channel.shutdownNow();
     }

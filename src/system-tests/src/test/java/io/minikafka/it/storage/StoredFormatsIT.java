@@ -65,6 +65,9 @@ public class StoredFormatsIT {
       if (fixture.getParent().endsWith("v2-catalog-5")) {
         assertEquals(1, rig.run("topic", "delete", "orders", "--yes").exitCode());
       }
+      if (fixture.endsWith("v2/clean.tar.gz")) {
+        assertOnlyAConfirmedCommandFinalizes(rig);
+      }
       if (expected.contains("consume transactions")) {
         assertOpenTransactionTimesOut(rig);
       }
@@ -85,6 +88,24 @@ public class StoredFormatsIT {
     }
     return WarmCommands.run(
         "backup", "restore", archive.toString(), "--data-dir", dir.resolve("data").toString());
+  }
+
+  private static void assertOnlyAConfirmedCommandFinalizes(CommandLineRig rig) throws Exception {
+    assertEquals(2, rig.run("upgrade", "finalize").exitCode());
+    assertTranscript(
+        rig,
+        """
+        $ upgrade finalize --dry-run
+        {"previousFormatVersion":2,"formatVersion":5,"oldestRelease":"0.5.0","dryRun":true}
+        $ upgrade status
+        {"finalized":false,"formatVersion":2,"latestFormatVersion":5,"oldestRelease":"0.3.0"}
+        $ upgrade finalize --yes
+        {"previousFormatVersion":2,"formatVersion":5,"dryRun":false}
+        $ upgrade status
+        {"finalized":true,"formatVersion":5,"oldestRelease":"0.5.0"}
+        $ upgrade finalize
+        {"previousFormatVersion":5,"formatVersion":5}
+        """);
   }
 
   private static void assertOpenTransactionTimesOut(CommandLineRig rig) throws Exception {

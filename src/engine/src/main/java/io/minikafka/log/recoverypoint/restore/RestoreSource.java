@@ -147,6 +147,9 @@ public final class RestoreSource implements Restore.Source {
       restored.pauseRetention();
     }
     int epoch = restored.startEpoch(current.key.generation());
+    if (restored.raisesFormat()) {
+      extracted.warnOfRaisedFormat();
+    }
     if (!options.claim()) {
       return true;
     }

@@ -2,7 +2,7 @@ package io.minikafka.log.recoverypoint.restore;
 
 import io.minikafka.PartitionId;
 import io.minikafka.directory.Backup;
-import io.minikafka.directory.FormatVersion;
+import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.log.backup.ExtractedFiles;
 import io.minikafka.log.file.Checkpoint;
@@ -159,7 +159,11 @@ final class RestoredPoint {
 
   /** Release 0.4.0 would ignore the pause of retention. */
   private int amendedFormat() {
-    return Math.max(format, FormatVersion.HISTORY);
+    return Math.max(format, FormatRaise.PARTIAL_RESTORE.version());
+  }
+
+  boolean raisesFormat() {
+    return isAmended() && amendedFormat() > format;
   }
 
   /** Whether a plain restore of the original point would give another result. */

@@ -2,7 +2,7 @@ package io.minikafka.log.remote.offload;
 
 import io.minikafka.PartitionId;
 import io.minikafka.bucket.BucketException;
-import io.minikafka.directory.FormatVersion;
+import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.BucketAccess;
@@ -175,7 +175,7 @@ public final class Offloader {
       if (plan.get().extended() == null) {
         claimSegment();
       }
-      meta.requireFormat(FormatVersion.BUCKET);
+      meta.raiseFormat(FormatRaise.OFFLOAD);
       long bytes = offload.run(state, plan.get());
       offloadedBytes.addAndGet(bytes);
       outage.reset();

@@ -180,7 +180,8 @@ class GroupApisTest {
   }
 
   @Test
-  void firstClassicGroupRaisesTheDataFormat(@TempDir Path fresh) throws IOException {
+  void firstClassicGroupRaisesTheDataFormat(@TempDir Path fresh) throws Exception {
+    EmbeddedBroker.unpackFixture("v1/clean.tar.gz", fresh);
     try (var other = EmbeddedBroker.start(fresh);
         var client = new KafkaWire(other.port())) {
       client.call(new ListGroupsRequestData(), 5);

@@ -14,12 +14,9 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
-import io.minikafka.log.file.LocalMeta;
-import io.minikafka.log.file.LogFiles;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.result.Result;
@@ -77,13 +74,6 @@ class ShareConsumerTest {
   @AfterEach
   void stop() {
     broker.close();
-  }
-
-  @Test
-  void aShareGroupRaisesTheFormatVersion() throws Exception {
-    assertEquals(
-        FormatVersion.KAFKA_4_GROUPS,
-        LocalMeta.storedFormat(new LocalDisk(), LogFiles.meta(directory)));
   }
 
   @Test

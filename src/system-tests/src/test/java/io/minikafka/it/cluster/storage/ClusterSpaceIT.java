@@ -248,7 +248,6 @@ class ClusterSpaceIT {
     }
   }
 
-  /** Set {@code -Dit.previous.launcher} to the launcher of release 0.3.0. */
   @Test
   @Upgrade
   void nodesThatTheReleaseHasFilledServeAndDeleteAfterAnUpgrade() throws Exception {
