@@ -104,6 +104,13 @@ final class BucketJoin {
           "%s belongs to a single broker or to a cluster with storage nodes; use another prefix, or see docs/operate/convert.md"
               .formatted(bucket));
     }
+    if (ClusterSetup.laterPod(settings).isPresent()) {
+      // A rollout begins with the last pod, so one with a mistyped URL stops here.
+      throw new BucketException(
+          BucketException.Kind.UNAVAILABLE,
+          "%s is empty, and only pod 0 creates a cluster; unless this is a new installation, correct the bucket's URL or endpoint"
+              .formatted(bucket));
+    }
     var _ = BucketElection.createReleased(bucket, ClusterMarker.leaseKey(1));
     return new ClusterMarker(
             State.ACTIVE, 1, settings.clusterId(), 0, settings.cluster().sessionTimeoutMs(), null)

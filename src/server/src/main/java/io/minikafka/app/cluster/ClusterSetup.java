@@ -80,13 +80,17 @@ public final class ClusterSetup {
 
   /** Why this pod must not start: a further single broker would split its clients' records. */
   public static Optional<String> scalingError(BrokerSettings settings) {
-    return settings
-        .statefulsetPod()
-        .filter(pod -> settings.cluster().peers().isEmpty() && pod.matches(".*-[1-9][0-9]*"))
+    return laterPod(settings)
+        .filter(_ -> settings.cluster().peers().isEmpty())
         .map(
             ("the pod %s would keep a separate log behind the same Service. Scale the StatefulSet back to 1, and"
                     + " use cluster mode for more brokers (docs/operate/cluster.md). For independent brokers, clear minikafka.statefulset-pod")
                 ::formatted);
+  }
+
+  /** This pod's name, unless it is the first of its StatefulSet. */
+  static Optional<String> laterPod(BrokerSettings settings) {
+    return settings.statefulsetPod().filter(pod -> pod.matches(".*-[1-9][0-9]*"));
   }
 
   /** Why a broker with this heap cannot be in a cluster on a bucket. */

@@ -1,5 +1,8 @@
 package io.minikafka.it.bucket;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.minikafka.bucket.S3Server;
 import io.minikafka.it.cluster.SharedStorage;
 import io.minikafka.it.cluster.TestCluster;
@@ -61,6 +64,16 @@ class DeploymentIT extends BrokersOnMinio {
   }
 
   @Test
+  void onlyTheFirstPodCreatesACluster() throws Exception {
+    Broker second = new Broker("b", "--cluster", PROD, "MINIKAFKA_STATEFULSET_POD=events-1");
+    await(() -> second.hasPrinted("only pod 0") || second.hasPrinted(" serves: "));
+    assertEquals(503, second.health("ready"));
+
+    new Broker("a", "--cluster", PROD, "MINIKAFKA_STATEFULSET_POD=events-0");
+    await(() -> second.health("ready") == 200);
+  }
+
+  @Test
   void aNewBrokerWithAWrongKeyDoesNotStart() throws Exception {
     new Broker("a", "--bucket", WRONG_KEY).refuses("the secret key is wrong");
   }
@@ -70,9 +83,12 @@ class DeploymentIT extends BrokersOnMinio {
     new Broker("disk", "--bucket", PROD).serves().produce(5).stop();
     new Broker("a", "--cluster", PROD, RESTORE).serves().stop();
 
-    new Broker("disk", "--bucket", PROD, WRONG_KEY).refuses("the secret key is wrong");
-    proxy.delay(Duration.ofMillis(2_500));
-    new Broker("disk", "--bucket", PROD).refuses("belongs to a cluster");
+    Broker denied = new Broker("disk", "--bucket", PROD, WRONG_KEY);
+    assertAll(
+        () -> denied.refuses("the secret key is wrong"),
+        denied::kill,
+        () -> proxy.delay(Duration.ofMillis(2_500)),
+        () -> new Broker("disk", "--bucket", PROD).refuses("belongs to a cluster"));
   }
 
   @Test
