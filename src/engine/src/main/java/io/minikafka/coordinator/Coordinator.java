@@ -208,7 +208,7 @@ public final class Coordinator {
 
   /** {@link Groups#usage}, as {@link #look} sees it. */
   public CompletableFuture<Double> usage() {
-    return look(groups -> groups.usage(around.wallClock().millis()));
+    return look(groups -> groups.usage(around.expiryClock().millis()));
   }
 
   /** How many committed offsets have expired by the wall clock, but not by the expiry clock. */

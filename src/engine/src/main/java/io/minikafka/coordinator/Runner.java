@@ -17,7 +17,6 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -235,9 +234,9 @@ final class Runner implements Mailbox.Handler<Mail> {
 
   private void step(GroupEvent event, long atNanos, Round round) {
     lastMs = Math.max(lastMs, toMs.applyAsLong(atNanos));
-    InstantSource clock =
-        event instanceof GroupEvent.Sweep ? around.expiryClock() : around.wallClock();
-    Step step = groups.on(event, lastMs, clock.millis());
+    long expiryMs = around.expiryClock().millis();
+    long wallMs = event instanceof GroupEvent.Sweep ? expiryMs : around.wallClock().millis();
+    Step step = groups.on(event, lastMs, wallMs, expiryMs);
     keep(step, event.effect() == GroupEvent.Effect.ATOMIC_WRITE, round);
   }
 

@@ -85,10 +85,17 @@ public final class Groups {
    * @param wallMs wall clock, ms since the epoch: for what is written down
    */
   public Step on(GroupEvent event, long nowMs, long wallMs) {
+    return on(event, nowMs, wallMs, wallMs);
+  }
+
+  /**
+   * @param expiryMs the wall clock without the jumps that are on hold; decides what is evicted
+   */
+  public Step on(GroupEvent event, long nowMs, long wallMs, long expiryMs) {
     if (!open) {
       throw new IllegalStateException("the replay is not over");
     }
-    Turn turn = new Turn(table, nowMs, wallMs);
+    Turn turn = new Turn(table, nowMs, wallMs, expiryMs);
     switch (event) {
       case GroupEvent.Kafka(long ticket, String group, var request) ->
           request.handle(turn, ticket, group);

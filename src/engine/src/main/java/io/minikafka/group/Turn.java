@@ -36,10 +36,14 @@ public final class Turn {
   private final List<GroupNews> news = new ArrayList<>();
 
   Turn(GroupTable table, long nowMs, long wallMs) {
+    this(table, nowMs, wallMs, wallMs);
+  }
+
+  Turn(GroupTable table, long nowMs, long wallMs, long expiryMs) {
     this.table = table;
     this.nowMs = nowMs;
     this.wallMs = wallMs;
-    this.capacity = new Capacity(table, wallMs);
+    this.capacity = new Capacity(table, expiryMs);
     this.bytesBefore = table.bytes();
     this.groupsBefore = table.groups.size();
   }

@@ -40,6 +40,20 @@ class GroupMemoryTest {
   }
 
   @Test
+  void aJumpOfTheClockEvictsOffsetsOnlyWhenItsHoldEnds() {
+    for (int i = 0; i < 200; i++) {
+      rig.commit("g" + i, 0, 7);
+    }
+    assertLimitReached(rig.commit("new", 0, 7));
+    rig.wallTime = rig.wallTime.plusSeconds(3_600);
+    assertLimitReached(rig.commit("new", 0, 7));
+
+    rig.expiryTime = rig.wallTime;
+    rig.commit("new", 0, 7);
+    assertEquals(7, rig.committed("new", 0));
+  }
+
+  @Test
   void aSecondMemberIsNotChargedForTheSamePartitions() {
     growTopic(200);
     rig.join("g", "a");

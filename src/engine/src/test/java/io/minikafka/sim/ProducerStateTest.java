@@ -94,6 +94,16 @@ class ProducerStateTest {
   }
 
   @Test
+  void stateOutlivesACrashAndAJumpOfTheClock() {
+    send(7, 0, 0);
+    send(8, 0, IntStream.range(0, 50).toArray());
+    log.crash(true);
+    log.clock.advance(2 * 86_400_000L);
+    log.start();
+    assertEquals("dup:0", send(7, 0, 0));
+  }
+
+  @Test
   void rebuildsACorruptSnapshotFromACompactedLog() throws IOException {
     log = started(FlushPolicy.COMMIT, CleanupPolicy.COMPACT);
     send(7, 0, 0);

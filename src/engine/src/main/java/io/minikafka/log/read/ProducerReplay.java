@@ -32,8 +32,11 @@ public final class ProducerReplay {
   }
 
   private static void replay(OpenLog log, LogState state, LogState.View view, long from) {
-    long expiredMs =
-        log.context().wallClock().millis() - log.context().settings().producerExpirationMs();
+    // The clock may have jumped, and the holds are known only after recovery.
+    long nowMs =
+        Math.clamp(
+            state.content().lastAppendTime(), 0, Math.max(0, log.context().wallClock().millis()));
+    long expiredMs = nowMs - log.context().settings().producerExpirationMs();
     try {
       log.segments().used(view.segment());
       if (view.segment() instanceof SealedSegment sealed && sealed.lastAppendTime() < expiredMs) {

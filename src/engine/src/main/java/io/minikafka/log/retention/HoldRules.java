@@ -28,9 +28,7 @@ final class HoldRules {
     long appendMs = lastAppendMs.orElse(Long.MIN_VALUE);
     // Then a release without holds has written the logs, under settings that it did not store.
     boolean outdated =
-        stored
-            .map(state -> appendMs > state.wallMs() + 2 * HoldState.REFRESH_MS)
-            .orElse(lastAppendMs.isPresent());
+        stored.map(state -> appendMs > state.replacedByMs()).orElse(lastAppendMs.isPresent());
     // Appends just after a jump look the same, so they must not vouch for the clock.
     long lastRunMs =
         stored

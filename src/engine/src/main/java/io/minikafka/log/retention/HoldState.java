@@ -30,6 +30,9 @@ record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<App
   /** The longest time between two writes. */
   static final long REFRESH_MS = 900_000;
 
+  /** The same while a hold counts down. A restart prolongs a hold by at most this. */
+  static final long SAVE_MS = 60_000;
+
   private static final System.Logger LOG = System.getLogger(HoldState.class.getName());
 
   private static final Codec<RetentionLimits> LIMITS =
@@ -73,6 +76,13 @@ record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<App
       throw new MalformedException("unknown cause " + code);
     }
     return Hold.Cause.values()[code];
+  }
+
+  /** By this time, a running broker would have written a newer state. */
+  long replacedByMs() {
+    // A hold of the history stands at its full hour until the bucket responds.
+    boolean countsDown = holds.stream().anyMatch(hold -> hold.cause() != Hold.Cause.HISTORY);
+    return wallMs + 2 * (countsDown ? SAVE_MS : REFRESH_MS);
   }
 
   ByteBuffer encode() {

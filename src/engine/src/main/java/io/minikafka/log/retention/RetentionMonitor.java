@@ -46,9 +46,6 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
   /** During a hold, the free space is checked this often. */
   private static final long DISK_CHECK_MS = 1_000;
 
-  /** A restart prolongs a hold by at most this. */
-  private static final long SAVE_MS = 60_000;
-
   private static final System.Logger LOG = System.getLogger(RetentionMonitor.class.getName());
 
   private final LogContext context;
@@ -219,7 +216,8 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
     return !old.limits().equals(state.limits())
         || old.holds().size() != state.holds().size()
         || old.marks().size() > state.marks().size()
-        || Math.abs(state.wallMs() - old.wallMs()) >= (progressed ? SAVE_MS : HoldState.REFRESH_MS);
+        || Math.abs(state.wallMs() - old.wallMs())
+            >= (progressed ? HoldState.SAVE_MS : HoldState.REFRESH_MS);
   }
 
   @Override

@@ -205,6 +205,19 @@ class RetentionHoldTest {
   }
 
   @Test
+  void anUpgradeAfterAShortRollbackDuringAHoldGetsAFullHour() throws IOException {
+    fill(-1);
+    start(1_000);
+    bench.runMs(58 * MINUTE);
+    startOldRelease(-1);
+    bench.runMs(5 * MINUTE);
+    write100();
+    start(1_000);
+    assertEquals(200, recordsAfter(59 * MINUTE));
+    assertEquals(0, recordsAfter(2 * MINUTE));
+  }
+
+  @Test
   void corruptStateHoldsOnceAndIsReplaced() throws IOException {
     fill(-1);
     disk.damage(FILE, 24, "corrupt".getBytes(UTF_8));
