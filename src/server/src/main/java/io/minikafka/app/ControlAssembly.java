@@ -132,6 +132,7 @@ final class ControlAssembly {
 
   private void watchRetention() {
     RetentionMonitor retention = logs.retention();
+    administration.previews().useHeldDefaults(retention::heldDefaults);
     EngineGauges.registerRetentionHeld(around.registry(), retention::isAlerting);
     PeriodicTask.async(
             threads.timers(),

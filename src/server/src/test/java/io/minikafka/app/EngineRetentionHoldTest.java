@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.minikafka.Caller;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.directory.HeldDeletions;
+import io.minikafka.topic.SettingChange;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ class EngineRetentionHoldTest {
       awaitRetentionPass(broker);
       broker.awaitGauge("minikafka.retention.held", 1);
       assertEquals(200, held(broker).records());
+      assertEquals(List.of("retention.ms"), loweredBy(broker, "retention.ms", "1m"));
+      assertEquals(List.of(), loweredBy(broker, "retention.ms", "-1"));
+      assertEquals(List.of(), loweredBy(broker, "segment.ms", "1h"));
 
       try (Admin admin = broker.admin()) {
         var unlimited =
@@ -77,6 +81,17 @@ class EngineRetentionHoldTest {
       assertEquals(100, held(broker).records());
       await(() -> held(broker).recoveryPoints() > 0);
     }
+  }
+
+  private static List<String> loweredBy(EmbeddedBroker broker, String key, String value) {
+    var topics = broker.controls().topics();
+    var changed =
+        EmbeddedBroker.value(
+            topics
+                .updateConfig(Caller.BROKER, "ledger", List.of(SettingChange.set(key, value)), true)
+                .join());
+    return EmbeddedBroker.value(topics.previews().ofConfigs(changed.entry()).join())
+        .loweredConfigs();
   }
 
   /** A topic's own limit is not held. */

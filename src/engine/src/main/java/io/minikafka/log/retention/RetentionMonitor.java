@@ -334,6 +334,11 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
     return Instant.ofEpochMilli(holds.time().heldMs());
   }
 
+  /** See {@link RetentionHolds#heldDefaults}. */
+  public StoreSettings heldDefaults(StoreSettings defaults) {
+    return holds.heldDefaults(defaults);
+  }
+
   public boolean holdsClock() {
     return !holds.time().jumps().isEmpty();
   }

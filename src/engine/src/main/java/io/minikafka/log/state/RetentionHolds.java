@@ -184,6 +184,13 @@ public final class RetentionHolds {
         .orElseGet(() -> settings.withRetention(-1, -1));
   }
 
+  /** The startup defaults of topics, with the earlier limits that are on hold. */
+  public StoreSettings heldDefaults(StoreSettings defaults) {
+    return defaults.withRetention(
+        higher(earlier(Cause.RETENTION_MS), defaults.retentionMs()),
+        higher(earlier(Cause.RETENTION_BYTES), defaults.retentionBytes()));
+  }
+
   private static long higher(long held, long current) {
     return held < 0 || held >= Hold.UNKNOWN || current < 0 ? -1 : Math.max(held, current);
   }

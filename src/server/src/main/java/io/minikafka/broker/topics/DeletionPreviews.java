@@ -4,7 +4,9 @@ import io.minikafka.broker.data.Locator;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.Retention;
+import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.partition.admin.SegmentDescription;
 import io.minikafka.result.Result;
@@ -19,7 +21,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Counts the records that a validated change would delete. Any thread; the worker reads the logs,
@@ -31,6 +35,7 @@ public final class DeletionPreviews {
   private final Topics topics;
   private final Executor worker;
   private final InstantSource wallClock;
+  private volatile UnaryOperator<StoreSettings> heldDefaults = UnaryOperator.identity();
 
   /**
    * @param records empty if unknown; an upper bound unless {@code exact}
@@ -51,6 +56,11 @@ public final class DeletionPreviews {
     this.topics = topics;
     this.worker = worker;
     this.wallClock = wallClock;
+  }
+
+  /** The function adds the limits that a retention hold keeps to the startup defaults. */
+  public void useHeldDefaults(UnaryOperator<StoreSettings> held) {
+    heldDefaults = held;
   }
 
   public CompletableFuture<Result<Preview>> ofTopic(String name) {
@@ -74,7 +84,13 @@ public final class DeletionPreviews {
         changed.name(),
         topic -> {
           Retention after = Retention.of(topics.settings(changed).store());
-          List<String> lowered = after.loweredConfigs(Retention.of(topic.settings().store()));
+          // A topic's own limit ends its hold, so even one above the default can delete records.
+          List<String> lowered =
+              Stream.concat(
+                      after.loweredConfigs(Retention.of(topic.settings().store())).stream(),
+                      underHold(changed).loweredConfigs(underHold(topic.entry())).stream())
+                  .distinct()
+                  .toList();
           if (lowered.isEmpty()) {
             return count(topic, lowered, _ -> Cutoff.NONE);
           }
@@ -85,6 +101,13 @@ public final class DeletionPreviews {
               lowered,
               one -> compacts ? new Cutoff(Long.MAX_VALUE, false) : beyondLimits(one, after));
         });
+  }
+
+  private Retention underHold(TopicEntry entry) {
+    PartitionSettings startup = topics.startupDefaults();
+    var held =
+        new PartitionSettings(heldDefaults.apply(startup.store()), startup.maxMessageBytes());
+    return Retention.of(entry.own().over(topics.dynamicDefaults().over(held)).store());
   }
 
   private CompletableFuture<Result<Preview>> onWorker(
