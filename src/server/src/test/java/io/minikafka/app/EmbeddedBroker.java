@@ -164,7 +164,9 @@ public final class EmbeddedBroker implements AutoCloseable {
 
   /** Makes the wall clock jump. */
   public void moveClock(long ms) {
-    bench.clockOffsetMs += ms;
+    synchronized (bench) {
+      bench.clockOffsetMs += ms;
+    }
   }
 
   public int port() {

@@ -15,7 +15,6 @@ public record Hold(Cause cause, long value, long sinceMs, long remainingMs) {
   /** The value of a setting under a release that did not store it. Acts as no limit. */
   public static final long UNKNOWN = Long.MAX_VALUE - 1;
 
-  /** The ordinals are stored. */
   public enum Cause {
     CLOCK,
     RETENTION_MS,

@@ -42,14 +42,19 @@ record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<App
           field("retentionBytes", Codecs.I64, RetentionLimits::retentionBytes),
           field("historyMs", Codecs.I64, RetentionLimits::historyMs));
 
+  /** A cause is stored as its index here. */
+  private static final List<Hold.Cause> CAUSES =
+      List.of(
+          Hold.Cause.CLOCK,
+          Hold.Cause.RETENTION_MS,
+          Hold.Cause.RETENTION_BYTES,
+          Hold.Cause.HISTORY);
+
   private static final Codec<Hold> HOLD =
       Messages.of(
           (cause, value, sinceMs, remainingMs) ->
               new Hold(cause(cause), value, sinceMs, remainingMs),
-          field(
-              "cause",
-              Codecs.U8,
-              (Hold hold) -> List.of(Hold.Cause.values()).indexOf(hold.cause())),
+          field("cause", Codecs.U8, (Hold hold) -> CAUSES.indexOf(hold.cause())),
           field("value", Codecs.I64, Hold::value),
           field("sinceMs", Codecs.I64, Hold::sinceMs),
           field("remainingMs", Codecs.I64, Hold::remainingMs));
@@ -72,10 +77,10 @@ record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<App
           field("marks", Codecs.list(MARK), HoldState::marks));
 
   private static Hold.Cause cause(int code) {
-    if (code >= Hold.Cause.values().length) {
+    if (code >= CAUSES.size()) {
       throw new MalformedException("unknown cause " + code);
     }
-    return Hold.Cause.values()[code];
+    return CAUSES.get(code);
   }
 
   /** By this time, a running broker would have written a newer state. */
