@@ -28,7 +28,8 @@ $(RECORDED_BUCKET){{ if hasSuffix "/" .Values.bucket.url }}/{{ end }}
 {{- $kubectl := print "kubectl -n " .Release.Namespace }}
 {{- $mode := include "minikafka.recorded" (list . "mode") -}}
 If that data is no longer needed, run these commands, and install again. A bucket needs an unused prefix.
-  helm -n {{ .Release.Namespace }} uninstall {{ .Release.Name }} --ignore-not-found --cascade=foreground --wait
+  helm -n {{ .Release.Namespace }} uninstall {{ .Release.Name }} --ignore-not-found
+  {{ $kubectl }} delete job,pod -l app.kubernetes.io/instance={{ .Release.Name }} --ignore-not-found
   {{ $kubectl }} delete configmap {{ $name }}-data-mode {{ $name }}-data-bucket
   {{- if eq $mode "single" }}
   {{ $kubectl }} delete pvc data-{{ $name }}-0
