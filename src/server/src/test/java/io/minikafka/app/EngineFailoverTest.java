@@ -119,6 +119,8 @@ class EngineFailoverTest {
                   data,
                   "port",
                   "" + port,
+                  "cluster.peers",
+                  "127.0.0.1",
                   "shutdown.delay-ms",
                   "0",
                   "storage.workers",
