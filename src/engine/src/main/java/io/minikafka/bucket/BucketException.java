@@ -23,14 +23,31 @@ public final class BucketException extends IOException {
   }
 
   private final Kind kind;
+  private final boolean badEndpoint;
 
   public BucketException(Kind kind, String message) {
     this(kind, message, null);
   }
 
   public BucketException(Kind kind, String message, @Nullable Throwable cause) {
+    this(kind, message, cause, false);
+  }
+
+  private BucketException(
+      Kind kind, String message, @Nullable Throwable cause, boolean badEndpoint) {
     super(message, cause);
     this.kind = kind;
+    this.badEndpoint = badEndpoint;
+  }
+
+  /** A refusal that is not from S3, such as a proxy's error page or an expired certificate. */
+  public static BucketException badEndpoint(String message) {
+    return new BucketException(Kind.REFUSED, message, null, true);
+  }
+
+  /** Whether a broker with correct settings and valid keys can get this failure. */
+  public boolean mayBeOutage() {
+    return kind == Kind.UNAVAILABLE || badEndpoint;
   }
 
   public Kind kind() {

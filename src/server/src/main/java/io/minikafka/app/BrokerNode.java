@@ -138,7 +138,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       var member = new ClusterMember(candidate, this::servingState, registry);
       cluster = Optional.of(member);
       member.monitor().register(registry);
-      member.watchBucket(() -> engine.flatMap(Engine::checkBucketAccess));
+      member.watchBucket(
+          () -> engine.flatMap(Engine::checkBucketAccess),
+          () -> engine.ifPresent(Engine::expectFailover));
     }
     Optional<String> bucket = settings.bucket().url();
     var around =

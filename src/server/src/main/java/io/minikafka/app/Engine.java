@@ -633,6 +633,12 @@ final class Engine {
     return bucket == null ? Optional.empty() : bucket.checkAccess();
   }
 
+  void expectFailover() {
+    if (bucket != null) {
+      bucket.expectFailover();
+    }
+  }
+
   /** Present while a broker that requires its bucket's ownership lacks it. */
   Optional<String> whyFenced() {
     return bucket == null || bucket.handover().mayServe()

@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.Caller;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.broker.BucketStatus;
+import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.bucket.MemoryBucket.Fault;
+import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
@@ -38,6 +40,7 @@ class EngineDeploymentTest {
   private static final String STAGING = "deployment.name=staging";
   private static final String NO_VOLUME = "bucket.require-ownership=true";
   private static final String RESTORE = "bucket.restore=true";
+  private static final String ACCEPT_LOSS = "bucket.restore-accept-loss=true";
   private static final String OWNED = "belongs to the deployment 'prod'";
 
   /** Lets a running owner show itself soon. The waiting copy keeps the default. */
@@ -109,6 +112,38 @@ class EngineDeploymentTest {
   }
 
   @Test
+  void aVolumeThatARestoreHasReplacedStartsOnlyIfTheLossIsAccepted() throws Exception {
+    withTopic("a", PROD).stop();
+    start("b", PROD).stop();
+
+    refused("has replaced this data directory", "a", PROD);
+    var old = start("a", PROD, ACCEPT_LOSS).controls().bucket().orElseThrow();
+    assertInstanceOf(Result.Done.class, old.claim(Caller.BROKER, false).join());
+  }
+
+  @Test
+  void aTakeoverDoesNotBringAReplacedVolumeBack() throws Exception {
+    withTopic("a", PROD).stop();
+    start("b", STAGING, takeOver("b", STAGING)).stop();
+
+    refused("has replaced this data directory", "a", PROD, takeOver("a", PROD));
+    assertHasTopic(start("b", STAGING));
+  }
+
+  @Test
+  void aVolumeReturnsFromAMistypedPrefix() throws Exception {
+    withTopic("a", PROD).stop();
+    MemoryBucket right = objects;
+    objects = new MemoryBucket();
+    EmbeddedBroker mistyped = start("a", PROD, BUSY);
+    await(() -> status(mistyped).recoveryPoint().timeMs().isPresent());
+    mistyped.stop();
+
+    objects = right;
+    assertHasTopic(start("a", PROD));
+  }
+
+  @Test
   void aDrillReadsAnotherDeploymentsDataAndCannotClaimIt() throws Exception {
     withTopic("a", PROD).stop();
     new Restore(new LocalDisk(), dir.resolve("drill"))
@@ -145,6 +180,38 @@ class EngineDeploymentTest {
     refused("belongs to a cluster", "a");
     hook = (_, _) -> Fault.UNAVAILABLE;
     refused("was refused at its last start", "a");
+    hook = (_, _) -> Fault.REFUSED;
+    refused("was refused at its last start", "a", ACCEPT_LOSS);
+  }
+
+  @Test
+  void aVolumeServesWhileAProxyRespondsInPlaceOfTheBucket() throws Exception {
+    withTopic("a", PROD).stopWithoutRecoveryPoint();
+    hook =
+        (_, _) -> {
+          throw BucketException.badEndpoint("HTTP 404");
+        };
+
+    refused("the bucket cannot be used", "new", PROD);
+    assertHasTopic(start("a", PROD));
+  }
+
+  @Test
+  void aCurrentVolumeServesIfAFullBucketCannotStoreItsName() throws Exception {
+    withTopic("a").stopWithoutRecoveryPoint();
+    hook = (operation, _) -> operation == Operation.PUT ? Fault.REFUSED : Fault.NONE;
+    assertHasTopic(start("a", PROD));
+
+    hook = (_, _) -> Fault.NONE;
+    await(() -> objects.objects().containsKey("deployment"));
+  }
+
+  @Test
+  void anOperatorCanStartAVolumeThatHasLostAccessToItsBucket() throws Exception {
+    withTopic("a", PROD).stopWithoutRecoveryPoint();
+    hook = (_, _) -> Fault.REFUSED;
+
+    assertHasTopic(start("a", PROD, ACCEPT_LOSS));
   }
 
   @Test
@@ -162,7 +229,7 @@ class EngineDeploymentTest {
     objects = new MemoryBucket();
     refused("lacks this broker's remote segments", "a", PROD);
     assertEquals(Map.of(), objects.objects());
-    start("a", PROD, "bucket.restore-accept-loss=true").stop();
+    start("a", PROD, ACCEPT_LOSS).stop();
     objects = right;
     assertHasTopic(start("a", PROD));
   }
@@ -180,6 +247,10 @@ class EngineDeploymentTest {
 
   private static void assertHasTopic(EmbeddedBroker broker) {
     assertInstanceOf(Result.Done.class, broker.controls().topics().describe("t"));
+  }
+
+  private String takeOver(String directory, String name) {
+    return refused("take-over=", directory, name).replaceFirst(".*set minikafka\\.", "");
   }
 
   private String refused(String reason, String directory, String... settings) {

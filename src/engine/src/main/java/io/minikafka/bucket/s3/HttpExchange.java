@@ -210,7 +210,7 @@ final class HttpExchange implements AutoCloseable {
               "unknown host in %s; check AWS_ENDPOINT_URL and AWS_REGION".formatted(server));
         }
         case CertificateException _ -> {
-          return RequestFailure.refused(
+          return RequestFailure.badEndpoint(
               "the certificate of %s is not trusted (%s); for a private CA, set AWS_CA_BUNDLE"
                   .formatted(server, detail));
         }

@@ -17,15 +17,21 @@ final class RequestFailure extends Exception {
 
   final Kind kind;
   final Retry retry;
+  final boolean badEndpoint;
 
   RequestFailure(Kind kind, Retry retry, String message) {
+    this(kind, retry, message, false);
+  }
+
+  RequestFailure(Kind kind, Retry retry, String message, boolean badEndpoint) {
     super(message, null, false, false);
     this.kind = kind;
     this.retry = retry;
+    this.badEndpoint = badEndpoint;
   }
 
   RequestFailure withMessage(String message) {
-    return new RequestFailure(kind, retry, message);
+    return new RequestFailure(kind, retry, message, badEndpoint);
   }
 
   static RequestFailure unavailable(String message) {
@@ -44,6 +50,10 @@ final class RequestFailure extends Exception {
   static RequestFailure interrupted() {
     Thread.currentThread().interrupt();
     return aborted("interrupted");
+  }
+
+  static RequestFailure badEndpoint(String message) {
+    return new RequestFailure(Kind.REFUSED, Retry.NEVER, message, true);
   }
 
   static RequestFailure refused(String message) {

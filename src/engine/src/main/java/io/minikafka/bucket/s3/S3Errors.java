@@ -45,7 +45,8 @@ record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
     return new RequestFailure(
         Kind.REFUSED,
         status == 400 || status == 401 || status == 403 ? Retry.WITH_NEW_KEYS : Retry.NEVER,
-        "%s (%s)%s".formatted(advice, reported, skew(response.headers())));
+        "%s (%s)%s".formatted(advice, reported, skew(response.headers())),
+        code.isEmpty() && status != 401 && status != 403);
   }
 
   /** S3 responds with 404 to If-Match for an object that does not exist. */
@@ -63,7 +64,7 @@ record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
 
   /** For a successful status from something else, such as the server's web console. */
   RequestFailure notS3() {
-    return RequestFailure.refused(notS3Advice());
+    return RequestFailure.badEndpoint(notS3Advice());
   }
 
   /** S3 passes on the throttling of KMS, with status 400 and several codes. */

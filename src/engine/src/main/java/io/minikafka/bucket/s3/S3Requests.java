@@ -98,10 +98,12 @@ final class S3Requests {
     try {
       return callWithRetries(request, reader);
     } catch (RequestFailure e) {
-      throw new BucketException(
-          e.kind,
+      String message =
           Printable.of(
-              "%s %s: %s".formatted(request.operation(), request.subject(), e.getMessage())));
+              "%s %s: %s".formatted(request.operation(), request.subject(), e.getMessage()));
+      throw e.badEndpoint
+          ? BucketException.badEndpoint(message)
+          : new BucketException(e.kind, message);
     }
   }
 

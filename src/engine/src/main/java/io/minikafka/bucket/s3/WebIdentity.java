@@ -88,7 +88,7 @@ final class WebIdentity {
           Duration.between(
               clock.instant(), OffsetDateTime.parse(response.text(RESULT + "Expiration")));
     } catch (DateTimeParseException e) {
-      throw RequestFailure.refused(
+      throw RequestFailure.badEndpoint(
           endpoint + " did not respond as STS does; check AWS_ENDPOINT_URL_STS");
     }
     return Keys.temporary(

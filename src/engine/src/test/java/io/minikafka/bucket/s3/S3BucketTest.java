@@ -230,6 +230,17 @@ class S3BucketTest {
   }
 
   @Test
+  void aProxysPageMayBeAnOutageButADenialIsNot() {
+    Executable list = () -> bucket.list("", true, null);
+    for (int status : new int[] {200, 404, 403}) {
+      server.script(respond(status, "<html><body>Maintenance</body></html>"));
+      assertEquals(status != 403, assertThrows(BucketException.class, list).mayBeOutage());
+    }
+    server.script(error(400, "ExpiredToken", ""));
+    assertFalse(assertThrows(BucketException.class, list).mayBeOutage());
+  }
+
+  @Test
   void followsAnEmptyTruncatedPageAndDecodesKeys() throws IOException {
     server.script(
         listing(

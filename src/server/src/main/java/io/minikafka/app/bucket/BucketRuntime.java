@@ -98,6 +98,11 @@ public final class BucketRuntime implements AutoCloseable {
     return access.check();
   }
 
+  /** Another broker serves this cluster, so this one may succeed it even with a wrong key. */
+  public void expectFailover() {
+    startup.ifPresent(BucketStartup::expectFailover);
+  }
+
   /**
    * Call before the directory is opened. See {@link EmptyStart}.
    *

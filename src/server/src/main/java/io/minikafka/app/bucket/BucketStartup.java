@@ -50,6 +50,8 @@ final class BucketStartup {
   /** Begun when the process starts, because a failover must not wait for the bucket. */
   private final Optional<CompletableFuture<Boolean>> clusterMayBeRefused;
 
+  private volatile boolean deniedAtStart;
+  private volatile boolean isFailover;
   private volatile boolean aborted;
 
   BucketStartup(BrokerSettings broker, ConditionalBucket bucket, Executor executor) {
@@ -73,8 +75,18 @@ final class BucketStartup {
       return ClusterMarker.read(bucket).filter(ClusterMarker::isLive).isPresent()
           || deployment.check(false) == DeploymentGuard.Access.TAKEOVER;
     } catch (IOException e) {
+      deniedAtStart = isDenial(e);
       return e instanceof ForeignDataException;
     }
+  }
+
+  private static boolean isDenial(IOException failure) {
+    return failure instanceof BucketException e && !e.isMissing() && !e.mayBeOutage();
+  }
+
+  /** See {@link BucketRuntime#expectFailover}. */
+  void expectFailover() {
+    isFailover = true;
   }
 
   /** See {@link BucketRuntime#restoreIfEmpty}. */
@@ -99,7 +111,10 @@ final class BucketStartup {
       try {
         return start.mustRestore();
       } catch (BucketException e) {
-        if (e.kind() != BucketException.Kind.UNAVAILABLE || settings.restore() || aborted) {
+        if (e.kind() != BucketException.Kind.UNAVAILABLE
+            || settings.restore()
+            || aborted
+            || Thread.currentThread().isInterrupted()) {
           throw new IOException(
               "the data directory is empty, and the bucket cannot be used: " + e.getMessage(), e);
         }
@@ -116,14 +131,22 @@ final class BucketStartup {
 
   /** See {@link BucketRuntime#checkPrefix}. */
   PrefixGuard checkPrefix(LogDirectory logs) {
-    var guard = new PrefixGuard(bucket, deployment, logs.meta());
+    var guard =
+        new PrefixGuard(
+            bucket,
+            deployment,
+            logs.meta(),
+            // Without a volume, it stops serving by itself, and an exit would lose records.
+            settings.restoreAcceptLoss() || settings.requireOwnership());
     try {
       if (clusterMayBeRefused.isEmpty()) {
         checkWithRetries(
             guard,
             () ->
                 settings.restoreAcceptLoss() ? Set.of() : logs.remoteSegmentIds().orElse(Set.of()));
-      } else if (guard.wasRefused() || clusterMayBeRefused.get().join()) {
+      } else if (guard.wasRefused()
+          || clusterMayBeRefused.get().join()
+          || (deniedAtStart && !isFailover)) {
         checkWithRetries(guard, Set::of);
       }
     } catch (ForeignDataException e) {
@@ -144,9 +167,7 @@ final class BucketStartup {
         guard.checkAtStartup(segments);
         return;
       } catch (BucketException e) {
-        if (e.kind() != BucketException.Kind.UNAVAILABLE
-            || aborted
-            || System.nanoTime() - deadline > 0) {
+        if (!e.mayBeOutage() || aborted || System.nanoTime() - deadline > 0) {
           throw e;
         }
         LockSupport.parkNanos(MILLISECONDS.toNanos(RETRY_MS));
@@ -155,12 +176,13 @@ final class BucketStartup {
   }
 
   private void startUnchecked(PrefixGuard guard, IOException failure) {
-    // Revoked keys are the usual state of a volume that has been replaced.
-    if (failure instanceof BucketException e && e.kind() == BucketException.Kind.REFUSED) {
+    // Revoked keys are the usual state of a volume that has been replaced. A full bucket refuses
+    // only writes, and still shows whose data is current.
+    if (isDenial(failure) && !settings.restoreAcceptLoss() && !guard.wroteLatestPoint()) {
       throw new StartRefused(
-          "the bucket refuses this broker, which cannot tell whether its data is still current: "
-              + e.getMessage(),
-          e);
+          "the bucket refuses this broker, which cannot tell whether its data is still current: %s. If no other broker has replaced it, minikafka.bucket.restore-accept-loss=true starts it anyway"
+              .formatted(failure.getMessage()),
+          failure);
     }
     if (guard.wasRefused()) {
       throw new StartRefused(

@@ -44,17 +44,26 @@ final class PrefixGuard {
   private final Prefix prefix;
   private final DeploymentGuard deployment;
   private final MetaStore meta;
+  private final boolean mayRunReplaced;
 
   /** Null until a check has succeeded. */
   private volatile BucketBackup.@Nullable State checkedState;
 
   private volatile long checkedNanos;
 
-  PrefixGuard(ConditionalBucket bucket, DeploymentGuard deployment, MetaStore meta) {
+  /**
+   * @param mayRunReplaced whether the broker may run after a restore has replaced its data
+   */
+  PrefixGuard(
+      ConditionalBucket bucket,
+      DeploymentGuard deployment,
+      MetaStore meta,
+      boolean mayRunReplaced) {
     this.bucket = bucket;
     this.prefix = new Prefix(bucket);
     this.deployment = deployment;
     this.meta = meta;
+    this.mayRunReplaced = mayRunReplaced;
   }
 
   /**
@@ -116,6 +125,9 @@ final class PrefixGuard {
             "%s has newer data than this broker; restore it into an empty data directory, as in docs/operate/convert.md"
                 .formatted(bucket));
       }
+      if (access != Access.UNNAMED && !heads.isEmpty()) {
+        requireNotReplaced(heads.getLast());
+      }
       if (!hasData) {
         requireAny(segments.get());
       }
@@ -126,6 +138,23 @@ final class PrefixGuard {
     storeRefused(false);
     checkedNanos = System.nanoTime();
     checkedState = state;
+  }
+
+  private void requireNotReplaced(OwnerKey head) throws IOException {
+    if (!mayRunReplaced && new Ownership(prefix, meta).wasReplacedBy(head)) {
+      throw new ForeignDataException(
+          "a restore or claim of %s has replaced this data directory; start with an empty one. To read this one's records or to claim the prefix for it, start once with minikafka.bucket.restore-accept-loss=true"
+              .formatted(bucket));
+    }
+  }
+
+  /** False also if the bucket cannot be listed. */
+  boolean wroteLatestPoint() {
+    try {
+      return owns(prefix.heads());
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private boolean owns(List<OwnerKey> heads) throws IOException {

@@ -104,6 +104,7 @@ public final class ClusterMember {
   private volatile Optional<String> failure = Optional.empty();
   private volatile Optional<String> settingsConflict = Optional.empty();
   private volatile Supplier<Optional<String>> bucketRefusal = Optional::empty;
+  private volatile Runnable onLeaderSeen = () -> {};
 
   /** Why the last takeover failed, until a broker serves. The retries would otherwise hide it. */
   private volatile String takeoverFailure = "";
@@ -172,8 +173,11 @@ public final class ClusterMember {
   /**
    * The status does not count a standby that the bucket refuses. It stays ready and can still lead,
    * because a leader without a bucket is better than none.
+   *
+   * @param onLeaderSeen runs repeatedly while this standby sees a broker serve
    */
-  public void watchBucket(Supplier<Optional<String>> refusal) {
+  public void watchBucket(Supplier<Optional<String>> refusal, Runnable onLeaderSeen) {
+    this.onLeaderSeen = onLeaderSeen;
     bucketRefusal = refusal;
   }
 
@@ -288,6 +292,9 @@ public final class ClusterMember {
       Consumer<String> standsBy) {
     while (!takenOver.isDone()) {
       try {
+        if (monitor.seesLeader()) {
+          onLeaderSeen.run();
+        }
         boolean reachedEnd = opened.catchUp();
         replay.performed();
         if (!reachedEnd) {

@@ -28,8 +28,8 @@ public interface BucketSettings {
   boolean restore();
 
   /**
-   * Start although the recovery point to restore lacks records, or the prefix lacks this broker's
-   * remote segments. Set it for one start only.
+   * Start although the recovery point to restore lacks records, or the bucket does not confirm that
+   * this broker's data is complete and current. Set it for one start only.
    */
   @Local
   @WithDefault("false")

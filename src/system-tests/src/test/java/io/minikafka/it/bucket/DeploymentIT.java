@@ -60,7 +60,9 @@ class DeploymentIT extends BrokersOnMinio {
     new Broker("b", "--bucket", STAGING, takeOver(new Broker("b", "--bucket", STAGING)))
         .serves()
         .hasAllRecords();
-    prod.exits(TAKEN);
+    // It may notice the restore before the new name is stored.
+    prod.exits(URL);
+    new Broker("a", "--bucket", PROD).refuses(TAKEN);
   }
 
   @Test

@@ -52,6 +52,12 @@ public final class Ownership {
     return load().keys.contains(head);
   }
 
+  /** Whether this directory was an owner before the restore or claim that led to this head. */
+  public boolean wasReplacedBy(OwnerKey head) throws IOException {
+    List<OwnerKey> keys = load().keys;
+    return !keys.isEmpty() && keys.getLast().generation() < head.generation();
+  }
+
   /**
    * Writes the owner's next head.
    *
