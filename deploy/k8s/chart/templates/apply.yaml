@@ -17,6 +17,10 @@ exit 1
 {{- with .Values.apply.file }}
 {{- $name := print (include "minikafka.name" $) "-apply" }}
 {{- $flags := $.Values.apply.flags | default list }}
+{{- $safeFlags := without $flags "--allow-data-loss" "--allow-data-loss=true" }}
+{{- if and (kindIs "map" .) (ne (len $flags) (len $safeFlags)) }}
+{{- fail "with --allow-data-loss, write apply.file as text (file: |). Helm hides a repeated key in a map, and the Job would delete what the first one declared" }}
+{{- end }}
 {{- $mounts := list (dict "name" "apply" "path" "/apply" "source" (dict "configMap" (dict "name" $name))) }}
 {{- range $index, $secret := uniq $.Values.apply.secrets }}
 {{- $source := dict "secret" (dict "secretName" $secret "defaultMode" 0440) }}
@@ -69,7 +73,7 @@ spec:
 {{- $_ = set $pod "script" (include "minikafka.applyAfterRollbackScript" $) }}
 {{- $_ = set $pod "env" (dict "SKIP_COMMAND" (printf "helm -n %s rollback %s %d --no-hooks" $.Release.Namespace $.Release.Name $.Release.Revision)) }}
 {{- /* The consent was for the data of that time, not for what later revisions have added. */}}
-{{- $_ = set $pod "args" (without $flags "--allow-data-loss" "--allow-data-loss=true") }}
+{{- $_ = set $pod "args" $safeFlags }}
 ---
 apiVersion: batch/v1
 kind: Job

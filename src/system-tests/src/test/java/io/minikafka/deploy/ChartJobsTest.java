@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChartJobsTest {
   private static final String FILE = "apply.file.topics[0].name=a";
   private static final String OTHER_FILE = FILE + ",apply.file.topics[1].name=b";
+  private static final String TEXT_FILE = "apply.file=topics: [name: a]";
   private static final String ECHO = "echo \"$@\"";
 
   @TempDir Path dir;
@@ -33,7 +34,7 @@ class ChartJobsTest {
 
   @Test
   void aRetryingJobNeverUsesItsFlagsOnAnotherFile() throws Exception {
-    var first = Chart.offline(dir).render(FILE + ",apply.flags={--allow-data-loss}");
+    var first = Chart.offline(dir).render(TEXT_FILE + ",apply.flags={--allow-data-loss}");
     Workload current = Workload.of(job(first), first);
     Path mounted = Files.writeString(dir.resolve("minikafka.checksum"), "outdated");
     assertEquals(new Tools.Result(1, "", ""), current.run(dir, ECHO));
@@ -42,6 +43,13 @@ class ChartJobsTest {
     assertEquals(
         new Tools.Result(0, "A later change has replaced this Job.\n", ""),
         Workload.of(job(first), Chart.offline(dir).render(OTHER_FILE)).run(dir, ECHO));
+  }
+
+  @Test
+  void aFileThatHelmHasParsedCannotDeleteData() throws Exception {
+    for (String flags : List.of("--prune,--allow-data-loss", "--allow-data-loss=true")) {
+      Chart.offline(dir).assertRefuses(FILE + ",apply.flags={" + flags + "}", "file: |");
+    }
   }
 
   @Test
@@ -54,7 +62,7 @@ class ChartJobsTest {
   @Test
   void aRollbackAppliesTheEarlierFileButDeletesNoData() throws Exception {
     var live =
-        Chart.seeing(Map.of(), dir).render(FILE + ",apply.flags={--allow-data-loss,--prune}");
+        Chart.seeing(Map.of(), dir).render(TEXT_FILE + ",apply.flags={--allow-data-loss,--prune}");
     JsonNode job = live.get("Job/minikafka-rollback-apply");
     assertEquals("post-rollback", job.findPath("helm.sh/hook").asText());
     Tools.Result result = Workload.of(job, live).run(dir, ECHO);

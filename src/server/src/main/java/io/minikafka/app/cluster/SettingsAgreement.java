@@ -57,7 +57,9 @@ final class SettingsAgreement {
     }
     String differences = differences(stored);
     if (!differences.isEmpty() && !differences.equals(loggedDifferences)) {
-      LOG.log(Level.INFO, "This broker's settings are not in effect: " + differences);
+      LOG.log(
+          Level.INFO,
+          "This broker's settings are not in effect until every broker has them: " + differences);
     }
     loggedDifferences = differences;
     return rules
