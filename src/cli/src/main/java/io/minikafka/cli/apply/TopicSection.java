@@ -143,10 +143,19 @@ final class TopicSection implements Section {
               "topic",
               topic.name,
               before.changesTo(after),
-              DataLoss.between(before, after),
+              dataLoss(before, after, request.build()),
               update::send,
               Optional.of(() -> RecordLoss.of(admin, request.build()))));
     }
+  }
+
+  /** The configs do not show the higher limits of a retention hold; only the broker knows them. */
+  private List<String> dataLoss(
+      Configs before, Configs after, TopicServiceUpdateConfigRequest request) throws IOException {
+    List<String> lowered = DataLoss.between(before, after);
+    return lowered.isEmpty() && RecordLoss.of(admin, request).isReported()
+        ? List.of("the new limit deletes records that are on hold")
+        : lowered;
   }
 
   private void addPartitions(Plan plan, Topic topic, int count) throws IOException {

@@ -91,6 +91,11 @@ public final class RecordLoss {
         || preview.filter(one -> one.hasRecordCount() && one.getRecordCount() == 0).isPresent();
   }
 
+  /** Whether the broker has reported that existing records can be deleted. */
+  public boolean isReported() {
+    return preview.isPresent() && !isZero();
+  }
+
   /** Prints indented lines, to follow the line that names the change. */
   public void print(PrintWriter out) {
     if (!isPossible()) {
