@@ -17,15 +17,12 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
-import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -46,11 +43,8 @@ final class BucketStartup {
   private final ConditionalBucket bucket;
   private final DeploymentGuard deployment;
   private final Executor executor;
+  private final boolean isCluster;
 
-  /** Begun when the process starts, because a failover must not wait for the bucket. */
-  private final Optional<CompletableFuture<Boolean>> clusterMayBeRefused;
-
-  private volatile boolean deniedAtStart;
   private volatile boolean isFailover;
   private volatile boolean aborted;
 
@@ -60,24 +54,7 @@ final class BucketStartup {
     this.executor = executor;
     this.deployment =
         new DeploymentGuard(DeploymentConfig.of(broker), new BucketOwnerStore(bucket));
-    this.clusterMayBeRefused =
-        broker
-            .cluster()
-            .peers()
-            .map(
-                _ ->
-                    CompletableFuture.supplyAsync(this::looksTaken, executor)
-                        .completeOnTimeout(false, OUTAGE_MS, MILLISECONDS));
-  }
-
-  private boolean looksTaken() {
-    try {
-      return ClusterMarker.read(bucket).filter(ClusterMarker::isLive).isPresent()
-          || deployment.check(false) == DeploymentGuard.Access.TAKEOVER;
-    } catch (IOException e) {
-      deniedAtStart = isDenial(e);
-      return e instanceof ForeignDataException;
-    }
+    this.isCluster = broker.cluster().peers().isPresent();
   }
 
   private static boolean isDenial(IOException failure) {
@@ -139,14 +116,13 @@ final class BucketStartup {
             // Without a volume, it stops serving by itself, and an exit would lose records.
             settings.restoreAcceptLoss() || settings.requireOwnership());
     try {
-      if (clusterMayBeRefused.isEmpty()) {
+      if (!isCluster) {
         checkWithRetries(
             guard,
             () ->
                 settings.restoreAcceptLoss() ? Set.of() : logs.remoteSegmentIds().orElse(Set.of()));
-      } else if (guard.wasRefused()
-          || clusterMayBeRefused.get().join()
-          || (deniedAtStart && !isFailover)) {
+      } else if (!isFailover || guard.wasRefused()) {
+        // A failover must not wait for the bucket, and its predecessor has run this check.
         checkWithRetries(guard, Set::of);
       }
     } catch (ForeignDataException e) {

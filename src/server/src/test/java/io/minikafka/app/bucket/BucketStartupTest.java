@@ -60,6 +60,21 @@ class BucketStartupTest {
     }
   }
 
+  @Test
+  void aReplacedClusterIsRefusedBeforeItServes() throws Exception {
+    try (var logs = new LogBench(dir)) {
+      var id = new UUID(1, 2);
+      var head = new Head(id, 0, false, 1_000, PointHistory.of(id, 0));
+      new Ownership(new Prefix(bucket), logs.directory.meta()).advance(Optional.empty(), head);
+      var _ = startup("deployment.name", "prod").checkPrefix(logs.directory);
+      bucket.put(new OwnerKey(1, 0, id, 0).toString(), new byte[1]);
+
+      BucketStartup cluster = startup("deployment.name", "prod", "cluster.peers", "127.0.0.1");
+      var refused = assertThrows(StartRefused.class, () -> cluster.checkPrefix(logs.directory));
+      assertTrue(refused.getMessage().contains("has replaced"), refused::getMessage);
+    }
+  }
+
   private BucketStartup startup(String... settings) {
     return new BucketStartup(TestSettings.of(dir, settings), bucket, Runnable::run);
   }
