@@ -41,7 +41,7 @@ public record Deployment(
     return !name.isEmpty();
   }
 
-  boolean mayReplace(OwnerRecord owner) {
+  public boolean mayReplace(OwnerRecord owner) {
     return Arrays.stream(takeOver.split(",")).map(String::strip).anyMatch(owner.id()::equals);
   }
 

@@ -33,7 +33,7 @@ public record OwnerRecord(
   }
 
   /** The value of the setting that takes over from this owner. */
-  String id() {
+  public String id() {
     return (name.isEmpty() ? "_unnamed" : name) + "@" + token;
   }
 

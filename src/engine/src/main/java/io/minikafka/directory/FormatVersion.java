@@ -35,7 +35,7 @@ public final class FormatVersion {
    */
   public static final int BASELINE = KAFKA_4_GROUPS;
 
-  /** What an operator is told about a bucket below {@link #HISTORY}. */
+  /** The message for a bucket below {@link #HISTORY}. */
   public static final String NO_HISTORY =
       "the bucket keeps only the latest recovery point until you run 'minikafka upgrade finalize'";
 

@@ -14,15 +14,20 @@ import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.deployment.Deployment;
+import io.minikafka.deployment.ForeignDataException;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
+import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.result.Result;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -96,6 +101,28 @@ class EngineDeploymentTest {
   void aCopyWithTheSameNameDoesNotReplaceARunningBroker() throws Exception {
     withTopic("a", PROD, BUSY);
     refused("another broker is running", "copy", PROD);
+  }
+
+  @Test
+  void theRestoreCommandDoesNotReplaceARunningOwner() throws Exception {
+    EmbeddedBroker owner = withTopic("a", PROD, BUSY);
+    for (String name : List.of("prod", "")) {
+      var refused = assertThrows(ForeignDataException.class, () -> restoreAs(name, "b"));
+      assertTrue(refused.getMessage().contains("still running"), refused::getMessage);
+    }
+
+    owner.stop();
+    restoreAs("", "b");
+    assertHasTopic(start("b", PROD));
+  }
+
+  private void restoreAs(String name, String directory) throws IOException {
+    var source =
+        (RestoreSource) new BucketRestore(objects, Runnable::run, System::nanoTime).open(true);
+    source.runAs(
+        new Deployment(name, Optional.empty(), "", source.location(), false),
+        _ -> {},
+        () -> new Restore(new LocalDisk(), dir.resolve(directory)).run(source));
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.minikafka.app.bucket;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.BucketSettings;
 import io.minikafka.app.settings.DeploymentConfig;
@@ -10,15 +8,13 @@ import io.minikafka.deployment.BucketOwnerStore;
 import io.minikafka.deployment.DeploymentGuard;
 import io.minikafka.deployment.DeploymentGuard.Access;
 import io.minikafka.deployment.ForeignDataException;
-import io.minikafka.log.recoverypoint.CleanStop;
+import io.minikafka.log.recoverypoint.restore.OwnerActivity;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
-import io.minikafka.log.recoverypoint.store.Head;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.remote.RemoteSegment;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Decides whether a broker without data starts a new log, restores, or is refused. It does not
@@ -26,7 +22,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class EmptyStart {
   private static final System.Logger LOG = System.getLogger(EmptyStart.class.getName());
-  private static final long POLL_MS = 1_000;
 
   /** The longest time between the stop of a pod without a volume and the start of its upgrade. */
   private static final long REPLACEMENT_MS = 3_600_000;
@@ -118,30 +113,11 @@ public final class EmptyStart {
     requireIdle();
   }
 
-  /**
-   * A running owner writes a head in each interval, and a copy of its settings has its interval.
-   */
+  /** A copy of the owner's settings has the owner's interval. */
   private void requireIdle() throws IOException {
-    var first = prefix.currentHead();
-    if (first.isEmpty() || CleanStop.hasStopped(bucket, false)) {
-      return;
-    }
-    Head head = first.get().getValue();
-    long limitMs = settings.recoveryPointIntervalMs() * 5 / 4;
-    long waitMs =
-        head.released()
-            ? limitMs
-            : Math.clamp(head.timeMs() + limitMs - clock.millis(), 0, limitMs);
-    LOG.log(
-        Level.INFO,
-        "Waiting up to {0} s to see whether a broker still writes to {1}",
-        waitMs / 1_000,
-        bucket);
-    for (; waitMs > 0; waitMs -= POLL_MS) {
-      LockSupport.parkNanos(MILLISECONDS.toNanos(Math.min(waitMs, POLL_MS)));
-      if (prefix.heads().stream().anyMatch(key -> key.compareTo(first.get().getKey()) > 0)) {
-        throw deployment.refuseAsCopy("another broker is running on it");
-      }
+    if (OwnerActivity.isRunning(
+        prefix, settings.recoveryPointIntervalMs(), clock, line -> LOG.log(Level.INFO, line))) {
+      throw deployment.refuseAsCopy("another broker is running on it");
     }
   }
 }

@@ -3,11 +3,15 @@ package io.minikafka.log.recoverypoint.restore;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.deployment.BucketOwnerStore;
 import io.minikafka.deployment.Deployment;
+import io.minikafka.deployment.DeploymentGuard;
+import io.minikafka.deployment.ForeignDataException;
+import io.minikafka.deployment.OwnerRecord;
 import io.minikafka.deployment.RestoreAccess;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.ExtractedFiles;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.CleanStop;
+import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.Head;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.log.recoverypoint.store.OwnerKey;
@@ -18,6 +22,7 @@ import io.minikafka.log.recoverypoint.store.StoredPoints;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,9 +80,35 @@ public final class RestoreSource implements Restore.Source {
   public void runAs(Deployment self, Consumer<String> warnings, RestoreAccess.Action restore)
       throws IOException {
     if (options.claim() && prefix.bucket() instanceof ConditionalBucket bucket) {
-      RestoreAccess.run(self, new BucketOwnerStore(bucket), warnings, restore);
+      var store = new BucketOwnerStore(bucket);
+      RestoreAccess.run(
+          self,
+          store,
+          warnings,
+          () -> {
+            requireStopped(bucket, new DeploymentGuard(self, store).read(), self, warnings);
+            restore.run();
+          });
     } else {
       restore.run();
+    }
+  }
+
+  /**
+   * A running owner would acknowledge records that the restored data lacks. Data without a name is
+   * restored as in earlier releases, and {@link ClusterRetirement} checks a cluster on the bucket.
+   */
+  private void requireStopped(
+      ConditionalBucket bucket, OwnerRecord owner, Deployment self, Consumer<String> progress)
+      throws IOException {
+    if (!owner.name().isEmpty()
+        && !self.mayReplace(owner)
+        && ClusterMarker.read(bucket).filter(ClusterMarker::isLive).isEmpty()
+        && OwnerActivity.isRunning(
+            prefix, OwnerActivity.DEFAULT_INTERVAL_MS, InstantSource.system(), progress)) {
+      throw new ForeignDataException(
+          "the deployment '%s' is still running on %s; stop it, or add --no-claim for a drill. If you cannot reach it, set MINIKAFKA_DEPLOYMENT_TAKE_OVER=%s"
+              .formatted(owner.name(), bucket, owner.id()));
     }
   }
 
