@@ -90,6 +90,54 @@ class ConsumerProtocolTest {
   }
 
   @Test
+  void membersThatReportOnlyChangesConvergeAfterLostResponses() {
+    for (int seed = 0; seed < 200; seed++) {
+      var random = new Random(seed);
+      driver = new ClassicDriver();
+      resize(12);
+      var clients = List.of(new Client(""), new Client(""), new Client(""), new Client(""));
+      clients.forEach(client -> client.sendsOnlyChanges = true);
+      for (int step = 0; step < 60; step++) {
+        Client client = clients.get(random.nextInt(clients.size()));
+        switch (random.nextInt(12)) {
+          case 0 -> client.close();
+          case 1, 2, 3, 4 -> client.send(client.epoch); // The response is lost.
+          case 5, 6, 7 -> client.release();
+          default -> client.heartbeat();
+        }
+        consumed(clients, seed);
+      }
+      for (int round = 0; round < 8; round++) {
+        clients.forEach(Client::heartbeat);
+        clients.forEach(Client::release);
+      }
+      assertEquals(
+          List.of(3, 3, 3, 3),
+          clients.stream().map(client -> client.owned.size()).toList(),
+          "seed " + seed);
+    }
+  }
+
+  @Test
+  void memberThatNeverAcknowledgesIsRemoved() {
+    resize(1);
+    var stuck = new Client("");
+    stuck.sendsOnlyChanges = true;
+    stuck.rebalanceMs = REBALANCE_MS;
+    stuck.heartbeat();
+    stuck.heartbeat();
+    resize(2);
+    stuck.send(stuck.epoch);
+    var next = new Client("");
+    for (int ms = 0; ms <= 10_000 + REBALANCE_MS; ms += 500) {
+      next.heartbeat();
+      stuck.send(stuck.epoch);
+      advance(500);
+    }
+    assertEquals(2, next.owned.size());
+  }
+
+  @Test
   void memberThatDoesNotReleaseIsRemoved() {
     resize(2);
     var slow = new Client("");
@@ -194,6 +242,11 @@ class ConsumerProtocolTest {
     long sessionEndMs;
     boolean confirmEarly;
 
+    /** Like librdkafka, which does not send a full request after a timeout. */
+    boolean sendsOnlyChanges;
+
+    boolean owesAcknowledgement;
+
     Client(String instance) {
       this.instance = instance;
     }
@@ -201,16 +254,28 @@ class ConsumerProtocolTest {
     ConsumerResponse send(int sentEpoch) {
       var sender = new ConsumerMember.Client(id, instance, "", "c", "h", SESSION_MS, rebalanceMs);
       var request =
-          new ConsumerHeartbeat(
-              sender, sentEpoch, null, regex, assignor, confirmEarly ? assigned : owned, _ -> true);
+          new ConsumerHeartbeat(sender, sentEpoch, null, regex, assignor, reported(), _ -> true);
       var result = driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", request)).resultNow();
       return (ConsumerResponse) result;
     }
 
+    private Set<PartitionId> reported() {
+      if (sendsOnlyChanges && epoch > 0 && !(owesAcknowledgement && owned.equals(assigned))) {
+        return null;
+      }
+      return confirmEarly ? assigned : owned;
+    }
+
     void heartbeat() {
       if (send(epoch) instanceof ConsumerResponse.Accepted accepted) {
+        var received =
+            sendsOnlyChanges
+                ? accepted.assignment().orElse(assigned)
+                : accepted.assignment().orElseThrow();
+        owesAcknowledgement =
+            !received.equals(assigned) || (owesAcknowledgement && reported() == null);
         epoch = accepted.epoch();
-        assigned = accepted.assignment().orElseThrow();
+        assigned = received;
         owned.addAll(assigned);
         sessionEndMs = nowMs + SESSION_MS;
       } else {

@@ -204,6 +204,16 @@ class ShareGroupTest {
   }
 
   @Test
+  void theAssignmentAfterARestartSurvivesALostResponse() {
+    int epoch = ((ShareResponse.Accepted) driver.heartbeat("a", 0)).epoch();
+    driver.partitions = 2;
+    driver.restart();
+    var lost = (ShareResponse.Accepted) driver.heartbeat("a", epoch);
+    assertEquals(List.of("t"), lost.topics().orElseThrow());
+    assertEquals(lost, driver.heartbeat("a", epoch));
+  }
+
+  @Test
   void aGroupThatAResetCreatedBecomesAShareGroupAndStaysOne() {
     driver.append(10);
     reset(7, false);

@@ -27,6 +27,15 @@ final class ConsumerMembership {
     long revokeByMs = Long.MAX_VALUE;
     long matchRegexAtMs = Long.MIN_VALUE;
 
+    /** Whether the member has reported its current assignment. Until then, responses repeat it. */
+    boolean acknowledged;
+
+    /** How many partitions the member last reported; -1 if it has not reported since a restart. */
+    int reportedPartitions = -1;
+
+    /** Until when a revocation waits for the member to acknowledge its assignment. */
+    long postponeUntilMs = Long.MAX_VALUE;
+
     /** When a classic member must have sent the JoinGroup or SyncGroup that it owes. */
     long rejoinByMs = Long.MAX_VALUE;
 

@@ -3,6 +3,7 @@ package io.minikafka.group.consumer;
 import com.google.re2j.PatternSyntaxException;
 import io.minikafka.PartitionId;
 import io.minikafka.group.consumer.ConsumerMember.Client;
+import io.minikafka.group.consumer.ConsumerMembership.Session;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class HeartbeatRules {
   /** For a member that waits for partitions, which nobody consumes until its next heartbeat. */
   private static final int WAITING_INTERVAL_MS = 500;
+
+  /** See {@link #postponesRevocation}. */
+  private static final int MAX_POSTPONEMENT_MS = 10_000;
 
   /** How soon a changed ACL affects a regex subscription. */
   private static final int REGEX_REFRESH_MS = 60_000;
@@ -58,12 +62,12 @@ final class HeartbeatRules {
     return update(known, known);
   }
 
+  /** A member enters an epoch only after it has released its partitions, so null is safe. */
   private boolean missedResponse(ConsumerMember member) {
     Set<PartitionId> owned = request.owned();
     return !member.isAway()
         && request.epoch() == member.previousEpoch()
-        && owned != null
-        && member.assigned().keySet().containsAll(owned);
+        && (owned == null || member.owned().keySet().containsAll(owned));
   }
 
   private ConsumerResponse join(@Nullable ConsumerMember known) {
@@ -171,15 +175,47 @@ final class HeartbeatRules {
   }
 
   private ConsumerResponse advance(ConsumerMember member) {
-    ConsumerMember next = new Reconciliation(group, request.owned()).advance(context, member);
+    Session session = group.session(member);
+    Set<PartitionId> owned = request.owned();
+    ConsumerMember next = member;
+    if (owned == null && postponesRevocation(member, session)) {
+      group.renew(member, context.nowMs());
+    } else {
+      next = new Reconciliation(group, owned).advance(context, member);
+    }
+    boolean changed = !next.assigned().equals(member.assigned());
+    if (owned != null) {
+      session.reportedPartitions = owned.size();
+      session.postponeUntilMs = Long.MAX_VALUE;
+      session.acknowledged = owned.equals(next.assigned().keySet());
+    } else if (changed) {
+      session.acknowledged = false;
+    }
     int intervalMs = context.config().consumerHeartbeatMs();
+    // librdkafka drops a response that takes longer than the interval, and gives no sign of that.
     boolean send =
-        request.isFull()
-            || request.epoch() != member.epoch()
-            || !next.assigned().equals(member.assigned());
+        changed || !session.acknowledged || request.isFull() || request.epoch() != member.epoch();
     return new ConsumerResponse.Accepted(
         next.epoch(),
         group.hasReachedTarget(next) ? intervalMs : Math.min(intervalMs, WAITING_INTERVAL_MS),
         send ? Optional.of(next.assigned().keySet()) : Optional.empty());
+  }
+
+  /**
+   * Whether to repeat an unacknowledged assignment before revoking what it added. A member that
+   * missed it would see no change in the revocation, and would never confirm the release.
+   */
+  private boolean postponesRevocation(ConsumerMember member, Session session) {
+    if (session.acknowledged || !member.revoking().isEmpty()) {
+      return false;
+    }
+    context.rebalance();
+    long kept = group.target(member).stream().filter(member.assigned()::containsKey).count();
+    if (kept == member.assigned().size() || kept != session.reportedPartitions) {
+      return false;
+    }
+    session.postponeUntilMs =
+        Math.min(session.postponeUntilMs, context.nowMs() + MAX_POSTPONEMENT_MS);
+    return context.nowMs() < session.postponeUntilMs;
   }
 }

@@ -102,8 +102,12 @@ final class HeartbeatRules {
       group.nextEpoch(turn, member.id() + " changed its subscription");
     }
     group.renew(member.id(), turn.nowMs);
-    boolean replayed = group.replayed.remove(member.id());
-    boolean send = replayed || topics != null || request.epoch() != group.epoch();
+    // If the response is lost, the repeated request meets the same condition.
+    boolean requested = topics != null || request.epoch() != group.epoch();
+    if (requested) {
+      group.replayed.remove(member.id());
+    }
+    boolean send = requested || group.replayed.contains(member.id());
     return new ShareResponse.Accepted(
         group.epoch(),
         table.config(name).shareHeartbeatMs(),

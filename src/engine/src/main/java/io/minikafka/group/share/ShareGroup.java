@@ -38,8 +38,8 @@ final class ShareGroup extends Group {
   final SequencedSet<PartitionId> changed = new LinkedHashSet<>();
 
   /**
-   * The members that have sent no heartbeat since the log was replayed. Topics may have changed
-   * before that without a new epoch, so their assignment is sent again.
+   * The members that have not requested their assignment since the log was replayed. Topics may
+   * have changed before that without a new epoch, so every response repeats it.
    */
   final Set<String> replayed = new HashSet<>();
 

@@ -63,6 +63,27 @@ abstract class ConsumerProtocolScenarios extends Scenarios {
     b.await(2);
   }
 
+  /** After a timeout, librdkafka repeats its request, which names only what has changed. */
+  @Test
+  void lostResponsesAreRepeated() throws Exception {
+    createTopic(2);
+    var a = new Member(join("a")).await(2);
+    var b = new Member(join("b"));
+    a.await(1);
+    b.poll();
+    int before = a.epoch;
+    a.poll();
+    expect(differs(Errors.FENCED_MEMBER_EPOCH, Errors.NONE), beat("a", before));
+
+    var plain = beat("b", b.epoch);
+    var lost = expect(Errors.NONE, plain).assignment();
+    assertEquals(1, lost.topicPartitions().size());
+    assertEquals(differs(null, lost), expect(Errors.NONE, plain).assignment());
+    b.send(join("b").setMemberEpoch(b.epoch));
+    assertEquals(1, b.poll().size());
+    assertNull(expect(Errors.NONE, plain).assignment());
+  }
+
   @Test
   void invalidHeartbeatsAreRejected() throws Exception {
     for (var request :
