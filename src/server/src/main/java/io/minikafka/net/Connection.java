@@ -85,6 +85,9 @@ final class Connection extends ChannelInboundHandlerAdapter
   private long seenFailedSpills;
   private boolean awaitingHeap;
 
+  /** Stays reserved for the results of a split request's earlier parts, until its last part. */
+  private long partsHeapBytes;
+
   /** Of the last request; −1 before the first. */
   private int version = -1;
 
@@ -251,9 +254,9 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    Request request =
-        new Request(this, (ByteBuf) message, room.handOver(), decoder.oversizedBytes());
-    if (request.oversizedBytes() > 0) {
+    OversizedFrame oversized = decoder.oversized();
+    Request request = new Request(this, (ByteBuf) message, room.handOver(), oversized);
+    if (oversized != null && oversized.hasDiscarded()) {
       logOversized(request.oversizedBytes());
     }
     inFlightBytes += request.bytes;
@@ -325,7 +328,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   public boolean takesNone() {
     return stopping
         || awaitingHeap
-        || !slowedBy.isEmpty()
+        // A client that timed out during the pause would repeat the parts that are already stored.
+        || (!slowedBy.isEmpty() && !decoder.awaitsPart())
         || answers.isBlocked()
         || largeResponses >= MAX_LARGE_RESPONSES;
   }
@@ -348,7 +352,12 @@ final class Connection extends ChannelInboundHandlerAdapter
     inFlightBytes -= request.bytes;
     inFlight--;
     largeResponses -= request.largeResponse ? 1 : 0;
-    if (request.heapBytes > 0) {
+    if (request.hasNextPart() && decoder.awaitsPart()) {
+      partsHeapBytes += request.heapBytes;
+    } else if (request.splitBy() != null) {
+      partsHeapBytes += request.heapBytes;
+      releasePartsHeap();
+    } else if (request.heapBytes > 0) {
       memory.heap().release(request.heapBytes);
     }
     memory.release(request.bytes + request.batchBytes);
@@ -356,6 +365,11 @@ final class Connection extends ChannelInboundHandlerAdapter
       resumeLater();
       closeIfDone();
     }
+  }
+
+  private void releasePartsHeap() {
+    memory.heap().release(partsHeapBytes);
+    partsHeapBytes = 0;
   }
 
   @Override
@@ -529,6 +543,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     try {
       session.close();
     } finally {
+      releasePartsHeap();
       admission.end();
       room.end();
       port.ended(this);

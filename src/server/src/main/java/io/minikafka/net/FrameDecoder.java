@@ -173,9 +173,14 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     return gate.othersWait();
   }
 
-  /** The declared length of the frame that is being delivered if it is oversized, otherwise 0. */
-  int oversizedBytes() {
-    return oversized == null ? 0 : oversized.declaredBytes;
+  /** The frame that is being received or delivered, if it is oversized. */
+  @Nullable OversizedFrame oversized() {
+    return oversized;
+  }
+
+  /** Whether only some parts of a split frame have been delivered. */
+  boolean awaitsPart() {
+    return !ended && oversized != null && (oversized.isSplitting() || oversized.isLaterPart());
   }
 
   /** Whether the frame before this one was large. */
@@ -337,6 +342,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   /** Consumes input until it is used up, or the frame is complete, rejected or held. */
   private void filter(ChannelHandlerContext socket, ByteBuf in, OversizedFrame of) {
+    if (of.prefix.isReadable() && !append(socket, of.prefix, of.prefix.readableBytes())) {
+      return;
+    }
     while (true) {
       ByteBuf into = frame(socket);
       int bytes = Math.min(of.advance(in, into), in.readableBytes());
@@ -344,7 +352,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         end();
         gate.badLength(of.declaredBytes);
         return;
-      } else if (of.isComplete()) {
+      } else if (of.isComplete() || of.isSplitting()) {
         deliver(socket, into);
         return;
       } else if (bytes == 0 || !append(socket, in, bytes)) {
@@ -366,7 +374,14 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     firstBytes = 0;
     lastWasLarge = length >= LARGE_BYTES;
     socket.fireChannelRead(into.readerIndex(HEADROOM_BYTES));
-    oversized = null;
+    if (oversized != null && oversized.isSplitting()) {
+      // Each part is admitted and timed like a frame.
+      length = oversized.nextPart();
+      lengthBytes = Integer.BYTES;
+      framesBegun++;
+    } else {
+      oversized = null;
+    }
   }
 
   private void hold(ChannelHandlerContext socket) {

@@ -3,8 +3,9 @@ package io.minikafka.net;
 import java.nio.ByteBuffer;
 
 /**
- * Chooses the parts of an oversized frame that its protocol needs in order to respond with an
- * error. The rest is discarded as it arrives. One instance serves one frame, on its event loop.
+ * Reduces an oversized frame as it arrives: splits it into parts that fit, or keeps only what its
+ * protocol needs in order to respond with an error. One instance serves one frame, on its event
+ * loop.
  */
 public interface FrameFilter {
   /** How far the parts that are kept may exceed the frame limit. */
@@ -17,6 +18,12 @@ public interface FrameFilter {
 
   record Discard(int bytes) implements Step {}
 
+  /**
+   * Delivers the first {@code bytes} that were kept as a request of its own. The next part starts
+   * with {@code prefix}, and at least one byte of the frame must follow.
+   */
+  record Split(int bytes, ByteBuffer prefix) implements Step {}
+
   /** Discards the rest and delivers the frame. */
   record Finish() implements Step {}
 
@@ -26,7 +33,8 @@ public interface FrameFilter {
   /**
    * Called at the start of the frame and after each step.
    *
-   * @param kept big-endian; what was kept so far, from index 0 to the limit
+   * @param kept big-endian and writable; what was kept of the current part, from index 0 to the
+   *     limit
    */
   Step next(ByteBuffer kept);
 }

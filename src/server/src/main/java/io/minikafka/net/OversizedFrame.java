@@ -1,6 +1,8 @@
 package io.minikafka.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 
 /** Runs a {@link FrameFilter} over a frame that exceeds the limit. Event loop only. */
 final class OversizedFrame {
@@ -8,19 +10,28 @@ final class OversizedFrame {
   static final int MAX_EXCESS_BYTES = 128 << 20;
 
   final int declaredBytes;
-  private final int maxKeptBytes;
-  private final FrameFilter filter;
+  final FrameFilter filter;
+  private final int limitBytes;
+
+  /** What the current part starts with, until the decoder has copied it. */
+  ByteBuf prefix = Unpooled.EMPTY_BUFFER;
+
+  private int maxKeptBytes;
+  private boolean laterPart;
+  private boolean discarded;
   private int unreadBytes;
 
   // What is left of the current step.
   private int keepBytes;
   private int discardBytes;
   private boolean finishing;
+  private boolean splitting;
 
   OversizedFrame(int declaredBytes, int maxKeptBytes, FrameFilter filter) {
     this.declaredBytes = declaredBytes;
     this.unreadBytes = declaredBytes;
     this.maxKeptBytes = maxKeptBytes;
+    this.limitBytes = maxKeptBytes;
     this.filter = filter;
   }
 
@@ -34,9 +45,10 @@ final class OversizedFrame {
     while (keepBytes == 0) {
       int skipped = Math.min(discardBytes, in.readableBytes());
       in.skipBytes(skipped);
+      discarded |= skipped > 0;
       discardBytes -= skipped;
       unreadBytes -= skipped;
-      if (discardBytes > 0 || finishing) {
+      if (discardBytes > 0 || finishing || splitting) {
         break;
       }
       if (!nextStep(frame)) {
@@ -52,6 +64,12 @@ final class OversizedFrame {
     switch (filter.next(frame.nioBuffer(start, keptBytes).slice())) {
       case FrameFilter.Keep(int bytes) -> keepBytes = bytes;
       case FrameFilter.Discard(int bytes) -> discardBytes = bytes;
+      case FrameFilter.Split(int bytes, ByteBuffer next) -> {
+        frame.writerIndex(start + bytes);
+        prefix = Unpooled.wrappedBuffer(next);
+        splitting = true;
+        return unreadBytes > 0;
+      }
       case FrameFilter.Finish() -> {
         discardBytes = unreadBytes;
         finishing = true;
@@ -71,5 +89,27 @@ final class OversizedFrame {
 
   boolean isComplete() {
     return finishing && unreadBytes == 0;
+  }
+
+  /** Whether the current part is complete, and another follows. */
+  boolean isSplitting() {
+    return splitting;
+  }
+
+  /** Whether a part has been delivered before the current one. */
+  boolean isLaterPart() {
+    return laterPart;
+  }
+
+  boolean hasDiscarded() {
+    return discarded;
+  }
+
+  /** Starts the next part, and returns the most that is kept of it. */
+  int nextPart() {
+    splitting = false;
+    laterPart = true;
+    maxKeptBytes = Math.min(limitBytes, prefix.readableBytes() + unreadBytes);
+    return maxKeptBytes;
   }
 }

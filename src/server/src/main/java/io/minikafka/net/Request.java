@@ -18,6 +18,9 @@ public final class Request {
   private final Connection connection;
   final ByteBuf frame;
   private final int oversizedBytes;
+  private final boolean hasEarlierPart;
+  private final boolean hasNextPart;
+  private final @Nullable FrameFilter splitBy;
 
   /** Memory counted while the request is in flight. */
   final long bytes;
@@ -38,8 +41,11 @@ public final class Request {
   /** Set once, by the responding thread, before the event loop is told. */
   @Nullable Response response;
 
-  Request(Connection connection, ByteBuf frame, long bytes, int oversizedBytes) {
-    this.oversizedBytes = oversizedBytes;
+  Request(Connection connection, ByteBuf frame, long bytes, @Nullable OversizedFrame oversized) {
+    this.oversizedBytes = oversized == null ? 0 : oversized.declaredBytes;
+    this.hasEarlierPart = oversized != null && oversized.isLaterPart();
+    this.hasNextPart = oversized != null && oversized.isSplitting();
+    this.splitBy = oversized != null && (hasEarlierPart || hasNextPart) ? oversized.filter : null;
     this.connection = connection;
     this.frame = frame;
     this.bytes = bytes;
@@ -53,6 +59,16 @@ public final class Request {
   /** The declared length if a {@link FrameFilter} has reduced the frame, otherwise 0. */
   public int oversizedBytes() {
     return oversizedBytes;
+  }
+
+  /** The filter that has split the client's request, if this is one of its parts. */
+  public @Nullable FrameFilter splitBy() {
+    return splitBy;
+  }
+
+  /** Whether this is a part of a split request, and not the last. */
+  public boolean hasNextPart() {
+    return hasNextPart;
   }
 
   /**
@@ -85,12 +101,13 @@ public final class Request {
    * start} runs on the event loop, unless the client is gone.
    *
    * @param wanted reserved if the limit allows, otherwise at least {@code needed}
-   * @return false, and does nothing, if the request is too large to wait
+   * @return false, and does nothing, if the request cannot wait
    */
   public boolean awaitHeap(long needed, long wanted, boolean mayPark, Runnable start) {
     RequestHeap heap = connection.memory.heap();
     long maxBytes = heap.maxWaitBytes(kind(mayPark));
-    if (needed > maxBytes) {
+    // Earlier parts keep their heap, so waiting for more could deadlock.
+    if (needed > maxBytes || hasEarlierPart) {
       return false;
     }
     heap.release(heapBytes);

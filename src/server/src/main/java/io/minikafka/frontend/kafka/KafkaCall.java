@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -244,6 +245,15 @@ public final class KafkaCall {
   }
 
   private Response serialize(ApiMessage response) {
+    if (request.splitBy() instanceof OversizedProduce whole) {
+      // Responses are encoded in request order, so the last part finds the results of all others.
+      return out -> {
+        ApiMessage merged = whole.response.add((ProduceResponseData) response);
+        if (!request.hasNextPart()) {
+          KafkaResponse.of(api, version(), header.correlationId(), merged).encode(out);
+        }
+      };
+    }
     return KafkaResponse.of(api, version(), header.correlationId(), response);
   }
 

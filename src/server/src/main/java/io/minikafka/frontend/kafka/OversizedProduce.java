@@ -1,5 +1,6 @@
 package io.minikafka.frontend.kafka;
 
+import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.net.FrameFilter;
 import java.nio.ByteBuffer;
@@ -7,9 +8,10 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Reduces a Produce request that exceeds the frame limit. The response must name every partition,
- * so all fields are kept. A batch that does not fit is truncated to its header; {@link
- * BoundedReader} finds those by the same rule, {@link #keptBytes}.
+ * Splits a Produce request that exceeds the frame limit into valid requests that fit, between its
+ * batches. Refusing only some batches is not an option: KafkaJS would repeat those that were
+ * stored. A batch that fits in no part is truncated to its header; {@link BoundedReader} finds
+ * those by the same rule, {@link #keptBytes}.
  *
  * <p>kafka-clients can parse only a complete request. Here each method reads one element as its
  * bytes arrive, and is given what follows that element.
@@ -21,7 +23,11 @@ final class OversizedProduce implements FrameFilter {
   private static final int MAX_VERSION = 13;
   private static final int TOPIC_ID_BYTES = 16;
 
+  final MergedProduceResponse response = new MergedProduceResponse();
+
   private final int maxFrameBytes;
+  private final Array topics = new Array();
+  private final Array partitions = new Array();
   private ByteBuffer kept = ByteBuffer.allocate(0);
   private Supplier<Step> following = this::header;
   private int version;
@@ -60,12 +66,13 @@ final class OversizedProduce implements FrameFilter {
 
   /** Transactional id, acks, timeout and topics. */
   private Step body() {
-    return string(() -> keep(2 + 4, () -> array(this::topic, () -> taggedFields(Finish::new))));
+    return string(
+        () -> keep(2 + 4, () -> topics.read(this::topic, () -> taggedFields(Finish::new))));
   }
 
   private Step topic(Supplier<Step> then) {
-    Supplier<Step> partitions = () -> array(this::partition, () -> taggedFields(then));
-    return version >= TOPIC_IDS_SINCE ? keep(TOPIC_ID_BYTES, partitions) : string(partitions);
+    Supplier<Step> rest = () -> partitions.read(this::partition, () -> taggedFields(then));
+    return version >= TOPIC_IDS_SINCE ? keep(TOPIC_ID_BYTES, rest) : string(rest);
   }
 
   private Step partition(Supplier<Step> then) {
@@ -74,15 +81,38 @@ final class OversizedProduce implements FrameFilter {
 
   private Step batch(int bytes, Supplier<Step> then) {
     int keptBytes = keptBytes(kept.limit(), bytes, maxFrameBytes);
+    int prefixBytes =
+        topics.countEnd
+            + (partitions.countEnd - topics.elementAt)
+            + (kept.limit() - partitions.elementAt);
+    if (keptBytes < bytes
+        && prefixBytes <= Math.min(BrokerLimits.FRAME_ROOM_BYTES, maxFrameBytes - bytes)) {
+      return step(split(prefixBytes), () -> batch(bytes, then));
+    }
     return keep(keptBytes, () -> step(new Discard(bytes - keptBytes), then));
+  }
+
+  /** Ends the part before the current partition. The next one repeats the header and the topic. */
+  private Step split(int prefixBytes) {
+    int end = partitions.elementAt;
+    ByteBuffer prefix =
+        ByteBuffer.allocate(prefixBytes)
+            .put(kept.slice(0, topics.countEnd))
+            .put(kept.slice(topics.elementAt, partitions.countEnd - topics.elementAt))
+            .put(kept.slice(end, kept.limit() - end));
+    topics.writeCount(kept, topics.done + 1);
+    partitions.writeCount(kept, partitions.done);
+    if (version >= FLEXIBLE_SINCE) {
+      kept.putShort(end, (short) 0); // Neither the topic nor the request has tagged fields.
+      end += 2;
+    }
+    partitions.continueIn(prefix, topics.elementAt - topics.countEnd);
+    topics.continueIn(prefix, 0);
+    return new Split(end, prefix.flip());
   }
 
   private Step string(Supplier<Step> then) {
     return length(Short.BYTES, bytes -> keep(bytes, then));
-  }
-
-  private Step array(Element element, Supplier<Step> then) {
-    return length(Integer.BYTES, count -> repeat(count, element, then));
   }
 
   private Step taggedFields(Supplier<Step> then) {
@@ -141,5 +171,61 @@ final class OversizedProduce implements FrameFilter {
   private Step step(Step step, Supplier<Step> then) {
     following = then;
     return step;
+  }
+
+  /** An array that is being read. Positions and counts refer to the current part. */
+  private final class Array {
+    int countAt;
+    int countEnd;
+    int elementAt;
+    int count;
+    int done;
+
+    Step read(Element element, Supplier<Step> then) {
+      countAt = kept.limit();
+      return length(
+          Integer.BYTES,
+          declared -> {
+            countEnd = kept.limit();
+            count = declared;
+            done = 0;
+            return readNext(element, then);
+          });
+    }
+
+    private Step readNext(Element element, Supplier<Step> then) {
+      if (done == count) {
+        return then.get();
+      }
+      elementAt = kept.limit();
+      return element.read(
+          () -> {
+            done++;
+            return readNext(element, then);
+          });
+    }
+
+    /** Makes the current element the first of the next part. */
+    void continueIn(ByteBuffer prefix, int omittedBytes) {
+      countAt -= omittedBytes;
+      countEnd -= omittedBytes;
+      elementAt = countEnd;
+      count -= done;
+      done = 0;
+      writeCount(prefix, count);
+    }
+
+    /** A varint is padded to its earlier length, so that nothing moves. */
+    void writeCount(ByteBuffer into, int value) {
+      if (version < FLEXIBLE_SINCE) {
+        into.putInt(countAt, value);
+        return;
+      }
+      int rest = value + 1;
+      for (int at = countAt; at < countEnd; at++) {
+        into.put(at, (byte) (at + 1 < countEnd ? rest | 0x80 : rest));
+        rest >>>= 7;
+      }
+    }
   }
 }

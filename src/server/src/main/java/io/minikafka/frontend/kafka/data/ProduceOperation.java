@@ -189,9 +189,9 @@ final class ProduceOperation {
           Errors.MESSAGE_TOO_LARGE,
           "The batch has %d bytes; max.message.bytes is %d".formatted(length, maxBytes));
     } else if (truncated) {
-      // Every producer retries this error, and the batches that did fit will then be gone.
+      // The request could not be split, because its header is too long.
       rejected(target, records);
-      fail(result, Errors.NOT_ENOUGH_REPLICAS, "The request exceeds minikafka.net.max-frame-bytes");
+      fail(result, Errors.MESSAGE_TOO_LARGE, "The request exceeds minikafka.net.max-frame-bytes");
     } else if (call.version() < ZSTD_SINCE
         && KafkaBatch.isZstd(records, records.position(), length)) {
       fail(result, Errors.UNSUPPORTED_COMPRESSION_TYPE, null);

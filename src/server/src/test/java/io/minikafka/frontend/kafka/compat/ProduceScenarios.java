@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +64,22 @@ abstract class ProduceScenarios extends Scenarios {
           sent.get((int) r.offset()),
           new ProducerRecord<>(topic, 0, r.timestamp(), r.key(), r.value(), r.headers()));
       assertEquals(TimestampType.CREATE_TIME, r.timestampType());
+    }
+  }
+
+  /** The request exceeds the default of minikafka.net.max-frame-bytes. */
+  @Slow
+  @Test
+  void requestOf70MegabytesIsStoredWhole() throws Exception {
+    createTopic(14, "max.message.bytes=6000000");
+    var batches = new MemoryRecords[14];
+    Arrays.fill(batches, Batches.of("x".repeat(5_000_000)));
+    ProduceResponseData response = wire.call(produceRequest(batches), 7);
+    var results = response.responses().iterator().next().partitionResponses();
+    assertEquals(batches.length, results.size());
+    for (var result : results) {
+      assertError(Errors.NONE, result.errorCode());
+      assertEquals(1, listOffset(result.index(), LATEST).offset());
     }
   }
 

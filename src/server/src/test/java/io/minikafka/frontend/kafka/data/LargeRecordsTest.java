@@ -22,6 +22,7 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -76,12 +77,58 @@ class LargeRecordsTest {
     }
   }
 
-  @Test
-  void batchesThatFitOnlyOneAtATimeGetARetriableError() throws IOException {
-    var request = topic("many", 2).produce(-1, batch("none", LARGE), batch("none", LARGE));
+  /** KafkaJS repeats the whole request if any partition has a retriable error. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 8, 9, 12, 13})
+  void batchesThatFitOnlyOneAtATimeAreAllStored(int version) throws IOException {
+    var large = batch("none", LARGE);
+    DataRequests first = topic("first" + version, 4);
+    DataRequests second = topic("second" + version, 2);
+    var request = first.produce(-1, large, batch("none", OVERSIZED), large, batch("gzip", "d"));
+    request
+        .topicData()
+        .add(second.produce(-1, large, large).topicData().iterator().next().duplicate());
     try (var wire = new KafkaWire(broker.port())) {
+      wire.send(request, version);
+      wire.send(second.produce(-1, large, large), version);
       assertEquals(
-          List.of(Errors.NONE, Errors.NOT_ENOUGH_REPLICAS), errors(wire.call(request, 13), 2));
+          "[[0 NONE 0, 1 MESSAGE_TOO_LARGE -1, 2 NONE 0, 3 NONE 0], [0 NONE 0, 1 NONE 0]]",
+          results(wire.receive()));
+      assertEquals("[[0 NONE 1, 1 NONE 1]]", results(wire.receive()));
+      assertEquals(
+          List.of("1=" + LARGE), DataRequests.records(wire.call(second.fetch(2, 1), 13), 1));
+    }
+  }
+
+  private static String results(ProduceResponseData response) {
+    return response.responses().stream()
+        .map(
+            topic ->
+                topic.partitionResponses().stream()
+                    .map(
+                        one ->
+                            one.index()
+                                + " "
+                                + Errors.forCode(one.errorCode())
+                                + " "
+                                + one.baseOffset())
+                    .toList())
+        .toList()
+        .toString();
+  }
+
+  /** Sarama sends up to 100 MB. More than 127 partitions make their count a longer varint. */
+  @Test
+  void aRequestOf60MegabytesIsStoredWithAndWithoutAcks() throws IOException {
+    DataRequests topic = topic("wide", 150);
+    var batches = new MemoryRecords[150];
+    Arrays.fill(batches, batch("none", "x".repeat(400_000)));
+    try (var wire = new KafkaWire(broker.port())) {
+      wire.write(KafkaWire.frame(topic.produce(0, Arrays.copyOf(batches, 20)), 9, 0));
+      ProduceResponseData response = wire.call(topic.produce(-1, batches), 9);
+      for (int partition = 0; partition < batches.length; partition++) {
+        assertEquals(partition < 20 ? 1 : 0, produced(response, partition).baseOffset());
+      }
     }
   }
 
