@@ -1,6 +1,7 @@
 package io.minikafka.registry;
 
 import io.minikafka.Timers;
+import io.minikafka.registry.SubjectAccess.Action;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Result;
@@ -97,6 +98,10 @@ public final class BuiltInRegistry {
     return around.topics.topic(TOPIC).isPresent();
   }
 
+  public Topics topics() {
+    return around.topics;
+  }
+
   public int maxSchemaChars() {
     return limits.maxSchemaChars;
   }
@@ -166,6 +171,16 @@ public final class BuiltInRegistry {
   /** What the caller may see at this moment; empty while no index is loaded. */
   public Optional<Visibility> visibility(SubjectAccess who) {
     return loadedIndex().map(index -> new Visibility(index, who));
+  }
+
+  /** Whether the caller may read a subject. While the log loads, its referrers are unknown. */
+  public boolean shows(SubjectAccess who, String subject) {
+    return visibility(who)
+        .map(visible -> visible.allows(Action.READ, subject))
+        .orElseGet(
+            () ->
+                who.allows(Action.READ, subject)
+                    && !(isUsed() && who.followsReferrers(Action.READ, subject)));
   }
 
   public long heapBytes() {

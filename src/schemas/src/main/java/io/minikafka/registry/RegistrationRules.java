@@ -115,7 +115,7 @@ final class RegistrationRules {
     if (!dryRun && !version.schema().hasText()) {
       reads.store.commit(index, List.of(new Text(version.schema().meaning(), candidate.schema())));
     }
-    return new Registration(reads.stored(version), false);
+    return new Registration(reads.presented(version), false);
   }
 
   private void requireMode(Mode needed, String consequence) {
@@ -180,6 +180,6 @@ final class RegistrationRules {
     records.add(new VersionSet(subject, number, meaning, false, nowMs));
     records.addAll(replaced);
     reads.store.commit(index, records);
-    return new Registration(reads.stored(index.version(subject, number).orElseThrow()), true);
+    return new Registration(reads.presented(index.version(subject, number).orElseThrow()), true);
   }
 }

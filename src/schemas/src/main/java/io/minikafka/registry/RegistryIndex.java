@@ -52,6 +52,8 @@ final class RegistryIndex {
   private final AtomicInteger highestId = new AtomicInteger();
   private volatile IdRanges forgotten = IdRanges.EMPTY;
 
+  final PresentedVersions presented = new PresentedVersions();
+
   NavigableSet<String> subjects() {
     return subjects.navigableKeySet();
   }

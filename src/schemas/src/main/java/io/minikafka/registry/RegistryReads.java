@@ -2,7 +2,6 @@ package io.minikafka.registry;
 
 import io.minikafka.registry.SubjectAccess.Action;
 import io.minikafka.result.Echo;
-import io.minikafka.result.Refusal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +18,7 @@ public final class RegistryReads {
   final RegistryStore store;
   final RegistryIndex index;
   final SubjectAccess who;
-  private final Visibility visibility;
+  final Visibility visibility;
 
   RegistryReads(RegistryStore store, SubjectAccess who) {
     this.store = store;
@@ -38,7 +37,7 @@ public final class RegistryReads {
     boolean fromPrefix = prefix.compareTo(after) > 0;
     return index.subjects().tailSet(fromPrefix ? prefix : after, fromPrefix).stream()
         .takeWhile(subject -> subject.startsWith(prefix))
-        .filter(subject -> has(subject, scope) && who.allows(Action.READ, subject));
+        .filter(subject -> has(subject, scope) && visibility.allows(Action.READ, subject));
   }
 
   /** The versions of all subjects with the prefix; sorted and lazy. */
@@ -70,11 +69,25 @@ public final class RegistryReads {
             .min(
                 Comparator.comparing((VersionEntry use) -> !use.subject().equals(preferredSubject))
                     .thenComparing(VersionEntry::deleted))
-            .orElseThrow(() -> schemaNotFound(id)));
+            .orElseThrow(() -> hiddenOrUnknown(id, Stream.ofNullable(index.schema(id)))));
   }
 
   public StoredSchema byGuid(UUID guid) {
-    return stored(visibility.uses(guid).findFirst().orElseThrow(() -> schemaNotFound(guid)));
+    return stored(
+        visibility
+            .uses(guid)
+            .findFirst()
+            .orElseThrow(() -> hiddenOrUnknown(guid, index.schemas(guid))));
+  }
+
+  /** The caller must not learn which it is, but the operator needs to know the missing right. */
+  private RegistryException hiddenOrUnknown(Object id, Stream<SchemaEntry> schemas) {
+    schemas
+        .flatMap(schema -> schema.uses.stream())
+        .filter(use -> !visibility.sees(use))
+        .findFirst()
+        .ifPresent(use -> who.deny(Action.READ, use.subject()));
+    return schemaNotFound(id);
   }
 
   public List<Integer> idsOf(UUID guid) {
@@ -136,14 +149,13 @@ public final class RegistryReads {
   }
 
   void require(Action action, String subject) {
-    Optional<Refusal> denial = who.check(action, subject);
-    if (denial.isPresent()) {
-      throw RegistryError.FORBIDDEN.exception(denial.get().message());
+    if (!visibility.allows(action, subject)) {
+      throw RegistryError.FORBIDDEN.exception(who.deny(action, subject).message());
     }
   }
 
   void requireVisible(String subject, int version) {
-    if (!visibility.sees(subject, version)) {
+    if (findEntry(subject, version, Scope.ALL).filter(visibility::sees).isEmpty()) {
       require(Action.READ, subject);
     }
   }
@@ -169,6 +181,14 @@ public final class RegistryReads {
   VersionEntry entry(String subject, int version, Scope scope) {
     requireSubject(subject, scope);
     return findEntry(subject, version, scope).orElseThrow(() -> versionNotFound(version));
+  }
+
+  /** For a version whose text the caller has sent, which may now refer to it. */
+  StoredSchema presented(VersionEntry version) {
+    if (!who.allows(Action.READ, "") && who.mayPresent(Action.READ, version.subject())) {
+      index.presented.add(who, version);
+    }
+    return stored(version);
   }
 
   StoredSchema stored(VersionEntry version) {

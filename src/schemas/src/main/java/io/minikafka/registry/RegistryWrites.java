@@ -66,8 +66,12 @@ public final class RegistryWrites {
    */
   public Registration register(
       String subject, Schema schema, boolean normalize, int id, int version) {
-    // All subjects share the IDs, so choosing one takes a right on the whole registry.
-    reads.require(Action.REGISTER, id == 0 ? subject : "");
+    if (id == 0 && version == 0) {
+      matcher.authorize(Action.REGISTER, subject, schema, normalize);
+    } else {
+      // All subjects share the IDs, so choosing one takes a right on the whole registry.
+      reads.require(Action.REGISTER, id == 0 ? subject : "");
+    }
     requireValid(subject);
     if (id < 0 || version < 0) {
       throw SchemaMatcher.invalid("its ID and version must be positive");

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Parses the schemas of one call, and compares them with stored ones. Changes nothing. Blocks. */
@@ -56,21 +57,47 @@ public final class SchemaMatcher {
 
   /** The version of the subject that has this schema. */
   public StoredSchema find(String subject, Schema schema, boolean normalize, Scope scope) {
-    reads.require(Action.READ, subject);
+    authorize(Action.READ, subject, schema, normalize);
     reads.requireSubject(subject, scope);
     return match(subject, candidate(subject, schema, normalize), scope)
-        .map(reads::stored)
+        .map(reads::presented)
         .orElseThrow(() -> RegistryError.SCHEMA_NOT_FOUND.exception("Schema not found"));
   }
 
   /** The result of a registration that would change nothing, as when a producer starts. */
   public Optional<StoredSchema> registered(String subject, Schema schema, boolean normalize) {
-    reads.require(Action.REGISTER, subject);
+    authorize(Action.REGISTER, subject, schema, normalize);
     return index.versions(subject).isEmpty()
         ? Optional.empty()
         : match(subject, candidate(subject, schema, normalize), Scope.LIVE)
             .filter(found -> found.schema().hasText())
-            .map(reads::stored);
+            .map(reads::presented);
+  }
+
+  /**
+   * The first producer of a topic has no right on a file that only other topics import so far. It
+   * has that file's text, though, so the response tells it nothing new.
+   */
+  void authorize(Action action, String subject, Schema schema, boolean normalize) {
+    if (!reads.visibility.allows(action, subject) && reads.who.mayPresent(action, subject)) {
+      Candidate candidate = candidate(subject, schema, normalize);
+      if (match(subject, candidate, Scope.LIVE).isPresent()
+          || (action == Action.REGISTER
+              && reads.who.allows(action, subject)
+              && extendsLatest(subject, candidate))) {
+        return;
+      }
+    }
+    reads.require(action, subject);
+  }
+
+  /** Canonical Protobuf has one declaration on each line. */
+  private boolean extendsLatest(String subject, Candidate candidate) {
+    Set<String> lines = candidate.schema().text().lines().collect(Collectors.toSet());
+    return reads
+        .findEntry(subject, RegistryReads.LATEST, Scope.LIVE)
+        .filter(latest -> text(latest).text().lines().allMatch(lines::contains))
+        .isPresent();
   }
 
   /** See {@link ParsedSchema#formatted}. */

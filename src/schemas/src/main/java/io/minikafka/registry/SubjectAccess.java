@@ -2,7 +2,6 @@ package io.minikafka.registry;
 
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
-import java.util.Optional;
 
 /** What a caller may do. The empty subject stands for the whole registry. Never blocks. */
 public interface SubjectAccess {
@@ -21,13 +20,23 @@ public interface SubjectAccess {
     return "the broker";
   }
 
-  /** Decides without logging; for filtering. */
+  /** Decides by the name, without logging. {@link Visibility#allows} has the whole rule. */
   boolean allows(Action action, String subject);
 
-  /** Decides, and may log a denial. */
-  default Optional<Refusal> check(Action action, String subject) {
-    return allows(action, subject)
-        ? Optional.empty()
-        : Optional.of(Refusal.of(BrokerError.FORBIDDEN, "Not authorized to " + action));
+  /**
+   * Whether the right also needs the same right on a subject that refers to this one, if any does.
+   */
+  default boolean followsReferrers(Action action, String subject) {
+    return false;
+  }
+
+  /** Whether the caller may use a version whose text it sends, without a right on the subject. */
+  default boolean mayPresent(Action action, String subject) {
+    return false;
+  }
+
+  /** The error for a missing right; may log it. */
+  default Refusal deny(Action action, String subject) {
+    return Refusal.of(BrokerError.FORBIDDEN, "Not authorized to " + action);
   }
 }

@@ -1,15 +1,17 @@
 package io.minikafka.registry;
 
 import io.minikafka.registry.SubjectAccess.Action;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Decides which versions a caller sees: those of the subjects that it may read, and all that these
- * refer to, because a deserializer needs them. Never blocks.
+ * Decides which versions a caller sees: those of the subjects that it may read, those whose text it
+ * has sent, and all that these refer to, because a deserializer needs them. Never blocks.
  */
 public final class Visibility {
   private final RegistryIndex index;
@@ -20,8 +22,47 @@ public final class Visibility {
     this.who = who;
   }
 
+  /** A shared subject, such as an imported file, is as protected as the subjects that use it. */
+  boolean allows(Action action, String subject) {
+    return who.allows(action, subject)
+        && (!who.followsReferrers(action, subject) || allowsAReferrer(action, subject));
+  }
+
+  /** Follows the referrers up to subjects that have rights of their own, or no referrers. */
+  private boolean allowsAReferrer(Action action, String subject) {
+    Set<String> visited = new HashSet<>(Set.of(subject));
+    Queue<String> pending = new ArrayDeque<>(visited);
+    boolean denied = false;
+    while (!pending.isEmpty()) {
+      List<String> referrers = referringSubjects(pending.remove());
+      if (referrers.isEmpty()) {
+        return true;
+      }
+      for (String referrer : referrers) {
+        if (!who.allows(action, referrer)) {
+          denied = true;
+        } else if (!who.followsReferrers(action, referrer)) {
+          return true;
+        } else if (visited.add(referrer)) {
+          pending.add(referrer);
+        }
+      }
+    }
+    // Without a denial, these subjects refer only to each other.
+    return !denied;
+  }
+
+  private List<String> referringSubjects(String subject) {
+    return index.versions(subject).stream()
+        .flatMap(version -> index.referrers(subject, version.number()).stream())
+        .flatMap(schema -> schema.uses.stream())
+        .map(VersionEntry::subject)
+        .distinct()
+        .toList();
+  }
+
   public boolean hasSubject(String subject) {
-    return !index.versions(subject).isEmpty() && who.allows(Action.READ, subject);
+    return !index.versions(subject).isEmpty() && allows(Action.READ, subject);
   }
 
   public boolean hasId(int id) {
@@ -34,25 +75,27 @@ public final class Visibility {
 
   Stream<VersionEntry> uses(int id) {
     SchemaEntry entry = index.schema(id);
-    return entry == null
-        ? Stream.empty()
-        : entry.uses.stream().filter(use -> sees(use.subject(), use.number()));
+    return entry == null ? Stream.empty() : entry.uses.stream().filter(this::sees);
   }
 
   Stream<VersionEntry> uses(UUID guid) {
     return index.schemas(guid).flatMap(entry -> uses(entry.id));
   }
 
-  boolean sees(String subject, int number) {
-    return who.allows(Action.READ, subject) || seesReferrer(subject, number, new HashSet<>());
+  boolean sees(VersionEntry version) {
+    return sees(version, new HashSet<>());
   }
 
   /** The limit on references also limits this recursion. */
-  private boolean seesReferrer(String subject, int number, Set<SchemaEntry> visited) {
-    for (SchemaEntry referrer : index.referrers(subject, number)) {
+  private boolean sees(VersionEntry version, Set<SchemaEntry> visited) {
+    if (allows(Action.READ, version.subject())
+        || (index.presented.contains(who, version)
+            && who.mayPresent(Action.READ, version.subject()))) {
+      return true;
+    }
+    for (SchemaEntry referrer : index.referrers(version.subject(), version.number())) {
       for (VersionEntry use : visited.add(referrer) ? referrer.uses : List.<VersionEntry>of()) {
-        if (who.allows(Action.READ, use.subject())
-            || seesReferrer(use.subject(), use.number(), visited)) {
+        if (sees(use, visited)) {
           return true;
         }
       }

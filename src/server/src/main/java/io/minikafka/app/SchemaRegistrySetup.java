@@ -88,7 +88,7 @@ final class SchemaRegistrySetup {
   static SchemaRegistry reading(
       BuiltInRegistry registry, Security security, MemoryBudget budget, NodeThreads threads) {
     return new SchemaRegistry(
-        new SchemaRegistry.BuiltIn(registry, caller -> SubjectAcls.of(security, caller)),
+        new SchemaRegistry.BuiltIn(registry, caller -> SubjectAcls.of(security, registry, caller)),
         budget.bytes(MemoryBudget.Share.SCHEMAS),
         maxDecodedBytes(budget),
         threads.schemas(),

@@ -132,6 +132,22 @@ public final class Access {
     return authorizer == null ? () -> {} : authorizer.whenChanged(listener);
   }
 
+  /** The ACLs of all users that match a topic's name. */
+  Stream<Acl> topicAcls(String name) {
+    return authorizer == null ? Stream.empty() : authorizer.acls().matching(TOPIC, name);
+  }
+
+  boolean isCoveredBy(Acl acl, Operation operation) {
+    return isAuthenticated()
+        && (acl.user().equals(caller.principal()) || acl.user().equals(Acl.ANY))
+        && acl.covers(operation, caller.host());
+  }
+
+  /** Logs a denial that another rule has decided. */
+  Refusal deny(Operation operation, ResourceType type, String name) {
+    return refuse(action(operation, type, name)).orElseThrow();
+  }
+
   private Optional<Refusal> refuse(String action) {
     log(action);
     return Optional.of(refusal(action));

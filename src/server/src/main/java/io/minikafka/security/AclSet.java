@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** All ACLs, indexed so that a decision reads only the caller's. Immutable. */
 final class AclSet {
@@ -50,6 +51,12 @@ final class AclSet {
       }
     }
     return false;
+  }
+
+  Stream<Acl> matching(ResourceType type, String name) {
+    return Stream.of(name, Acl.ANY)
+        .flatMap(key -> byResource.getOrDefault(new Key(Acl.ANY, type, key), List.of()).stream())
+        .filter(acl -> acl.matches(name));
   }
 
   List<Acl> all() {

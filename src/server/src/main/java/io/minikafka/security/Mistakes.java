@@ -125,11 +125,16 @@ public final class Mistakes {
     if (acl.type() != ResourceType.TOPIC) {
       return inLiteral(acl.type().label(), name);
     }
+    // A topic ACL can also name the subject of an imported schema file, or its directory.
+    if (SubjectAcls.isFile(name) || (acl.prefixed() && name.endsWith("/"))) {
+      name = name.replace('/', '_');
+    }
     // The prefixes "." and ".." are not names themselves.
     String example = acl.prefixed() && name.length() <= 2 ? name + "a" : name;
     return Names.topicNameError(example)
         .filter(_ -> !Names.isInternal(example))
-        .flatMap(error -> found(INVALID, "no topic can match '%s': %s".formatted(name, error)));
+        .flatMap(
+            error -> found(INVALID, "no topic can match '%s': %s".formatted(acl.name(), error)));
   }
 
   /** Kafka allows any character in these names, so a mistake is never certain. */

@@ -1,49 +1,165 @@
 package io.minikafka.security;
 
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Caller;
-import io.minikafka.group.share.Acknowledgement.Action;
+import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.SubjectAccess;
 import io.minikafka.result.Refusal;
+import io.minikafka.topic.Topic;
+import io.minikafka.topic.Topics;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
- * Derives the rights on a subject of the built-in registry from those on its topic, or on the
- * cluster. Kafka's ACL API has no resource type for subjects.
+ * Derives the rights on a subject of the built-in registry from topic ACLs, because Kafka's ACL API
+ * has no resource type for subjects. A right on the cluster covers all subjects.
+ *
+ * <ol>
+ *   <li>{@code TOPIC-key} and {@code TOPIC-value} follow their topic.
+ *   <li>{@code TOPIC-record.Name} follows its topic, and the ACLs that name the subject.
+ *   <li>A record name or an imported file does not say which topics use it. The users of all topics
+ *       share it, unless an ACL names it.
+ * </ol>
+ *
+ * <p>A subject's topic comes from its name alone, so that deleting a topic exposes no schema.
  */
-public record SubjectAcls(Access access, String name) implements SubjectAccess {
+public record SubjectAcls(Access access, Topics topics, String name) implements SubjectAccess {
+  private static final List<String> FILE_SUFFIXES = List.of(".proto", ".avsc", ".json");
+
   /** For a caller that changes nothing. */
-  public SubjectAcls(Access access) {
-    this(access, "");
+  public SubjectAcls(Access access, BuiltInRegistry registry) {
+    this(access, registry.topics(), "");
   }
 
-  public static SubjectAcls of(Security security, Caller caller) {
+  public static SubjectAcls of(Security security, BuiltInRegistry registry, Caller caller) {
     return new SubjectAcls(
-        security.access(caller), "user '" + caller.principal() + "' at " + caller.host());
+        security.access(caller),
+        registry.topics(),
+        "user '" + caller.principal() + "' at " + caller.host());
   }
 
   @Override
   public boolean allows(Action action, String subject) {
-    return access.allowsCluster(onCluster(action))
-        || (!subject.isEmpty()
-            && access.allows(onTopic(action), ResourceType.TOPIC, topic(subject)));
+    if (access.allowsCluster(onCluster(action))) {
+      return true;
+    }
+    Operation operation = onTopic(action);
+    Optional<String> topic = topic(subject);
+    if (isKeyOrValue(subject)) {
+      return access.allows(operation, TOPIC, topic.orElseThrow());
+    }
+    if (subject.isEmpty() || isDenied(operation, subject)) {
+      return false;
+    }
+    if (topic.isPresent()) {
+      return allowsRecordOf(topic.get(), operation, subject);
+    }
+    return access.allows(operation, TOPIC, subject)
+        || (mayPresent(action, subject) && !isReservedForOthers(operation, subject));
+  }
+
+  private boolean allowsRecordOf(String topic, Operation operation, String subject) {
+    List<Acl> grants = grantsByName(operation, subject);
+    if (grants.stream().anyMatch(acl -> !acl.prefixed())) {
+      return true;
+    }
+    // Without that topic, a hyphen may be part of the record's name, as in a JSON Schema's title.
+    boolean denied =
+        exists(topic)
+            ? isDenied(operation, topic)
+            : IntStream.rangeClosed(1, topic.length())
+                .anyMatch(
+                    end ->
+                        subject.charAt(end) == '-'
+                            && isDenied(operation, subject.substring(0, end)));
+    return !denied
+        && (grants.stream().anyMatch(acl -> !acl.matches(topic))
+            || access.allows(operation, TOPIC, topic));
+  }
+
+  /** A prefix such as "shop." often matches both topics and their records' names. */
+  private boolean isReservedForOthers(Operation operation, String subject) {
+    return access
+        .topicAcls(subject)
+        .filter(SubjectAcls::isGrantByName)
+        .anyMatch(
+            acl ->
+                topics.topics().stream()
+                    .map(Topic::name)
+                    .filter(acl::matches)
+                    .noneMatch(topic -> access.allows(operation, TOPIC, topic)));
   }
 
   @Override
-  public Optional<Refusal> check(Action action, String subject) {
-    if (allows(action, subject)) {
-      return Optional.empty();
-    }
-    return subject.isEmpty()
-        ? access.checkCluster(onCluster(action))
-        : access.check(onTopic(action), ResourceType.TOPIC, topic(subject));
+  public boolean followsReferrers(Action action, String subject) {
+    Operation operation = onTopic(action);
+    // A reference such as "hr-types" only looks as if it had a topic.
+    return !access.allowsCluster(onCluster(action))
+        && !isKeyOrValue(subject)
+        && grantsByName(operation, subject).isEmpty()
+        && topic(subject)
+            .filter(topic -> exists(topic) || !grantsByName(operation, topic).isEmpty())
+            .isEmpty();
   }
 
-  /** A subject that is not named after a topic follows the ACLs of a topic with its own name. */
-  private static String topic(String subject) {
-    int suffix = subject.lastIndexOf('-');
-    return suffix > 0 && (subject.endsWith("-key") || subject.endsWith("-value"))
-        ? subject.substring(0, suffix)
-        : subject;
+  @Override
+  public boolean mayPresent(Action action, String subject) {
+    return (action == Action.READ || action == Action.REGISTER)
+        && !subject.isEmpty()
+        && topic(subject).isEmpty()
+        && !isDenied(onTopic(action), subject)
+        && access.allowsAny(onTopic(action), TOPIC);
+  }
+
+  @Override
+  public Refusal deny(Action action, String subject) {
+    if (subject.isEmpty()) {
+      return access.deny(onCluster(action), ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    }
+    Operation operation = onTopic(action);
+    return access.deny(
+        operation,
+        TOPIC,
+        topic(subject).filter(topic -> !access.allows(operation, TOPIC, topic)).orElse(subject));
+  }
+
+  private boolean exists(String topic) {
+    return topics.topic(topic).isPresent();
+  }
+
+  private boolean isDenied(Operation operation, String resource) {
+    return access
+        .topicAcls(resource)
+        .anyMatch(acl -> acl.deny() && access.isCoveredBy(acl, operation));
+  }
+
+  private List<Acl> grantsByName(Operation operation, String subject) {
+    return access
+        .topicAcls(subject)
+        .filter(acl -> isGrantByName(acl) && access.isCoveredBy(acl, operation))
+        .toList();
+  }
+
+  private static boolean isGrantByName(Acl acl) {
+    return !acl.deny() && !acl.name().equals(Acl.ANY);
+  }
+
+  /** The names of Avro records and Protobuf messages have no hyphen, but those of files may. */
+  private static Optional<String> topic(String subject) {
+    int hyphen = subject.lastIndexOf('-');
+    return isKeyOrValue(subject) || (hyphen > 0 && !isFile(subject))
+        ? Optional.of(subject.substring(0, hyphen))
+        : Optional.empty();
+  }
+
+  private static boolean isKeyOrValue(String subject) {
+    return subject.lastIndexOf('-') > 0 && (subject.endsWith("-key") || subject.endsWith("-value"));
+  }
+
+  static boolean isFile(String subject) {
+    return FILE_SUFFIXES.stream().anyMatch(subject::endsWith);
   }
 
   private static Operation onTopic(Action action) {

@@ -201,8 +201,17 @@ record GrpcRules(Access access, ControlPlane controls) {
                     .findFirst());
   }
 
+  /** Without the built-in registry, the service refuses every change. */
   private Optional<Refusal> subject(Action action, String name) {
-    return new SubjectAcls(access).check(action, name);
+    return controls
+        .registry()
+        .map(registry -> new SubjectAcls(access, registry))
+        .filter(
+            who ->
+                action == Action.READ
+                    ? !SchemaCalls.sees(controls, access, name)
+                    : !who.allows(action, name))
+        .map(who -> who.deny(action, name));
   }
 
   private Optional<Refusal> subject(String name) {

@@ -8,7 +8,7 @@ import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.schema.Subjects;
 import io.minikafka.codec.Bytes;
-import io.minikafka.registry.SubjectAccess;
+import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -39,7 +39,8 @@ final class SchemaCalls {
 
   static boolean sees(ControlPlane controls, Access access, String subject) {
     if (controls.registry().isPresent()) {
-      return new SubjectAcls(access).allows(SubjectAccess.Action.READ, subject);
+      BuiltInRegistry registry = controls.registry().get();
+      return registry.shows(new SubjectAcls(access, registry), subject);
     }
     return access.allowsCluster(Operation.DESCRIBE)
         || Subjects.topicOf(subject).filter(access::seesTopic).isPresent();

@@ -207,7 +207,9 @@ public class SchemaGrpcService implements SchemaService {
     return calls.ask(
         (controls, caller) ->
             controls.registry().isPresent()
-                ? call.apply(controls.registry().get(), SubjectAcls.of(controls.security(), caller))
+                ? call.apply(
+                    controls.registry().get(),
+                    SubjectAcls.of(controls.security(), controls.registry().get(), caller))
                 : Result.<A>refusedFuture(BrokerError.NO_REGISTRY, BuiltInRegistry.OFF),
         Function.identity());
   }

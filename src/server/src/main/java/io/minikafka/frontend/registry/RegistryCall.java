@@ -102,16 +102,16 @@ final class RegistryCall {
           "The registry refuses changes from web pages: the request has an Origin header");
     }
     ControlPlane controls = controls();
-    RestApi api =
-        shared.api(
-            controls
-                .registry()
-                .orElseThrow(() -> RegistryError.OFF.exception(BuiltInRegistry.OFF)));
+    BuiltInRegistry registry =
+        controls.registry().orElseThrow(() -> RegistryError.OFF.exception(BuiltInRegistry.OFF));
+    RestApi api = shared.api(registry);
 
     Security security = controls.security();
     ClientOrigin client = ClientOrigin.of(request, broker).orElseThrow();
     if (!broker.requiresAuthentication()) {
-      readBody(api, SubjectAcls.of(security, new Caller(-1, Caller.ANONYMOUS, "", client.host())));
+      readBody(
+          api,
+          SubjectAcls.of(security, registry, new Caller(-1, Caller.ANONYMOUS, "", client.host())));
       return;
     }
     await(
@@ -119,7 +119,7 @@ final class RegistryCall {
         result -> {
           var caller = new Caller(-1, principal(result), "", client.host());
           OpenCalls.of(request).ifPresent(OpenCalls::authenticated);
-          readBody(api, SubjectAcls.of(security, caller));
+          readBody(api, SubjectAcls.of(security, registry, caller));
         });
   }
 
