@@ -41,6 +41,8 @@ record CacheDirectory(Path path, Disk.DiskLock lock) {
       for (String name : previous) {
         Disk.deleteTree(disk, caches.resolve(name));
       }
+      // A former leader would otherwise keep erased records for as long as it stands by.
+      Disk.deleteTree(disk, LogFiles.bucketCache(dataDir));
       opened = true;
       return new CacheDirectory(path, lock);
     } finally {

@@ -191,6 +191,7 @@ public final class LedgerReplica implements Replica {
             started,
             space,
             scrub,
+            work::eraseDeleted,
             settings.activeBytes(),
             settings.maxFiles(profile));
     log = started;

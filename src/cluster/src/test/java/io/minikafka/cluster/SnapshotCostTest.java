@@ -127,6 +127,24 @@ class SnapshotCostTest {
   }
 
   @Test
+  void erasureRewritesAnArchiveOfWhichLittleWasDeleted() throws IOException {
+    lead(SNAPSHOT_INTERVAL_MS, false);
+    for (int i = 0; i < 10; i++) {
+      put(disk, segment("t/0", i), bytes(i, i == 9 ? 10 : SEGMENT_BYTES));
+    }
+    leader.snapshot();
+    disk.delete(segment("t/0", 0));
+    leader.snapshot();
+    assertEquals(9, storage.usedBytes() / SEGMENT_BYTES);
+
+    var erased = disk.replication().orElseThrow().eraseDeleted();
+    leader.snapshot();
+
+    erased.join();
+    assertEquals(8, storage.usedBytes() / SEGMENT_BYTES);
+  }
+
+  @Test
   void manySmallEntriesCauseASnapshotBeforeTheirBytesDo() throws IOException {
     lead(900_000, false);
     try (DiskFile file = disk.open(DATA.resolve("small"), Disk.Mode.CREATE)) {

@@ -4,6 +4,7 @@ import io.minikafka.StoredCopies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -49,6 +50,12 @@ public interface Replication {
    * ends the process and throws, and the next leader serves the intact bytes. Reads the whole file.
    */
   void verifyLocalCopy(Path file) throws IOException;
+
+  /**
+   * Replaces every ledger that holds bytes of deleted files. The ledgers are deleted after the
+   * usual delay, also by a later leader.
+   */
+  CompletableFuture<Void> eraseDeleted();
 
   /** The copies on the storage nodes. */
   Optional<StoredCopies> storedCopies();

@@ -36,6 +36,7 @@ import io.minikafka.log.read.ProducerReplay;
 import io.minikafka.log.recovery.LogRecovery;
 import io.minikafka.log.recovery.RecoveredLog;
 import io.minikafka.log.remote.RemoteLog;
+import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.remote.offload.BucketRequiredException;
 import io.minikafka.log.remote.offload.BucketSetup;
 import io.minikafka.log.remote.offload.OffloadStats;
@@ -262,8 +263,10 @@ public final class LogDirectory implements PartitionStores {
             disk, LogFiles.meta(data), reserve, failure::report, checkpointer::raiseFormat);
     RetentionPause retentionPause = new RetentionPause(meta);
     if (retentionPause.isPaused() && bucket.isEmpty()) {
-      throw new IOException(
-          "a restore has paused its retention; start with --bucket, and run 'minikafka bucket resume-retention'");
+      System.getLogger(LogDirectory.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "A restore has paused retention, so all topics keep growing; check their limits, and run 'minikafka broker resume-retention'");
     }
     this.restore = new RestoreState(disk, data, meta, loaded.entries().values());
     this.transactionsRecovered = () -> !restore.isRestored();
@@ -553,6 +556,15 @@ public final class LogDirectory implements PartitionStores {
               e.getMessage());
       return Optional.empty();
     }
+  }
+
+  /** See {@link Offloader#segmentVersions}. Empty when {@link #remoteSegmentIds} is. */
+  public Map<UUID, Set<RemoteSegment>> remoteSegmentVersions(Set<UUID> ids) throws IOException {
+    return remoteSegmentIds().isEmpty() ? Map.of() : offloader.orElseThrow().segmentVersions(ids);
+  }
+
+  public DirectoryErasure erasure() {
+    return new DirectoryErasure(context, logs.values(), flushing.journal());
   }
 
   /** The open logs that have remote segments. Never blocks. */

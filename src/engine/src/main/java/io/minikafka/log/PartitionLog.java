@@ -5,6 +5,7 @@ import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.kafkabatch.TransactionFlags;
+import io.minikafka.log.compact.FirstSegmentRewrite;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
 import io.minikafka.log.file.CompactionHistory;
@@ -396,6 +397,21 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
       rolled(List.of(sealed.get()));
       flusher.request(1);
     }
+  }
+
+  /** Removes the bytes of the records below the log start. Blocks. */
+  void eraseBelowStart(FirstSegmentRewrite rewrite) throws IOException {
+    LogState state = log.state();
+    if (state.viewCount() == 0 || state.start() <= state.content().firstBase()) {
+      return;
+    }
+    ActiveSegment active = state.content().active();
+    if (active != null && active.baseOffset() < state.start()) {
+      roll();
+    }
+    flusher.flushNow();
+    trimmer.apply();
+    rewrite.run(compactor);
   }
 
   /** Has it compacted, if it is to be and enough has come; returns at once. */

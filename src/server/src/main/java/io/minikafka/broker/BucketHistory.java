@@ -18,12 +18,17 @@ public interface BucketHistory {
   record Status(int points, long bytes, OptionalLong oldestMs, List<String> losses) {}
 
   /**
+   * @param remaining the places that may still hold deleted records, and what to do about each
+   */
+  record Erased(Status before, List<String> remaining) {}
+
+  /**
    * @param topic unless empty, only the points with a topic of this name are listed
    */
   CompletableFuture<Result<List<PointSummary>>> list(String topic);
 
-  /** Drops all points but a new one. Returns the status before. */
-  CompletableFuture<Result<Status>> erase(Caller caller, boolean validateOnly);
+  /** Drops all points but a new one, and the broker's other copies of deleted records. */
+  CompletableFuture<Result<Erased>> erase(Caller caller, boolean validateOnly);
 
   /** Returns the status before. */
   CompletableFuture<Result<Status>> acceptLoss(Caller caller, boolean validateOnly);

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.it.fixture.WarmCommands;
 import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,9 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,9 +62,25 @@ class BackupJobsIT {
     }
 
     Map<String, String> variables;
+    Path lacking = volume.resolve("lacking.backup");
     try (var broker = BrokerProcess.start(volume.resolve("data"), "-Dminikafka.topics=orders")) {
       variables = Map.of("MINIKAFKA_ADMIN", "127.0.0.1:" + broker.httpPort(), "KEEP", "2");
       run(backup, backups, variables, 0);
+      try (var producer =
+          new KafkaProducer<>(
+              Map.<String, Object>of("bootstrap.servers", "127.0.0.1:" + broker.port()),
+              new StringSerializer(),
+              new StringSerializer())) {
+        producer.send(new ProducerRecord<>("orders", "lost")).get();
+      }
+      try (Stream<Path> files = Files.walk(volume)) {
+        for (Path segment : files.filter(file -> file.toString().endsWith("0.log")).toList()) {
+          Files.delete(segment);
+        }
+      }
+      WarmCommands.run(
+          "backup", "create", lacking.toString(), "--admin", variables.get("MINIKAFKA_ADMIN"));
+      assertTrue(Files.exists(lacking));
     }
     List<String> kept = names(backups);
     assertEquals(List.of(OLDER, kept.get(1), "manual.backup"), kept);
@@ -72,6 +92,7 @@ class BackupJobsIT {
     assertEquals(kept, names(backups));
 
     run(restore, volume, Map.of("ARCHIVE", backups.resolve(OLDER).toString()), 1);
+    run(restore, volume, Map.of("ARCHIVE", lacking.toString()), 1);
     assertTrue(Files.exists(volume.resolve("data/meta/topics")));
     run(restore, volume, Map.of("ARCHIVE", backups.resolve(kept.get(1)).toString()), 0);
     assertTrue(Files.exists(volume.resolve("data/meta/restored.flag")));

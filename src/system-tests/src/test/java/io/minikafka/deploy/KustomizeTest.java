@@ -231,6 +231,9 @@ class KustomizeTest {
         volume(job.getSpec(), "cluster-tls").getSecret().getSecretName());
     assertEquals("minikafka", job.getMetadata().getLabels().get("app.kubernetes.io/name"));
     Container restore = job.getSpec().getContainers().getFirst();
+    Container verify = job.getSpec().getInitContainers().getFirst();
+    assertEquals(List.of("backup", "verify", restore.getArgs().get(2)), verify.getArgs());
+    assertMounted(verify, verify.getArgs().getLast());
     Map<String, String> settings = settings(broker(resources), resources);
     assertTrue(restore.getArgs().contains("--cluster=" + settings.get("MINIKAFKA_CLUSTER_PEERS")));
     for (var variable : restore.getEnv()) {

@@ -7,6 +7,7 @@ import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.group.share.ShareResponse.Outcome;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -15,7 +16,7 @@ import picocli.CommandLine.Command;
     description = "Erase all earlier recovery points, and the deleted records in them.",
     footer = {
       "",
-      "No earlier mistake can be undone afterwards. The objects are deleted after minikafka.bucket.delete-delay-ms. The broker first uploads some local files again, so raise --timeout if they are large.",
+      "No earlier mistake can be undone afterwards. The objects are deleted after minikafka.bucket.delete-delay-ms. The broker first rewrites the segments that begin with deleted records, and uploads some local files again, so raise --timeout if they are large.",
       "Shows the plan and asks for confirmation.",
       "",
       "Examples:",
@@ -32,16 +33,20 @@ final class BucketEraseHistoryCommand extends ConfirmedCommand {
     var request =
         BucketServiceEraseHistoryRequest.newBuilder().setValidateOnly(validateOnly).build();
     var erased = admin.bucket(stub -> stub.eraseHistory(request));
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "%s %s, %s"
+            .formatted(
+                validateOnly ? "would erase" : "erased",
+                Counted.of(erased.getHistoryPointCount(), "earlier recovery point"),
+                Formats.size(erased.getHistoryBytes())));
+    erased.getRemainingList().forEach(place -> lines.add("not erased: " + place));
     return new Outcome(
         true,
         new JsonObject()
             .put("historyPointCount", erased.getHistoryPointCount())
-            .put("historyBytes", erased.getHistoryBytes()),
-        List.of(
-            "%s %s, %s"
-                .formatted(
-                    validateOnly ? "would erase" : "erased",
-                    Counted.of(erased.getHistoryPointCount(), "earlier recovery point"),
-                    Formats.size(erased.getHistoryBytes()))));
+            .put("historyBytes", erased.getHistoryBytes())
+            .put("remaining", erased.getRemainingList()),
+        lines);
   }
 }

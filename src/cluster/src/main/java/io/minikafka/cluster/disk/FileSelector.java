@@ -112,14 +112,7 @@ public final class FileSelector {
    */
   public List<FileCopy> inSparseArchives(long enoughBytes) {
     synchronized (tree) {
-      Map<Long, Usage> byLedger = new HashMap<>();
-      forEachArchived(
-          (file, archive) ->
-              byLedger.merge(
-                  archive.ledger(),
-                  new Usage(archive.ledger(), file.length, archive.ledgerBytes()),
-                  Usage::plus));
-      Set<Long> chosen = emptiest(byLedger.values(), enoughBytes);
+      Set<Long> chosen = emptiest(usage(), enoughBytes);
       Map<Archive, FileCopy> copies =
           new TreeMap<>(
               Comparator.comparingLong(Archive::ledger).thenComparingLong(Archive::position));
@@ -131,6 +124,27 @@ public final class FileSelector {
           });
       return List.copyOf(copies.values());
     }
+  }
+
+  /** The archive ledgers that hold both live and deleted files. */
+  public List<Long> partlyDeletedArchives() {
+    synchronized (tree) {
+      return usage().stream()
+          .filter(one -> one.liveBytes < one.ledgerBytes)
+          .map(Usage::ledger)
+          .toList();
+    }
+  }
+
+  private Collection<Usage> usage() {
+    Map<Long, Usage> byLedger = new HashMap<>();
+    forEachArchived(
+        (file, archive) ->
+            byLedger.merge(
+                archive.ledger(),
+                new Usage(archive.ledger(), file.length, archive.ledgerBytes()),
+                Usage::plus));
+    return byLedger.values();
   }
 
   private record Usage(long ledger, long liveBytes, long ledgerBytes) {

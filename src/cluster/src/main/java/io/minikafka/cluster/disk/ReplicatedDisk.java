@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The leader's data directory. Every change is applied locally and queued in the shared log, and an
@@ -31,6 +33,7 @@ public final class ReplicatedDisk implements Disk, Replication {
   private final SharedLog log;
   private final StorageSpace space;
   private final StoredCopies copies;
+  private final Supplier<CompletableFuture<Void>> erasure;
   private final long maxActiveBytes;
   private final long maxFiles;
   private final Set<String> locks = ConcurrentHashMap.newKeySet();
@@ -46,6 +49,7 @@ public final class ReplicatedDisk implements Disk, Replication {
       SharedLog log,
       StorageSpace space,
       StoredCopies copies,
+      Supplier<CompletableFuture<Void>> erasure,
       long maxActiveBytes,
       long maxFiles) {
     this.mount = mount.toAbsolutePath().normalize();
@@ -54,6 +58,7 @@ public final class ReplicatedDisk implements Disk, Replication {
     this.log = log;
     this.space = space;
     this.copies = copies;
+    this.erasure = erasure;
     this.maxActiveBytes = maxActiveBytes;
     this.maxFiles = maxFiles;
     tree.lead(log);
@@ -283,6 +288,11 @@ public final class ReplicatedDisk implements Disk, Replication {
     } finally {
       store.close(file);
     }
+  }
+
+  @Override
+  public CompletableFuture<Void> eraseDeleted() {
+    return erasure.get();
   }
 
   @Override

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.Timers;
+import io.minikafka.cluster.disk.ArchivedFiles;
 import io.minikafka.cluster.disk.FileCopy;
 import io.minikafka.cluster.disk.FileSelector;
 import io.minikafka.cluster.disk.FileStore;
@@ -20,6 +21,8 @@ import java.lang.System.Logger.Level;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
@@ -153,6 +156,25 @@ public final class Maintenance implements LedgerRepair.Writer {
     abandonSnapshot();
     archiver.archive(selector.sealed(), 0);
     publish(capture());
+  }
+
+  /** See {@link io.minikafka.disk.Replication#eraseDeleted}. Any thread. */
+  public CompletableFuture<Void> eraseDeleted() {
+    return CompletableFuture.runAsync(
+        () -> {
+          try {
+            ArchivedFiles archived = new ArchivedFiles(parts.store);
+            for (long ledger : selector.partlyDeletedArchives()) {
+              archive(archived.completeIn(ledger));
+            }
+            snapshot();
+          } catch (IOException e) {
+            throw new CompletionException(e);
+          } finally {
+            parts.log.throttle(false);
+          }
+        },
+        executor);
   }
 
   private void requireSpace(long bytes) throws IOException {

@@ -49,6 +49,11 @@ final class Survivors {
     this.tombstones = new long[history.runs().size() + 1];
   }
 
+  /** Keeps every record from the log start on, and all control batches. */
+  static Survivors allFrom(long start) {
+    return new Survivors(new OffsetMap(0), CompactionHistory.NONE, start, 0, 0, 0, 0);
+  }
+
   /** A segment is left as it was after all. */
   void leftFrom(long baseOffset) {
     intactTo = Math.min(intactTo, baseOffset);

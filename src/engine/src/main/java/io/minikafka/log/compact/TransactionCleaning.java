@@ -29,6 +29,13 @@ final class TransactionCleaning {
     this.index = index;
   }
 
+  /** Never looks up a transaction, and so takes none for aborted. */
+  static TransactionCleaning keepingAborted(LogTransactions index) {
+    var keeping = new TransactionCleaning(index);
+    keeping.to = Long.MAX_VALUE;
+    return keeping;
+  }
+
   boolean isAborted(BatchMarker header) throws IOException {
     if (TransactionFlags.of(header) != TransactionFlags.DATA) {
       return false;

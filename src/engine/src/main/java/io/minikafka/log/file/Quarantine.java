@@ -8,12 +8,14 @@ import io.minikafka.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Keeps what recovery cuts off and repairs give up, for whoever wants to look at it later: one file
  * for each piece, byte for byte. Bounded in total; beyond that, or without room on the disk, a copy
- * of a torn tail holds only the front of its piece, and that is said, and a repair is not done.
- * Nothing in it is ever read or deleted by the broker.
+ * of a torn tail holds only the front of its piece, and that is said, and a repair is not done. The
+ * broker never reads a copy, and deletes one only to erase a deleted topic.
  *
  * <p>Any thread; one copy at a time.
  */
@@ -101,6 +103,19 @@ public final class Quarantine {
   /** Takes a copy back of what was not given up after all. */
   public void forget(Path copy) throws IOException {
     disk.delete(copy);
+  }
+
+  /** Deletes the copies of the topics that have no directory on the disk of the logs. */
+  public synchronized void deleteOfDeletedTopics(Disk logs) throws IOException {
+    Path directory = LogFiles.quarantine(data);
+    if (disk.isDirectory(directory)) {
+      for (String name : disk.list(directory)) {
+        Optional<UUID> topic = LogFiles.topicId(name.replaceFirst("(-\\d+){4}\\.cut$", ""));
+        if (topic.isPresent() && !logs.exists(LogFiles.topic(data, topic.get()))) {
+          disk.delete(directory.resolve(name));
+        }
+      }
+    }
   }
 
   private Path unused(PartitionId id, long base, int position) throws IOException {

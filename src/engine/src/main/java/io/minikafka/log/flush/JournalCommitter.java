@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -236,6 +237,13 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
     }
     context.observer().onJournalCommit(target.position() - before);
     return true;
+  }
+
+  /** Removes all frames so far from the journal's files, while commits continue. */
+  public CompletableFuture<Void> erase() {
+    synchronized (commitLock) {
+      return trimmer == null ? CompletableFuture.completedFuture(null) : trimmer.erase();
+    }
   }
 
   /** Bytes that a restart after a crash would replay. */

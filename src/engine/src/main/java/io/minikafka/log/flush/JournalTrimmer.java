@@ -10,6 +10,7 @@ import io.minikafka.log.state.SegmentSync;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -45,6 +46,9 @@ final class JournalTrimmer {
   private volatile long olderBytes;
 
   private volatile boolean stopped;
+
+  /** The erasure that waits for the passes, which are then not paced. Set under commitLock. */
+  private volatile CompletableFuture<Void> erased = CompletableFuture.completedFuture(null);
 
   JournalTrimmer(LogContext context, Journal journal, Object commitLock, long fileBytes) {
     this.context = context;
@@ -116,12 +120,41 @@ final class JournalTrimmer {
     return true;
   }
 
+  /** See {@link JournalCommitter#erase}; under the commit lock. */
+  CompletableFuture<Void> erase() {
+    journal.markForErasure();
+    if (erased.isDone()) {
+      erased = new CompletableFuture<>();
+      continueErasure();
+    }
+    return erased;
+  }
+
+  private void continueErasure() {
+    synchronized (commitLock) {
+      try {
+        if (!isRunning()) {
+          erased.completeExceptionally(new IOException("the broker is stopping"));
+        } else if (olderBytes == 0 && journal.eraseUnused()) {
+          erased.complete(null);
+        } else {
+          rotate();
+          context.schedule(STEP_MS, this::continueErasure);
+        }
+      } catch (IOException e) {
+        erased.completeExceptionally(e);
+        fail(e);
+      }
+    }
+  }
+
   long usedBytes() {
     return olderBytes + journal.position();
   }
 
   void stop() {
     stopped = true;
+    erased.completeExceptionally(new IOException("the broker is stopping"));
   }
 
   private boolean isRunning() {
@@ -148,7 +181,7 @@ final class JournalTrimmer {
     public void run() {
       double age = (context.timers().nanoTime() - startNanos) / 1e6 / maxAgeMs;
       double progress = Math.min(1, 2 * Math.max(age, (double) journal.position() / fileBytes));
-      int due = (int) Math.ceil(progress * dependents.size());
+      int due = erased.isDone() ? (int) Math.ceil(progress * dependents.size()) : dependents.size();
       int to = Math.max(done, Math.min(due, done + MAX_FSYNCS_PER_STEP));
       int tasks = Math.clamp(to - done, 1, MAX_TASKS);
       next.set(done);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -33,6 +34,7 @@ public final class Journal implements Closeable {
   private final long fileBytes;
   private final List<DiskFile> files = new ArrayList<>();
   private final long[] allocated = new long[2];
+  private final boolean[] toErase = new boolean[2];
   private final ByteBuffer zeros;
   private final JournalFrame frame;
 
@@ -134,6 +136,29 @@ public final class Journal implements Closeable {
     current = 1 - current;
     position = 0;
     return nextSequence;
+  }
+
+  /** Marks what both files hold now for {@link #eraseUnused}. Serialized like {@link #append}. */
+  public void markForErasure() {
+    Arrays.fill(toErase, true);
+  }
+
+  /**
+   * Empties the marked files that have no needed frame. The other file must have been trimmed.
+   * Serialized like {@link #append}.
+   *
+   * @return false if the current file must be rotated first
+   */
+  public boolean eraseUnused() throws IOException {
+    for (int i = 0; i < files.size(); i++) {
+      if (toErase[i] && (i != current || position == 0)) {
+        allocated[i] = 0;
+        files.get(i).truncate(0);
+        files.get(i).force();
+        toErase[i] = false;
+      }
+    }
+    return !toErase[current];
   }
 
   /** Durably drops the older file's frames. Their segments must have been fsynced. */

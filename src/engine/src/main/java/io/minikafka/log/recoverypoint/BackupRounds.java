@@ -163,15 +163,24 @@ final class BackupRounds {
         () -> {
           points.store();
           points.replacePartlyUsedPacks();
+          points.replaceLostPacks();
           points.store();
           PointHistory history = points.history();
-          if (!history.latest().isSound()) {
+          if (history.latest().problems() > 0 || lacksPartsNow()) {
             throw new IOException(BucketBackup.HISTORY_NEEDED);
           }
-          points.setHistory(history.withEntries(List.of(history.latest())));
+          points.setLacksParts(false);
+          points.setHistory(history.withEntries(List.of(history.latest().lackingObjects(false))));
           points.setHistoryBytes(0);
           collector = newCollector();
         });
+  }
+
+  /** The hourly check may be out of date. */
+  private boolean lacksPartsNow() throws IOException {
+    return new PartCheck(prefix.bucket(), around.executor(), HistoryScan.PARALLEL_CHECKS)
+        .run(points.index().remoteSegments().toList())
+        .affects(points.index());
   }
 
   /**
@@ -182,6 +191,10 @@ final class BackupRounds {
         () -> {
           points.acceptLosses();
           points.store();
+          if (points.lacksParts()) {
+            // Points that share this loss still restore other topics, or have some of its records.
+            return;
+          }
           PointHistory history = points.history();
           points.setHistory(
               history.withEntries(

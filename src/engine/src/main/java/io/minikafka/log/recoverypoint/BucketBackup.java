@@ -39,6 +39,8 @@ public final class BucketBackup {
   /** A failed round is repeated after this fraction of the interval. */
   private static final int RETRIES_PER_INTERVAL = 4;
 
+  private static final long EXTRA_POINT_PAUSE_NANOS = MILLISECONDS.toNanos(5_000);
+
   private static final long LAST_RETRY_NANOS = MILLISECONDS.toNanos(500);
 
   private static final System.Logger LOG = System.getLogger(BucketBackup.class.getName());
@@ -53,12 +55,16 @@ public final class BucketBackup {
     /** Empty if that is not known for every partition. Blocks. */
     Optional<Set<UUID>> inUse() throws IOException;
 
-    /**
-     * Includes the segments that only the history needs in later checks of parts. Returns what the
-     * last check found.
-     */
-    default PartCheck.Missing checkAlso(List<RemoteSegment> segments) {
-      return new PartCheck.Missing(Map.of());
+    /** See {@link io.minikafka.log.remote.offload.Offloader#segmentVersions}. */
+    default Map<UUID, Set<RemoteSegment>> versions(Set<UUID> ids) throws IOException {
+      return Map.of();
+    }
+
+    /** Includes the segments that only the history needs in later checks of parts. */
+    default void checkAlso(List<RemoteSegment> segments) {}
+
+    default PartMonitor.Losses losses() {
+      return new PartMonitor.Losses(true, new PartCheck.Missing(Map.of()), Set.of());
     }
   }
 
@@ -152,6 +158,9 @@ public final class BucketBackup {
           List.of());
   private volatile Timers.Timer timer = () -> {};
   private volatile boolean stopping;
+
+  /** Calls of {@link #requestPoint} that no round has covered. */
+  private final AtomicInteger extraPoints = new AtomicInteger();
 
   private final AtomicInteger pins = new AtomicInteger();
   private final AtomicInteger waitingRequests = new AtomicInteger();
@@ -249,6 +258,28 @@ public final class BucketBackup {
               rounds.capture();
             })
         .copy();
+  }
+
+  /**
+   * Stores a point soon, for a change that should not wait for the interval. A series of calls
+   * costs one point every five seconds.
+   */
+  public void requestPoint() {
+    if (!stopping && extraPoints.getAndIncrement() == 0) {
+      storeExtraPoint();
+    }
+  }
+
+  private void storeExtraPoint() {
+    int covered = extraPoints.get();
+    Runnable next =
+        () -> {
+          if (extraPoints.addAndGet(-covered) > 0 && !stopping) {
+            storeExtraPoint();
+          }
+        };
+    // After a failure, the scheduled rounds retry and report it.
+    var _ = capture().whenComplete((_, _) -> around.timers().after(EXTRA_POINT_PAUSE_NANOS, next));
   }
 
   /** Drops all points but a new one. Their objects are deleted after the delete delay. */

@@ -8,6 +8,7 @@ import io.minikafka.codec.Messages;
 import io.minikafka.log.recoverypoint.store.ObjectFormat;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.recoverypoint.store.Requests;
+import io.minikafka.log.remote.RemoteSegment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -32,15 +33,30 @@ final class DeletionQueue {
           Messages.of(
               Item::new,
               field("id", Codecs.ID, Item::id),
-              field("segment", Codecs.BOOL, Item::segment)));
+              field("segment", Codecs.BOOL, Item::segment),
+              field("partOf", Codecs.ID, Item::partOf)));
 
   private final Prefix prefix;
   private final BucketBackup.RemoteSegments segments;
   private final Set<Item> batch = new LinkedHashSet<>();
   private final SequencedSet<UUID> storedBatches = new LinkedHashSet<>();
 
-  /** A remote segment, or one object under {@code recovery/}. */
-  record Item(UUID id, boolean segment) {}
+  /** A whole remote segment, a part of one, or an object under {@code recovery/}. */
+  record Item(UUID id, boolean segment, UUID partOf) {
+    private static final UUID NONE = new UUID(0, 0);
+
+    Item(UUID id, boolean segment) {
+      this(id, segment, NONE);
+    }
+
+    static Item part(UUID segment, UUID part) {
+      return new Item(part, false, segment);
+    }
+
+    private String key() {
+      return partOf.equals(NONE) ? Prefix.recoveryKey(id) : RemoteSegment.key(partOf, id);
+    }
+  }
 
   DeletionQueue(Prefix prefix, BucketBackup.RemoteSegments segments) {
     this.prefix = prefix;
@@ -97,8 +113,7 @@ final class DeletionQueue {
 
   private void delete(Item item, BooleanSupplier mayContinue, List<Item> unfinished)
       throws IOException {
-    for (String key :
-        item.segment ? prefix.partKeys(item.id) : List.of(Prefix.recoveryKey(item.id))) {
+    for (String key : item.segment ? prefix.partKeys(item.id) : List.of(item.key())) {
       if (!mayContinue.getAsBoolean()) {
         unfinished.add(item);
         return;

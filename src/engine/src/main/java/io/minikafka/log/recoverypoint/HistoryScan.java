@@ -1,6 +1,8 @@
 package io.minikafka.log.recoverypoint;
 
+import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
+import io.minikafka.log.recoverypoint.store.Pack;
 import io.minikafka.log.recoverypoint.store.PointIndex;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.recoverypoint.store.StoredPoints;
@@ -16,8 +18,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One pass over the history, which may take several rounds. It applies retention to the points,
@@ -26,6 +28,8 @@ import java.util.stream.Collectors;
 final class HistoryScan {
   /** Limits the memory. Of further segments, only the existence is checked, and not each part. */
   private static final int MAX_CHECKED_SEGMENTS = 5_000;
+
+  static final int PARALLEL_CHECKS = 16;
 
   private static final System.Logger LOG = System.getLogger(HistoryScan.class.getName());
 
@@ -36,21 +40,25 @@ final class HistoryScan {
   private final Set<List<UUID>> scanned = new HashSet<>();
   private boolean unreadable;
 
-  /** The latest point's remote segments. The check of parts reports their losses itself. */
-  private final Set<UUID> live;
+  /** The latest point's remote segments, which every check of parts includes. */
+  private final Map<UUID, RemoteSegment> live = new HashMap<>();
 
-  private final Map<UUID, RemoteSegment> historyOnly = new HashMap<>();
+  private final Map<Branch, RemoteSegment> historyOnly = new HashMap<>();
+  private final PartCheck parts;
+  private int restores;
+
+  /**
+   * Versions of a segment of which the newest has all parts. A restore keeps the segment's ID, and
+   * continues it with other parts.
+   */
+  private record Branch(UUID segment, UUID topic, int restoresSince) {}
 
   HistoryScan(Prefix prefix, Executor executor, PointWriter points) {
     this.prefix = prefix;
     this.stored = new StoredPoints(prefix.bucket(), executor);
     this.points = points;
-    this.live =
-        points
-            .index()
-            .remoteSegments()
-            .map(RemoteSegment::id)
-            .collect(Collectors.toCollection(HashSet::new));
+    this.parts = new PartCheck(prefix.bucket(), executor, PARALLEL_CHECKS);
+    points.index().remoteSegments().forEach(segment -> live.put(segment.id(), segment));
   }
 
   /** Reads further points while the condition holds. Returns whether all have been read. */
@@ -81,11 +89,26 @@ final class HistoryScan {
             : entry.withIndex(prefix.writeIndex(kept), entry.problems());
     points.setHistory(points.history().replacing(entry, changed));
     needed.addAll(objects(changed, kept));
-    kept.remoteSegments()
-        .filter(
-            segment -> !live.contains(segment.id()) && historyOnly.size() < MAX_CHECKED_SEGMENTS)
-        .forEach(segment -> historyOnly.putIfAbsent(segment.id(), segment));
+    restores += entry.precedes(HistoryEntry.Kind.REPLACED) ? 1 : 0;
+    kept.topics().forEach(this::addHistoryOnly);
     return changed;
+  }
+
+  private void addHistoryOnly(PointIndex.Topic topic) {
+    boolean continues = restores == 0 && points.index().topic(topic.id()).isPresent();
+    for (PointIndex.Partition partition : topic.partitions()) {
+      for (RemoteSegment segment : partition.remote()) {
+        RemoteSegment newest = live.get(segment.id());
+        boolean covered = newest != null && (continues || newest.equals(segment));
+        if (!covered && historyOnly.size() < MAX_CHECKED_SEGMENTS) {
+          historyOnly.putIfAbsent(new Branch(segment.id(), topic.id(), restores), segment);
+        }
+      }
+    }
+  }
+
+  List<RemoteSegment> historyOnly() {
+    return List.copyOf(historyOnly.values());
   }
 
   NeededObjects needed() {
@@ -98,36 +121,66 @@ final class HistoryScan {
   }
 
   /** Call after every object in the bucket was passed to {@link #needed}. */
-  void onListed(BucketBackup.RemoteSegments segments) throws IOException {
+  void onListed(PartMonitor.Losses losses) throws IOException {
     points.setHistoryBytes(
         Math.max(
             0,
             needed.bytes()
                 - points.index().objects().values().stream().mapToLong(bytes -> bytes).sum()));
-    points.index().remoteSegments().forEach(segment -> live.add(segment.id()));
+    Map<RemoteSegment, List<OffsetRange>> checked = new HashMap<>(losses.missing().bySegment());
     Set<UUID> incomplete =
-        segments.checkAlso(List.copyOf(historyOnly.values())).bySegment().keySet().stream()
-            .map(RemoteSegment::id)
-            .collect(Collectors.toSet());
-    Predicate<UUID> missing =
-        id -> (needed.isMissing(id) || incomplete.contains(id)) && !live.contains(id);
-    boolean anyMissing =
-        unreadable || !needed.isComplete() || historyOnly.keySet().stream().anyMatch(missing);
+        checked.keySet().stream().map(RemoteSegment::id).collect(Collectors.toSet());
+    boolean anyMissing = unreadable || !needed.isComplete() || !incomplete.isEmpty();
     for (HistoryEntry entry : points.history().entries()) {
       boolean lacking =
-          anyMissing
-              && index(entry)
-                  .map(index -> objects(entry, index).keySet().stream().anyMatch(missing))
-                  .orElse(true);
+          (entry.lacksObjects() && !losses.known())
+              || (anyMissing && lacksObjects(entry, incomplete, checked));
       points.setHistory(points.history().replacing(entry, entry.lackingObjects(lacking)));
     }
-    if (points.history().latest().lacksObjects()) {
+    HistoryEntry latest = points.history().latest();
+    if (losses.known()) {
+      points.setLacksParts(lacksParts(points.index(), incomplete, checked));
+    }
+    if (lacksFiles(latest, points.index())) {
       LOG.log(
           Level.WARNING,
           "{0} has lost objects of the recovery point, which are uploaded again; check its lifecycle rules",
           prefix.bucket());
-      points.uploadAgain(missing);
+      points.uploadAgain(needed::isMissing);
     }
+  }
+
+  private boolean lacksObjects(
+      HistoryEntry entry, Set<UUID> incomplete, Map<RemoteSegment, List<OffsetRange>> checked)
+      throws IOException {
+    Optional<PointIndex> index = index(entry);
+    return index.isEmpty()
+        || lacksFiles(entry, index.get())
+        || lacksParts(index.get(), incomplete, checked);
+  }
+
+  private boolean lacksFiles(HistoryEntry entry, PointIndex index) {
+    return Stream.concat(entry.objects().stream(), index.allPacks().map(Pack::id))
+        .anyMatch(needed::isMissing);
+  }
+
+  /** An earlier version of an incomplete segment may not need the lost part, so each is checked. */
+  private boolean lacksParts(
+      PointIndex index, Set<UUID> incomplete, Map<RemoteSegment, List<OffsetRange>> checked)
+      throws IOException {
+    var missing = new PartCheck.Missing(checked);
+    if (missing.affects(index)
+        || index.remoteSegments().anyMatch(one -> needed.isMissing(one.id()))) {
+      return true;
+    }
+    List<RemoteSegment> unknown =
+        index
+            .remoteSegments()
+            .filter(one -> incomplete.contains(one.id()) && !checked.containsKey(one))
+            .toList();
+    unknown.forEach(one -> checked.put(one, List.of()));
+    checked.putAll(parts.run(unknown).bySegment());
+    return missing.affects(index);
   }
 
   private Optional<PointIndex> index(HistoryEntry entry) throws IOException {

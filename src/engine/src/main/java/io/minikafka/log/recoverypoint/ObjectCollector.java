@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A {@link HistoryScan} finds what the history needs.
  *   <li>Once a head holds that history, list the objects, and queue those that it and the log do
- *       not use.
+ *       not use. That includes the {@link UnusedParts} of live segments.
  *   <li>Delete them once this owner has written a head a whole delay later.
  * </ol>
  *
@@ -35,6 +35,7 @@ final class ObjectCollector {
   private final BucketBackup.RemoteSegments segments;
   private final BucketBackup.Surroundings around;
   private final long delayMs;
+  private final UnusedParts parts;
 
   private DeletionQueue queue;
   private long queuedNanos;
@@ -44,6 +45,7 @@ final class ObjectCollector {
   private @Nullable UUID listedPoint;
 
   private long listedNanos;
+  private PartMonitor.@Nullable Losses listedLosses;
 
   private volatile @Nullable Latest latest;
   private volatile boolean lossSeen;
@@ -61,6 +63,7 @@ final class ObjectCollector {
     this.segments = segments;
     this.around = around;
     this.delayMs = delayMs;
+    this.parts = new UnusedParts(prefix, segments, around);
     this.queue = new DeletionQueue(prefix, segments);
   }
 
@@ -119,7 +122,16 @@ final class ObjectCollector {
     }
     return listedPoint == null
         || lossSeen
+        || hasNewLosses()
         || NANOSECONDS.toMillis(around.timers().nanoTime() - listedNanos) >= periods * periodMs;
+  }
+
+  /** A first check that finds nothing matters only to points that are flagged. */
+  private boolean hasNewLosses() {
+    PartMonitor.Losses losses = segments.losses();
+    return !losses.equals(listedLosses)
+        && (!losses.missing().bySegment().isEmpty()
+            || points.history().entries().stream().anyMatch(HistoryEntry::lacksObjects));
   }
 
   private void survey(BooleanSupplier mayContinue) throws IOException {
@@ -131,8 +143,12 @@ final class ObjectCollector {
     if (!running.read(mayContinue) || !points.history().equals(published)) {
       return;
     }
-    scan = null;
     boolean marking = queue.isEmpty() && running.knowsAllNeeds();
+    // A topic's restore stores parts before a log lists them, and the condition fails meanwhile.
+    if (marking && parts.list(points.index()) && !mayContinue.getAsBoolean()) {
+      return;
+    }
+    scan = null;
     DeletionQueue unused = new DeletionQueue(prefix, segments);
     Prefix.Visitor<DeletionQueue.Item> visitor =
         item -> {
@@ -142,8 +158,14 @@ final class ObjectCollector {
         };
     prefix.forEachSegment(id -> visitor.accept(new DeletionQueue.Item(id, true)));
     prefix.forEachRecoveryObject(id -> visitor.accept(new DeletionQueue.Item(id, false)));
+    if (marking) {
+      parts.addUnused(published, unused);
+    }
     unused.spareUsed();
-    running.onListed(segments);
+    segments.checkAlso(running.historyOnly());
+    PartMonitor.Losses losses = segments.losses();
+    running.onListed(losses);
+    listedLosses = losses;
     lossSeen = false;
     listedPoint = published.latest().point();
     listedNanos = around.timers().nanoTime();

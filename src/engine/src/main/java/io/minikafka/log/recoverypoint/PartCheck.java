@@ -3,6 +3,7 @@ package io.minikafka.log.recoverypoint;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.ParallelRequests;
 import io.minikafka.log.file.OffsetRange;
+import io.minikafka.log.recoverypoint.store.PointIndex;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.remote.offload.StoredParts;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +56,11 @@ public final class PartCheck {
       }
       return ranges;
     }
+
+    /** Whether a restore of the point would lack records. */
+    boolean affects(PointIndex index) {
+      return index.partitions().anyMatch(one -> !in(one.remote(), one.keptFrom()).isEmpty());
+    }
   }
 
   public PartCheck(Bucket bucket, Executor executor, int parallelism) {
@@ -85,19 +92,19 @@ public final class PartCheck {
   }
 
   private List<RemoteSegment> changed(Collection<RemoteSegment> segments) throws IOException {
-    Map<UUID, RemoteSegment> known = new HashMap<>();
-    segments.stream().filter(complete::containsKey).forEach(one -> known.put(one.id(), one));
-    complete.keySet().removeIf(one -> !one.equals(known.get(one.id())));
-    if (!known.isEmpty()) {
-      Map<RemoteSegment, Long> listed = new HashMap<>();
+    complete.keySet().retainAll(new HashSet<>(segments));
+    if (!complete.isEmpty()) {
+      Map<UUID, Long> listed = new HashMap<>();
+      complete.keySet().forEach(segment -> listed.put(segment.id(), 0L));
       pages =
           list(
               RemoteSegment.KEY_PREFIX,
               item ->
                   segmentId(item.key())
-                      .map(known::get)
-                      .ifPresent(segment -> listed.merge(segment, hash(item), Long::sum)));
-      complete.entrySet().removeIf(entry -> !entry.getValue().equals(listed.get(entry.getKey())));
+                      .ifPresent(id -> listed.computeIfPresent(id, (_, sum) -> sum + hash(item))));
+      complete
+          .entrySet()
+          .removeIf(entry -> !entry.getValue().equals(listed.get(entry.getKey().id())));
     }
     return segments.stream().filter(segment -> !complete.containsKey(segment)).toList();
   }

@@ -47,6 +47,7 @@ public final class PartMonitor {
 
   private volatile Findings findings = new Findings(new PartCheck.Missing(Map.of()), Map.of());
   private volatile String error = "";
+  private volatile boolean hasChecked;
   private volatile List<RemoteSegment> historyOnly = List.of();
 
   // Guarded by this.
@@ -56,6 +57,14 @@ public final class PartMonitor {
   private long idleUntilNanos;
   private int checkedHash;
   private boolean stopped;
+
+  /**
+   * What the last check found.
+   *
+   * @param known false until the first check has ended
+   * @param partitions those that still lack records
+   */
+  public record Losses(boolean known, PartCheck.Missing missing, Set<PartitionId> partitions) {}
 
   /**
    * @param incomplete each log's segments that lack parts, as they were at the check
@@ -133,9 +142,12 @@ public final class PartMonitor {
   }
 
   /** See {@link BucketBackup.RemoteSegments#checkAlso}. */
-  public PartCheck.Missing checkAlso(List<RemoteSegment> segments) {
+  public void checkAlso(List<RemoteSegment> segments) {
     historyOnly = segments;
-    return findings.missing;
+  }
+
+  public Losses losses() {
+    return new Losses(hasChecked, findings.missing, Set.copyOf(missing().keySet()));
   }
 
   /** Why {@link #missing} may be out of date; otherwise empty. */
@@ -152,6 +164,7 @@ public final class PartMonitor {
       PartCheck.Missing missing =
           check.run(Stream.concat(segments.stream(), historyOnly.stream()).distinct().toList());
       findings = Findings.of(missing, checked);
+      hasChecked = true;
       error = "";
       onChecked(segments.hashCode());
       delayNanos = INTERVAL_NANOS;

@@ -66,6 +66,9 @@ final class PointWriter {
 
   private long historyBytes;
 
+  /** Whether the bucket has lost parts of live segments, which each new point then lacks too. */
+  private boolean lacksParts;
+
   PointWriter(Prefix prefix, BucketBackup.Snapshots snapshots, BucketBackup.Surroundings around) {
     this.prefix = prefix;
     this.stored = new StoredPoints(prefix.bucket(), around.executor());
@@ -91,6 +94,7 @@ final class PointWriter {
   /** Continues from this directory's head, whose extents need not be uploaded again. */
   void resume(Head head) throws IOException {
     history = head.history();
+    lacksParts = history.latest().lacksObjects();
     timeMs = head.timeMs();
     restarted = true;
     try {
@@ -215,6 +219,7 @@ final class PointWriter {
                 next.manifest().createdMs(),
                 next.problems().size(),
                 events);
+    history = history.replacing(history.latest(), history.latest().lackingObjects(lacksParts));
     Map<UUID, Integer> replaced = index.objects();
     replaced.keySet().removeAll(nextIndex.objects().keySet());
     historyBytes += replaced.values().stream().mapToLong(bytes -> bytes).sum();
@@ -240,6 +245,25 @@ final class PointWriter {
       }
     }
     uploadAgain(id -> unusedBytes.getOrDefault(id, 1) > 0);
+  }
+
+  /** Makes the next point independent of the packs that the bucket has lost or truncated. */
+  void replaceLostPacks() throws IOException {
+    Map<String, Pack> lost = new HashMap<>();
+    index.allPacks().forEach(pack -> lost.put(Prefix.recoveryKey(pack.id()), pack));
+    prefix.forEachRecoveryItem(
+        item ->
+            lost.computeIfPresent(
+                item.key(), (_, pack) -> item.size() < pack.bytes() ? pack : null));
+    uploadAgain(id -> lost.containsKey(Prefix.recoveryKey(id)));
+  }
+
+  boolean lacksParts() {
+    return lacksParts;
+  }
+
+  void setLacksParts(boolean lacking) {
+    lacksParts = lacking;
   }
 
   /** Later points no longer list the losses as problems. */

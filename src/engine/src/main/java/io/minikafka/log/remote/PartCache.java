@@ -324,6 +324,10 @@ public final class PartCache {
     return !evicted.isEmpty();
   }
 
+  void clear() {
+    evictTo(-1, _ -> false).forEach(this::delete);
+  }
+
   private synchronized List<Entry> evictTo(long targetBytes, Predicate<ObjectRange> keep) {
     List<Entry> evicted = new ArrayList<>();
     Iterator<Map.Entry<ObjectRange, Entry>> eldest = entries.entrySet().iterator();

@@ -6,9 +6,11 @@ import io.minikafka.disk.Disk;
 import io.minikafka.log.file.FreeSpace;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
@@ -43,7 +45,8 @@ public final class RemoteStore implements AutoCloseable {
   private final RandomGenerator random;
   private final PartCache cache;
   private final Prefetcher prefetcher;
-  private final Map<UUID, Integer> openFiles = new ConcurrentHashMap<>();
+  private final Map<RemoteSegment, Integer> openFiles = new ConcurrentHashMap<>();
+  private final Map<CompletableFuture<Void>, UUID> uploads = new ConcurrentHashMap<>();
 
   /**
    * Empties the cache. Does not contact the bucket.
@@ -105,17 +108,37 @@ public final class RemoteStore implements AutoCloseable {
     return cache.release(bytes);
   }
 
-  public void onFileOpened(UUID segment) {
+  public void onFileOpened(RemoteSegment segment) {
     openFiles.merge(segment, 1, Integer::sum);
   }
 
-  public void onFileClosed(UUID segment) {
+  public void onFileClosed(RemoteSegment segment) {
     openFiles.computeIfPresent(segment, (_, count) -> count == 1 ? null : count - 1);
   }
 
   /** The segments that a reader or a backup has open. Their objects must not be deleted. */
-  public Set<UUID> inUse() {
+  public Set<RemoteSegment> openSegments() {
     return Set.copyOf(openFiles.keySet());
+  }
+
+  /** Returns what to run when the upload has been committed or abandoned. */
+  public Runnable beginUpload(UUID segment) {
+    var ended = new CompletableFuture<Void>();
+    uploads.put(ended, segment);
+    return () -> {
+      uploads.remove(ended);
+      ended.complete(null);
+    };
+  }
+
+  public Set<UUID> uploading() {
+    return Set.copyOf(uploads.values());
+  }
+
+  /** Empties the cache, after the uploads in flight have added their parts to it. Blocks. */
+  public void clearCache() {
+    List.copyOf(uploads.keySet()).forEach(CompletableFuture::join);
+    cache.clear();
   }
 
   /** Starts no further download. The bucket stays open. */

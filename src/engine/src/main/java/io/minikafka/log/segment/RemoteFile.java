@@ -31,7 +31,7 @@ final class RemoteFile implements DiskFile {
   RemoteFile(OffloadedSegment segment, RemoteStore store) {
     this.segment = segment;
     this.store = store;
-    store.onFileOpened(segment.remote().id());
+    store.onFileOpened(segment.remote());
   }
 
   @Override
@@ -128,7 +128,7 @@ final class RemoteFile implements DiskFile {
       closed = true;
     }
     replaceCurrent(null);
-    store.onFileClosed(segment.remote().id());
+    store.onFileClosed(segment.remote());
   }
 
   @Override

@@ -105,7 +105,7 @@ class RemoteReadTest {
     bench.offloadCold(log);
     assertEquals(local, observe(log));
     assertTrue(bench.gets() > 0);
-    assertEquals(Set.of(), bench.store.inUse());
+    assertEquals(Set.of(), bench.store.openSegments());
   }
 
   private static List<Object> observe(PartitionStore log) throws IOException {
@@ -140,12 +140,12 @@ class RemoteReadTest {
 
     try (var lease = segment.file().use()) {
       bench.offload(log, 1, true);
-      assertEquals(Set.of(segment.remote().id()), bench.store.inUse());
+      assertEquals(Set.of(segment.remote()), bench.store.openSegments());
       ByteBuffer read = ByteBuffer.allocate(expected.size() + 10);
       lease.file().read(read, 0);
       assertEquals(ByteBuffer.wrap(expected.toByteArray()), read.flip());
     }
-    assertEquals(Set.of(), bench.store.inUse());
+    assertEquals(Set.of(), bench.store.openSegments());
   }
 
   @Test

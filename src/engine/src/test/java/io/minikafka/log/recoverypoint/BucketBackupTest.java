@@ -60,6 +60,23 @@ class BucketBackupTest {
   }
 
   @Test
+  void requestedPointsComeAtOnceAndThenEveryFiveSeconds() throws IOException {
+    BucketBackup backup = start(directory, bucket);
+    directory.append("0.log", 100, random);
+    backup.requestPoint();
+    assertRestores();
+
+    long before = bucket.requests().requests();
+    for (int i = 0; i < 100; i++) {
+      directory.append("0.log", 100, random);
+      backup.requestPoint();
+    }
+    assertEquals(before, bucket.requests().requests());
+    clock.advance(5_000);
+    assertRestores();
+  }
+
+  @Test
   void onlyNewBytesAreUploadedAlsoAfterARestart() throws IOException {
     directory.append("0.log", 9 * MIB, random);
     BucketBackup backup = start(directory, bucket);

@@ -186,6 +186,21 @@ class HistoryTest {
   }
 
   @Test
+  void erasingChecksTheBucketItself() throws IOException {
+    rig.bucket.objects().remove(keys("data/").iterator().next());
+    assertThrows(IOException.class, rig.rounds::eraseHistory);
+  }
+
+  @Test
+  void erasingUploadsLostPacksAgain() throws IOException {
+    rig.rounds.eraseHistory();
+    rig.bucket.objects().keySet().removeAll(keys("recovery/"));
+    rig.rounds.eraseHistory();
+    assertEquals(
+        records, rig.restore(rig.points().history().latest(), Set.of("orders")).read("orders"));
+  }
+
+  @Test
   void aPointThatCannotBeReadIsFlaggedAndStopsDeletion() throws IOException {
     HistoryEntry point = rig.points().history().latest();
     rig.delete("orders");

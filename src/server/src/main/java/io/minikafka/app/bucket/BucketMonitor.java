@@ -68,7 +68,9 @@ final class BucketMonitor implements BucketAdministration {
     this.executor = executor;
     this.clock = clock;
     this.startedMs = clock.millis();
-    this.history = new HistoryAdministration(bucket, backup, executor);
+    this.history =
+        new HistoryAdministration(
+            bucket, backup, new Erasure(backup, parts, logs.erasure(), topics), executor);
   }
 
   @Override

@@ -14,7 +14,6 @@ import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.recoverypoint.BucketBackup;
-import io.minikafka.log.recoverypoint.PartCheck;
 import io.minikafka.log.recoverypoint.PartMonitor;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.remote.RemoteStore;
@@ -22,10 +21,12 @@ import io.minikafka.log.remote.offload.BucketSetup;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topics;
 import io.minikafka.undo.BucketTopicHistory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -189,8 +190,18 @@ public final class BucketRuntime implements AutoCloseable {
     }
 
     @Override
-    public PartCheck.Missing checkAlso(List<RemoteSegment> segments) {
-      return parts.checkAlso(segments);
+    public Map<UUID, Set<RemoteSegment>> versions(Set<UUID> ids) throws IOException {
+      return logs.remoteSegmentVersions(ids);
+    }
+
+    @Override
+    public void checkAlso(List<RemoteSegment> segments) {
+      parts.checkAlso(segments);
+    }
+
+    @Override
+    public PartMonitor.Losses losses() {
+      return parts.losses();
     }
   }
 
@@ -199,6 +210,11 @@ public final class BucketRuntime implements AutoCloseable {
     return backup
         .filter(_ -> settings.historyMs() > 0)
         .map(started -> new BucketTopicHistory(engine, started, bucket, backups));
+  }
+
+  /** See {@link BucketBackup#requestPoint}. Does nothing before {@link #start}. */
+  public void requestPoint() {
+    backup.ifPresent(BucketBackup::requestPoint);
   }
 
   public BucketHandover handover() {

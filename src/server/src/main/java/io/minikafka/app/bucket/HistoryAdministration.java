@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 /** Lists and changes the history of a running broker's bucket. */
 final class HistoryAdministration implements BucketHistory {
@@ -26,12 +25,14 @@ final class HistoryAdministration implements BucketHistory {
 
   private final Bucket bucket;
   private final BucketBackup backup;
+  private final Erasure erasure;
   private final Executor executor;
 
   /** Listings run one at a time, to limit their memory. Guarded by this. */
   private CompletableFuture<?> lastListing = CompletableFuture.completedFuture(null);
 
-  HistoryAdministration(Bucket bucket, BucketBackup backup, Executor executor) {
+  HistoryAdministration(Bucket bucket, BucketBackup backup, Erasure erasure, Executor executor) {
+    this.erasure = erasure;
     this.bucket = bucket;
     this.backup = backup;
     this.executor = executor;
@@ -52,7 +53,8 @@ final class HistoryAdministration implements BucketHistory {
               + Counted.of(backup.losses().size() - MAX_NAMED_LOSSES, "more range"));
     }
     long incomplete = earlier.stream().filter(HistoryEntry::lacksObjects).count();
-    if (incomplete > 0) {
+    // While the latest point lacks objects too, the status names the missing offsets instead.
+    if (incomplete > 0 && !all.getLast().lacksObjects()) {
       losses.add(
           "the bucket has lost objects of " + Counted.of(incomplete, "earlier recovery point"));
     }
@@ -80,36 +82,39 @@ final class HistoryAdministration implements BucketHistory {
   }
 
   @Override
-  public CompletableFuture<Result<Status>> erase(Caller caller, boolean validateOnly) {
-    return backup.status().problems() > 0
-        ? Result.refusedFuture(BrokerError.NOT_POSSIBLE, BucketBackup.HISTORY_NEEDED)
-        : change(
-            backup::eraseHistory,
-            "The history in {0} was erased by {1} at {2}",
-            caller,
-            validateOnly);
+  public CompletableFuture<Result<Erased>> erase(Caller caller, boolean validateOnly) {
+    if (!backup.ownsBucket()) {
+      return notOwner();
+    }
+    Status before = status(backup.status());
+    Runnable audit = () -> log("The history in {0} was erased by {1} at {2}", caller);
+    return CompletableFuture.supplyAsync(
+        () -> erasure.run(validateOnly, audit).map(remaining -> new Erased(before, remaining)),
+        executor);
   }
 
   @Override
   public CompletableFuture<Result<Status>> acceptLoss(Caller caller, boolean validateOnly) {
-    return change(
-        backup::acceptLoss, "The losses of {0} were accepted by {1} at {2}", caller, validateOnly);
-  }
-
-  private CompletableFuture<Result<Status>> change(
-      Supplier<CompletableFuture<Void>> round, String logged, Caller caller, boolean validateOnly) {
     if (!backup.ownsBucket()) {
-      return Result.refusedFuture(
-          BrokerError.NOT_POSSIBLE, "this broker is not known to own " + bucket);
+      return notOwner();
     }
     Status before = status(backup.status());
     if (validateOnly) {
       return CompletableFuture.completedFuture(Result.done(before));
     }
-    return round
-        .get()
-        .thenRun(() -> LOG.log(Level.INFO, logged, bucket, caller.principal(), caller.host()))
+    return backup
+        .acceptLoss()
+        .thenRun(() -> log("The losses of {0} were accepted by {1} at {2}", caller))
         .thenApply(_ -> before)
         .handle(BucketMonitor::result);
+  }
+
+  private <T> CompletableFuture<Result<T>> notOwner() {
+    return Result.refusedFuture(
+        BrokerError.NOT_POSSIBLE, "this broker is not known to own " + bucket);
+  }
+
+  private void log(String format, Caller caller) {
+    LOG.log(Level.INFO, format, bucket, caller.principal(), caller.host());
   }
 }

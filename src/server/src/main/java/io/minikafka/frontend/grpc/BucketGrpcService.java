@@ -107,8 +107,9 @@ public class BucketGrpcService implements BucketService {
         (bucket, caller) -> bucket.history().erase(caller, request.getValidateOnly()),
         erased ->
             BucketServiceEraseHistoryResponse.newBuilder()
-                .setHistoryPointCount(erased.points())
-                .setHistoryBytes(erased.bytes())
+                .setHistoryPointCount(erased.before().points())
+                .setHistoryBytes(erased.before().bytes())
+                .addAllRemaining(erased.remaining())
                 .build());
   }
 

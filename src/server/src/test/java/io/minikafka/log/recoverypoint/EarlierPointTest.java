@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
+import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.result.Result;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +58,24 @@ class EarlierPointTest {
         assertEquals(Result.done(true), held.map(Optional::isPresent));
       }
       await(() -> rig.admin().status().problems().isEmpty());
+    }
+  }
+
+  @Test
+  void anArchiveOfAPausedBrokerStartsWithoutABucket() throws Exception {
+    try (RestoreRig rig = new RestoreRig(root)) {
+      restoreInPlace(rig, Optional.of(rig.awaitPoint()));
+      Path plain = root.resolve("plain");
+      new Restore(new LocalDisk(), plain).run(new ByteArrayInputStream(rig.broker.archive()));
+      rig.close();
+
+      rig.broker = EmbeddedBroker.start(plain);
+
+      assertEquals(List.of(0, 1, 2, 3, 4), rig.consume());
+      for (boolean paused : List.of(true, false)) {
+        var held = rig.broker.controls().broker().resumeRetention(Caller.BROKER, false).join();
+        assertEquals(Result.done(paused), held.map(Optional::isPresent));
+      }
     }
   }
 

@@ -100,7 +100,10 @@ class MissingObjectsTest {
     rig.restore("discarded", new Options(true, Optional.empty(), true));
     rig.start("second", "bucket.restore", "true");
     rig.produce(5, 7);
-    await(() -> rig.admin().status().offload().offloadedBytes() > 0 && problems().isEmpty());
+    await(() -> rig.admin().status().offload().offloadedBytes() > 0);
+    await(() -> problems().toString().contains("earlier recovery point"));
+    rig.admin().history().acceptLoss(Caller.BROKER, false).join();
+    await(() -> problems().isEmpty());
     assertEquals(List.of(0, 2, 3, 4, 5, 6), rig.consume());
   }
 

@@ -135,7 +135,7 @@ abstract class BrokersOnMinio {
                   "--http-port=" + httpPort,
                   "-Dminikafka.storage.retention-check-interval-ms=500"));
       words.addAll(List.of(flags));
-      log = root.resolve(brokers.size() + "-" + directory + ".out");
+      log = root.resolve(brokers.size() + "-" + Path.of(directory).getFileName() + ".out");
       process =
           new ProcessBuilder(command(words.toArray(String[]::new)))
               .redirectErrorStream(true)
@@ -209,7 +209,7 @@ abstract class BrokersOnMinio {
       }
     }
 
-    private Map<String, Object> config() {
+    Map<String, Object> config() {
       return Map.of("bootstrap.servers", "127.0.0.1:" + port);
     }
 

@@ -7,11 +7,14 @@ import io.minikafka.log.remote.RemoteSegment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -122,6 +125,28 @@ public record Prefix(Bucket bucket, Supplier<UUID> newIds) {
 
   public void forEachRecoveryObject(Visitor<UUID> action) throws IOException {
     list(RECOVERY, false, ids(action));
+  }
+
+  /** With their sizes. */
+  public void forEachRecoveryItem(Consumer<Bucket.Item> action) throws IOException {
+    String token = null;
+    do {
+      Bucket.Page page = bucket.list(RECOVERY, false, token);
+      page.objects().forEach(action);
+      token = page.next();
+    } while (token != null);
+  }
+
+  /** Passes on a segment's ID once for each of its parts. */
+  public void forEachPart(Visitor<UUID> action) throws IOException {
+    Visitor<String> segments = ids(action);
+    list(DATA, false, name -> segments.accept(name.substring(0, Math.max(0, name.indexOf('/')))));
+  }
+
+  public Set<UUID> partIds(UUID segment) throws IOException {
+    Set<UUID> parts = new HashSet<>();
+    list(DATA + segment + "/", false, ids(parts::add));
+    return parts;
   }
 
   /** Some servers also list a segment whose parts were all deleted. */

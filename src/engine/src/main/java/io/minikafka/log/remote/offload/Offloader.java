@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.BucketAccess;
 import io.minikafka.log.state.LogContext;
@@ -13,6 +14,7 @@ import io.minikafka.time.PeriodicTask;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /**
  * Schedules the offloads of a data directory. Once a second, a check on the worker measures the lag
@@ -245,8 +247,33 @@ public final class Offloader {
    */
   public Set<UUID> segmentIds() throws IOException {
     // First, because an upload's ID is in its manifest before it leaves this set.
-    Set<UUID> ids = new HashSet<>(bucket.store().inUse());
-    ids.addAll(RemoteManifests.segmentIds(context.disk(), context.data()));
+    Set<UUID> ids = new HashSet<>(bucket.store().uploading());
+    forEachUsed(segment -> ids.add(segment.id()));
+    return ids;
+  }
+
+  /**
+   * The versions of these segments that any partition or reader uses. It omits a segment that is
+   * being uploaded, whose next version is not known yet. Blocks, and fails like {@link
+   * #segmentIds}.
+   */
+  public Map<UUID, Set<RemoteSegment>> segmentVersions(Set<UUID> ids) throws IOException {
+    Map<UUID, Set<RemoteSegment>> versions = new HashMap<>();
+    ids.forEach(id -> versions.put(id, new HashSet<>()));
+    versions.keySet().removeAll(bucket.store().uploading());
+    forEachUsed(
+        segment -> {
+          Set<RemoteSegment> known = versions.get(segment.id());
+          if (known != null) {
+            known.add(segment);
+          }
+        });
+    return versions;
+  }
+
+  private void forEachUsed(Consumer<RemoteSegment> action) throws IOException {
+    bucket.store().openSegments().forEach(action);
+    RemoteManifests.forEachSegment(context.disk(), context.data(), action);
     for (LogOffload offload : logs.values()) {
       LogState state = offload.log().state();
       if (state.readable() && state.start() < state.content().firstBase()) {
@@ -254,16 +281,7 @@ public final class Offloader {
             "the oldest files of partition %s are missing, and may have listed remote segments"
                 .formatted(offload.log().id()));
       }
+      state.content().remote().forEach(one -> action.accept(Objects.requireNonNull(one.remote())));
     }
-    ids.addAll(committedSegmentIds());
-    return ids;
-  }
-
-  /** The remote segments of the open logs. Never blocks. */
-  private Set<UUID> committedSegmentIds() {
-    return logs.values().stream()
-        .flatMap(offload -> offload.log().state().content().remote().stream())
-        .map(segment -> Objects.requireNonNull(segment.remote()).id())
-        .collect(Collectors.toSet());
   }
 }

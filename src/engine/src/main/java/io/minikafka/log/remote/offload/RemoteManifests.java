@@ -3,14 +3,13 @@ package io.minikafka.log.remote.offload;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.remote.RemoteManifest;
+import io.minikafka.log.remote.RemoteSegment;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.UUID;
+import java.util.function.Consumer;
 
 /** Finds the {@code remote} files of a data directory, whether their logs are open or not. */
 public final class RemoteManifests {
@@ -30,17 +29,17 @@ public final class RemoteManifests {
    *
    * @throws IOException if a file is unreadable
    */
-  public static Set<UUID> segmentIds(Disk disk, Path data) throws IOException {
+  public static void forEachSegment(Disk disk, Path data, Consumer<RemoteSegment> action)
+      throws IOException {
     List<Path> files = ofTopics(disk, data);
     Path setAside = LogFiles.setAside(data);
     for (String name : list(disk, setAside)) {
       addOfTopic(disk, setAside.resolve(name), files);
     }
-    Set<UUID> ids = new HashSet<>();
+
     for (Path file : files) {
-      RemoteManifest.read(disk, file).segments().forEach(segment -> ids.add(segment.id()));
+      RemoteManifest.read(disk, file).segments().forEach(action);
     }
-    return ids;
   }
 
   private static List<Path> ofTopics(Disk disk, Path data) throws IOException {

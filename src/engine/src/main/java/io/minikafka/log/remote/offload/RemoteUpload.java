@@ -29,6 +29,7 @@ public final class RemoteUpload implements AutoCloseable {
   private final BucketAccess bucket;
   private final @Nullable RemoteSegment extended;
   private final UUID id;
+  private final Runnable end;
 
   /**
    * @param extended the segment that the sources continue; null to begin a new one
@@ -38,7 +39,7 @@ public final class RemoteUpload implements AutoCloseable {
     this.bucket = log.context().bucket().orElseThrow();
     this.extended = extended;
     this.id = extended == null ? bucket.store().newId() : extended.id();
-    bucket.store().onFileOpened(id);
+    this.end = bucket.store().beginUpload(id);
   }
 
   public RemoteSegment upload(List<Source> sources, boolean acceptCorruption) throws IOException {
@@ -82,6 +83,6 @@ public final class RemoteUpload implements AutoCloseable {
 
   @Override
   public void close() {
-    bucket.store().onFileClosed(id);
+    end.run();
   }
 }

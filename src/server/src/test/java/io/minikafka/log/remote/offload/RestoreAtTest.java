@@ -138,8 +138,8 @@ class RestoreAtTest {
 
     stop();
     bench.bucket = Optional.empty();
-    var refused = assertThrows(IOException.class, bench::openDirectory);
-    assertTrue(refused.getMessage().contains("paused its retention"), refused::getMessage);
+    bench.openDirectory();
+    assertTrue(bench.directory.retentionPause().isPaused());
   }
 
   @Test

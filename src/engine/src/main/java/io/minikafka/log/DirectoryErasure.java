@@ -1,0 +1,90 @@
+package io.minikafka.log;
+
+import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.Replication;
+import io.minikafka.log.compact.FirstSegmentRewrite;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.flush.JournalCommitter;
+import io.minikafka.log.state.LogContext;
+import io.minikafka.result.Futures;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+
+/** Removes what a data directory still holds of deleted records. Any thread; blocks. */
+public final class DirectoryErasure {
+  private final LogContext context;
+  private final Collection<PartitionLog> logs;
+  private final JournalCommitter journal;
+
+  DirectoryErasure(LogContext context, Collection<PartitionLog> logs, JournalCommitter journal) {
+    this.context = context;
+    this.logs = logs;
+    this.journal = journal;
+  }
+
+  /** Removes the records below each log's start. Returns the logs that keep some, and why. */
+  public Map<PartitionId, String> rewriteFirstSegments() {
+    Map<PartitionId, String> failures = new HashMap<>();
+    try (var rewrite = new FirstSegmentRewrite()) {
+      for (PartitionLog log : List.copyOf(logs)) {
+        try {
+          log.eraseBelowStart(rewrite);
+        } catch (IOException e) {
+          failures.put(log.openLog().id(), String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return failures;
+  }
+
+  /**
+   * Removes the copies outside the logs. Call it only when the bucket is known to have every live
+   * part, because the cache may otherwise hold the last copy of one.
+   */
+  public void eraseCopies() throws IOException {
+    context.bucket().ifPresent(bucket -> bucket.store().clearCache());
+    context.quarantine().deleteOfDeletedTopics(context.disk());
+    try {
+      journal.erase().join();
+      Replication replication = context.mode().replication();
+      if (replication != null) {
+        replication.eraseDeleted().join();
+      }
+    } catch (CompletionException e) {
+      throw new IOException(Futures.cause(e).getMessage(), e);
+    }
+  }
+
+  /** The places that may hold deleted records, and that only an operator can clear. */
+  public List<String> uncovered() throws IOException {
+    List<String> places = new ArrayList<>();
+    Replication replication = context.mode().replication();
+    addUnlessEmpty(
+        replication == null ? context.disk() : replication.localDisk(),
+        LogFiles.quarantine(context.data()),
+        places);
+    addUnlessEmpty(context.disk(), LogFiles.setAside(context.data()), places);
+    if (context.disk().exists(LogFiles.backupLinks(context.data()))) {
+      places.add("the files of a running backup; repeat the command when it has ended");
+    }
+    if (replication != null && !replication.limitsFsyncRate()) {
+      places.add("the storage nodes' journals and entry logs; see docs/operate/history.md");
+    }
+    return places;
+  }
+
+  private static void addUnlessEmpty(Disk disk, Path directory, List<String> places)
+      throws IOException {
+    if (disk.isDirectory(directory) && !disk.list(directory).isEmpty()) {
+      places.add(
+          directory + ", which may have the only copy of some records; check it and delete it");
+    }
+  }
+}
