@@ -27,8 +27,11 @@ record TopicEvents(
 
   @Override
   public void onChanged(Topic before, Topic after) {
-    meters.onChanged(before, after);
-    tellGroups.run();
+    // Both go through all topics and ignore configs, which a new default changes for every topic.
+    if (before.partitions().size() != after.partitions().size()) {
+      meters.onChanged(before, after);
+      tellGroups.run();
+    }
   }
 
   @Override

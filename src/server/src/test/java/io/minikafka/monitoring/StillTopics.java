@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * Topics whose partitions stand still: offsets 3, 5, 9 (start, durable, end), 700 bytes in 2
  * segments.
  */
-final class StillTopics {
+public final class StillTopics {
   static final Snapshot SNAPSHOT = new Snapshot(1, 3, 5, 9, 0, "", true);
   static final LogStats STATS = new LogStats(700, 2);
 
@@ -32,7 +32,7 @@ final class StillTopics {
 
   private StillTopics() {}
 
-  static Topic of(String name, int partitions) {
+  public static Topic of(String name, int partitions) {
     return of(name, partitions, SNAPSHOT);
   }
 
