@@ -92,6 +92,26 @@ class TlsProvidersTest extends DataPortHarness {
   }
 
   @ParameterizedTest
+  @CsvSource({"rsa:2048, RSA, ECDSA", TestCertificate.EC + ", ECDSA, RSA"})
+  void theBrokerNeverSignsWithSha1(String keyType, String own, String other) throws Exception {
+    serve(keyType, Optional.empty());
+    String weak = "%s+SHA1:%s+SHA256".formatted(own, other);
+    assertEquals(List.of("Peer signing digest: SHA384"), digests(weak + ":" + own + "+SHA384"));
+    assertEquals(List.of(), digests(weak));
+  }
+
+  private List<String> digests(String offered) throws IOException {
+    String command =
+        "openssl s_client -connect 127.0.0.1:%d -tls1_2 -cipher ALL:@SECLEVEL=0 -sigalgs %s"
+            .formatted(port, offered);
+    Process client = new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
+    client.getOutputStream().close();
+    try (var output = client.inputReader()) {
+      return output.lines().filter(line -> line.startsWith("Peer signing digest")).toList();
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"rsa:2048", P521, EDDSA})
   void everyKindOfClientKeyAuthenticates(String keyType) throws Exception {
     serve(TestCertificate.EC, Optional.of(ca));

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,34 @@ class TlsErrorsIT {
           shellError(
               "grpcurl -cacert %s -H \"authorization: Basic $(printf admin:wrong | base64)\" %s list"
                   .formatted(ca.cert(), http)));
+    }
+  }
+
+  @Test
+  void bothPortsRefuseAProtocolThatTheJdkDisables() throws Exception {
+    TestCertificate served = TestCertificate.ca(dir, "served", TestCertificate.EC);
+    Path policy = Files.writeString(dir.resolve("policy"), "jdk.tls.disabledAlgorithms=TLSv1.2");
+    try (var broker =
+        BrokerProcess.launchBy(
+            List.of("env", "JAVA_OPTS=-Djava.security.properties=" + policy),
+            dir.resolve("data"),
+            "-Dminikafka.tls.cert-file=" + served.cert(),
+            "-Dminikafka.tls.key-file=" + served.key())) {
+      awaitOutput(broker, "serves:");
+      for (int port : List.of(broker.port(), broker.httpPort())) {
+        handshake(served, port, "TLSv1.3");
+        assertThrows(IOException.class, () -> handshake(served, port, "TLSv1.2"));
+      }
+      assertMentions("'TLSv1.2' in jdk.tls.disabledAlgorithms", broker.output());
+    }
+  }
+
+  private static void handshake(TestCertificate trusted, int port, String protocol)
+      throws Exception {
+    try (var socket =
+        (SSLSocket) trusted.trustingContext().getSocketFactory().createSocket("127.0.0.1", port)) {
+      socket.setEnabledProtocols(new String[] {protocol});
+      socket.startHandshake();
     }
   }
 
