@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.config.GroupConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -16,7 +17,8 @@ public record GroupDescription(
     List<MemberView> members,
     List<GroupResult.FetchedOffset> commits,
     List<Rebalance> rebalances,
-    Map<PartitionId, Long> inFlight) {
+    Map<PartitionId, Long> inFlight,
+    GroupConfig config) {
 
   /**
    * A member.

@@ -301,7 +301,8 @@ public final class Groups {
         group.describeMembers(nowMs),
         group.offsets.fetchAll(),
         List.copyOf(group.history.all()),
-        group.inFlight());
+        group.inFlight(),
+        group.table.config(group.name));
   }
 
   /** The whole persistent state: what a replay of all records so far would make. */

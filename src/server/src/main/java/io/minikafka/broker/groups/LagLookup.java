@@ -172,20 +172,25 @@ final class LagLookup {
       if (from >= highWatermark) {
         return Unread.NOTHING;
       }
-      AppendTimeLookup oldest = appendTimes.known(name, partition, from);
-      if (oldest == null) {
-        lookups++;
-        oldest = appendTimes.find(name, partition, from);
-      }
       OptionalLong records =
           OptionalLong.of(highWatermark - from - committed.finishedBetween(from, highWatermark));
       long nowMs = wallClock.millis();
+      var due = OldestDue.find(from, committed.deliveries(), group.orElseThrow().config(), nowMs);
+      boolean waiting = due.offset() > from;
+      if (due.offset() >= highWatermark) {
+        return new Unread(records, OptionalLong.of(0), outlook(partition, from), nowMs);
+      }
+      AppendTimeLookup oldest = appendTimes.known(name, partition, due.offset());
+      if (oldest == null) {
+        lookups++;
+        oldest = appendTimes.find(name, partition, due.offset());
+      }
       return switch (oldest) {
         case AppendTimeLookup.Found(long offset, long appendTime) ->
             new Unread(
                 records,
-                OptionalLong.of(Math.max(0, nowMs - appendTime)),
-                outlook(partition, offset),
+                OptionalLong.of(Math.max(0, nowMs - appendTime - due.delayedMs())),
+                outlook(partition, waiting ? from : offset),
                 nowMs);
         // What lies between was compacted away: nothing is unread.
         case AppendTimeLookup.None none ->

@@ -15,8 +15,9 @@ import java.util.OptionalLong;
  * @param lagRecords offsets from what is committed, or the log start if that is higher, to the high
  *     watermark, less those that a share group has finished; never negative. Empty without a
  *     commit, or if the partition is offline
- * @param lagMs since the oldest unread record was appended, by the broker's wall clock; 0 if
- *     nothing is unread. Empty if {@code lagRecords} is, or if nobody can tell
+ * @param lagMs since the oldest unread record was appended, by the broker's wall clock and without
+ *     planned retry delays; 0 if nothing is unread. Empty if {@code lagRecords} is, or if nobody
+ *     can tell
  * @param deletedUnread offsets from what is committed to the log start, less the finished ones
  * @param deletionInMs until retention by time may delete the oldest unread record; 0 if that is due
  * @param deletionInBytes that may be appended until retention by size may; 0 if that is due

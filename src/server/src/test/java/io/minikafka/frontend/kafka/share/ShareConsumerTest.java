@@ -37,11 +37,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -100,6 +103,40 @@ class ShareConsumerTest {
         sent.stream().map(value -> value + "#1").sorted().toList(),
         received.stream().sorted().toList());
     assertEquals(0, lag().lagRecords().orElseThrow());
+  }
+
+  @Test
+  void plannedRetryIsNotLagInTime() throws Exception {
+    try (var admin = broker.admin()) {
+      var delay =
+          new AlterConfigOp(
+              new ConfigEntry("share.retry.backoff.ms", "3600000"), AlterConfigOp.OpType.SET);
+      admin
+          .incrementalAlterConfigs(
+              Map.of(new ConfigResource(ConfigResource.Type.GROUP, "g"), List.of(delay)))
+          .all()
+          .get();
+    }
+    produce(List.of("fails", "succeeds"));
+    try (var worker = worker(EXPLICIT)) {
+      for (int seen = 0; seen < 2; ) {
+        for (var record : take(worker)) {
+          worker.acknowledge(
+              record, seen++ == 0 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
+        }
+        commit(worker);
+      }
+    }
+    assertEquals(0, lagMinutesAfter(30));
+    assertEquals(1, lag().lagRecords().orElseThrow());
+    produce(List.of("unread"));
+    assertEquals(10, lagMinutesAfter(10));
+    assertEquals(40, lagMinutesAfter(60), "the retry is overdue");
+  }
+
+  private long lagMinutesAfter(int minutes) throws Exception {
+    broker.moveClock(Duration.ofMinutes(minutes).toMillis());
+    return Duration.ofMillis(lag().lagMs().orElseThrow()).toMinutes();
   }
 
   @Test
