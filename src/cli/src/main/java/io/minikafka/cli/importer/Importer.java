@@ -133,6 +133,9 @@ final class Importer {
         later.keySet().forEach(group -> report.failGroup(group, "it still commits on the source"));
       }
     }
+    if (dryRun) {
+      targetTopics.noteRestartedRetention(healthy(all), configs);
+    }
     if (kind != Pass.FOLLOWING) {
       targetTopics.limitSizes(healthy(all), configs);
     }

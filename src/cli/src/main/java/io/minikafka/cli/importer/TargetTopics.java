@@ -71,6 +71,23 @@ final class TargetTopics {
     }
   }
 
+  /** Retention goes by the time of the append here, so a copy starts it again. */
+  void noteRestartedRetention(Collection<Topic> topics, Map<String, TopicConfig> configs) {
+    List<String> names =
+        topics.stream()
+            .map(Topic::name)
+            .filter(name -> Objects.requireNonNull(configs.get(name)).cleanup().retentionMs() >= 0)
+            .sorted()
+            .toList();
+    if (!names.isEmpty()) {
+      report.note(
+          "retention.ms counts from the copy, so old records stay up to twice as long (%s%s)"
+              .formatted(
+                  names.getFirst(),
+                  names.size() > 1 ? " and " + (names.size() - 1) + " more" : ""));
+    }
+  }
+
   /** Ends the suspension of size retention, with limits that keep everything that was copied. */
   void limitSizes(Collection<Topic> topics, Map<String, TopicConfig> configs) throws IOException {
     SizeRetention retention = new SizeRetention(target);

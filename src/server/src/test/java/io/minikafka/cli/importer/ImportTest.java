@@ -446,6 +446,13 @@ class ImportTest {
   }
 
   @Test
+  void aDryRunSaysThatRetentionStartsAgain() throws Exception {
+    source.createTopic(topic, 1, "retention.ms", "2592000000");
+    source.createTopic(topic + "-unlimited", 1);
+    run("--dry-run").expect(0, "old records stay up to twice as long (" + topic + ")");
+  }
+
+  @Test
   void aSizeLimitIsRaisedToKeepWhatTheSourceHolds() throws Exception {
     source.createTopic(topic, 1, "flush.policy", "none");
     source.createTopic(topic + "-fits", 1, "retention.bytes", "1000000");
