@@ -10,6 +10,7 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.app.settings.GroupSettings;
 import io.minikafka.app.settings.HttpSettings;
+import io.minikafka.app.settings.LogSettings;
 import io.minikafka.app.settings.NetSettings;
 import io.minikafka.app.settings.StorageSettings;
 import io.minikafka.broker.api.BrokerLimits;
@@ -100,11 +101,29 @@ final class EngineSettings {
             : 0);
   }
 
-  /** Also records a lowered frame limit. */
+  /** Also reports lowered frame and batch limits. */
   static long netMemoryBytes(BrokerSettings settings, MemoryBudget budget) {
     long limit = affordableNetBytes(settings);
     budget.atMost(limit, "net.max-frame-bytes", settings.net().maxFrameBytes());
+    budget.atMost(
+        limits(settings).maxBatchBytes(),
+        "log.max-message-bytes",
+        settings.log().maxMessageBytes());
+    warnOfLoweredBatchLimit(settings);
     return budget.atMost(limit, "net.total-in-flight-bytes", settings.net().totalInFlightBytes());
+  }
+
+  private static void warnOfLoweredBatchLimit(BrokerSettings settings) {
+    int configured = settings.log().maxMessageBytes();
+    int limit = limits(settings).maxBatchBytes();
+    if (configured > limit && configured != LogSettings.DEFAULT_MAX_MESSAGE_BYTES) {
+      System.getLogger(EngineSettings.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              ("minikafka.log.max-message-bytes (message.max.bytes) is %d, but the memory limits a"
+                      + " batch to %d bytes. Give the broker more memory to accept larger ones")
+                  .formatted(configured, limit));
+    }
   }
 
   static CoordinatorSettings groups(BrokerSettings settings, MemoryBudget budget) {

@@ -1,5 +1,6 @@
 package io.minikafka.cli.consume;
 
+import io.minikafka.Counted;
 import io.minikafka.TopicPartition;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.cli.option.OutputOption;
@@ -134,6 +135,14 @@ public final class ConsumeCommand implements Callable<Integer> {
             .build();
     try (Consumer consumer = Consumer.open(settings)) {
       consume(consumer, client, member, printer);
+    }
+    if (member.isPresent() && printer.writtenCount() > 0 && OutputPipe.isBroken()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              ("warning: the pipe was closed early; the group committed %s, read or not."
+                      + " Use --max instead of head, and 'minikafka group reset' to go back")
+                  .formatted(Counted.of(printer.writtenCount(), "record")));
     }
     return 0;
   }

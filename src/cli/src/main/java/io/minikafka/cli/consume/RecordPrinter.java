@@ -56,4 +56,9 @@ final class RecordPrinter {
     }
     return offsets;
   }
+
+  /** The number of records that {@link #takeOut} has covered. */
+  long writtenCount() {
+    return count - printed.size();
+  }
 }

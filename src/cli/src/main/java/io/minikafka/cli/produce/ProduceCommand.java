@@ -161,6 +161,9 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private final ProduceOutcome outcome = new ProduceOutcome();
 
+  /** Null if it does not apply, or has been checked. */
+  private @Nullable PartitionerWarning partitionerWarning;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (input == OutputOption.Kind.JSON
@@ -185,6 +188,10 @@ public final class ProduceCommand extends BaseCommand implements Change {
       // Report an unknown topic before reading any input.
       int partitionCount = producer.partitionCount(topic);
       checkPartition(partitionCount);
+      if (partitionCount > 1
+          && !spec.commandLine().getParseResult().hasMatchedOption("--partitioner")) {
+        partitionerWarning = new PartitionerWarning(topic, partitionCount);
+      }
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
         try {
           RecordSink sink = sink(producer, progress);
@@ -262,11 +269,19 @@ public final class ProduceCommand extends BaseCommand implements Change {
     RecordSink sink =
         record -> {
           if (outcome.failure() == null) {
+            checkPartitioner(record);
             producer.send(record, outcome.of(record.value().map(value -> value.length).orElse(0)));
             outcome.show(progress);
           }
         };
     return schemas.encodes() ? new EncodingSink(topic, schemas, admin().orElseThrow(), sink) : sink;
+  }
+
+  private void checkPartitioner(ProducerRecord record) {
+    if (partitionerWarning != null && record.key().isPresent() && record.partition().isEmpty()) {
+      partitionerWarning.print(broker.settings(), err());
+      partitionerWarning = null;
+    }
   }
 
   /** Records that are typed, or come slowly, must not wait for a full batch. */

@@ -6,6 +6,8 @@ import io.smallrye.config.WithDefault;
 
 /** Defaults of topic settings, {@code minikafka.log.*}. */
 public interface LogSettings {
+  int DEFAULT_MAX_MESSAGE_BYTES = 32 << 20;
+
   /** Default {@code segment.bytes}. Smaller segments give finer retention but more files. */
   @Local
   @WithDefault("67108864")
@@ -59,7 +61,7 @@ public interface LogSettings {
    * So is a batch from a Kafka client, which is therefore told at most 16777200.
    */
   @Local
-  @WithDefault("33554432")
+  @WithDefault("" + DEFAULT_MAX_MESSAGE_BYTES)
   @RangeOf(SettingKey.MAX_MESSAGE_BYTES)
   @KafkaProperty("message.max.bytes")
   int maxMessageBytes();
