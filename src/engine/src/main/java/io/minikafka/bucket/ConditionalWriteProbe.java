@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.ConditionalBucket.Tagged;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -13,12 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a server enforces conditional writes, by racing them on a temporary object. It takes
- * five round trips. Any number of brokers may probe at once.
+ * six round trips. Any number of brokers may probe at once.
  */
 public final class ConditionalWriteProbe {
   /** An interrupted probe may leave a small object under this prefix. */
   public static final String PREFIX = "probe/";
 
+  private static final System.Logger LOG = System.getLogger(ConditionalWriteProbe.class.getName());
   private static final int WRITERS = 4;
 
   private final ConditionalBucket bucket;
@@ -37,13 +39,29 @@ public final class ConditionalWriteProbe {
   public static void check(ConditionalBucket bucket) throws IOException {
     ConditionalWriteProbe probe = new ConditionalWriteProbe(bucket);
     try {
-      probe.race("If-Match", probe.race("If-None-Match", null));
+      probe.warnOfMatchWithoutObject(probe.race("If-Match", probe.race("If-None-Match", null)));
     } finally {
       try {
         bucket.delete(probe.key);
       } catch (BucketException e) {
         // The object is harmless, and this failure must not replace the result.
       }
+    }
+  }
+
+  /** Fencing does not rely on this condition, so a cluster on such a server may still start. */
+  private void warnOfMatchWithoutObject(String etag) throws IOException {
+    String missing = key + "-missing";
+    try {
+      if (bucket.replace(missing, etag, new byte[1]).isPresent()) {
+        LOG.log(
+            Level.WARNING,
+            "The server of %s accepts If-Match for an object that does not exist. Releases of MinIO that do so also ignore conditions while too many drives are offline, which can lose records; see docs/operate/bucket-cluster.md"
+                .formatted(bucket));
+        bucket.delete(missing);
+      }
+    } catch (BucketException _) {
+      // Servers reject this write with various errors.
     }
   }
 

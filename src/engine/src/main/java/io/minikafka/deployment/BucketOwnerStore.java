@@ -1,9 +1,9 @@
 package io.minikafka.deployment;
 
-import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.ConditionalBucket.Tagged;
+import io.minikafka.bucket.ConditionalWrites;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public record BucketOwnerStore(ConditionalBucket bucket) implements OwnerStore {
     try {
       // An object without bytes may have no ETag.
       if (etag == null || !etag.isEmpty()) {
-        return bucket.putIf(KEY, etag, Bucket.Source.of(content), content.length).isPresent();
+        return ConditionalWrites.put(bucket, KEY, etag, content).isPresent();
       }
     } catch (BucketException e) {
       // A single broker also works on a server that rejects conditions.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.MemoryBucket.Fault;
+import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,25 @@ class ConditionalWritesTest {
   @EnumSource(names = {"UNAVAILABLE", "LOST_RESPONSE", "LATE"})
   void anOutageIsNotARefusal(Fault fault) {
     assertProbeFails(Kind.UNAVAILABLE, new MemoryBucket().always(fault));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "LOST_RESPONSE", "LATE"})
+  void oneFailedRequestDoesNotFailAWriteOfTheClusterState(Fault fault) throws IOException {
+    MemoryBucket bucket = new MemoryBucket();
+    ClusterMarker old =
+        new ClusterMarker(ClusterMarker.State.STOPPED, 1, "", 0, 1, null).write(bucket);
+    AtomicInteger requests = new AtomicInteger();
+    bucket.hook(
+        (_, _) -> {
+          bucket.deliverLate();
+          return requests.incrementAndGet() == 1 ? fault : Fault.NONE;
+        });
+    ClusterMarker next = old.with(ClusterMarker.State.RESTORING);
+    assertEquals(next.write(bucket), ClusterMarker.read(bucket).orElseThrow());
+
+    requests.set(0);
+    assertThrows(BucketException.class, () -> next.write(bucket), "a second restore must lose");
   }
 
   @Test

@@ -31,7 +31,10 @@ public final class BucketStorage implements AutoCloseable {
    * @param requests gives each task a thread at once; writers and readers limit their own tasks
    */
   public BucketStorage(ConditionalBucket bucket, long writeIntervalMs, Executor requests) {
-    this(new ObjectStore(bucket, requests, RETRY_MS), writeIntervalMs, new SecureRandom());
+    this(
+        new ObjectStore(bucket, requests, new TimedHedging(requests), RETRY_MS),
+        writeIntervalMs,
+        new SecureRandom());
   }
 
   BucketStorage(ObjectStore store, long writeIntervalMs, RandomGenerator random) {

@@ -37,12 +37,9 @@ final class ObjectStore {
 
   private static final int MAX_DOUBLINGS = 5;
 
-  private interface Attempt<T> {
-    T run() throws IOException;
-  }
-
   private final ConditionalBucket bucket;
   private final Executor executor;
+  private final Hedging hedging;
   private final long retryMs;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicBoolean failing = new AtomicBoolean();
@@ -50,9 +47,10 @@ final class ObjectStore {
   /**
    * @param retryMs the first pause between attempts
    */
-  ObjectStore(ConditionalBucket bucket, Executor executor, long retryMs) {
+  ObjectStore(ConditionalBucket bucket, Executor executor, Hedging hedging, long retryMs) {
     this.bucket = bucket;
     this.executor = executor;
+    this.hedging = hedging;
     this.retryMs = retryMs;
   }
 
@@ -111,6 +109,7 @@ final class ObjectStore {
 
   void put(String key, byte[] content) throws IOException {
     repeat(
+        content.length,
         () -> {
           bucket.put(key, content);
           return true;
@@ -124,14 +123,14 @@ final class ObjectStore {
    * @return the new ETag; empty if the key holds something else, so that no attempt can succeed
    */
   Optional<String> putIf(String key, @Nullable String etag, List<byte[]> parts) throws IOException {
-    return repeat(() -> putAndReadBack(key, etag, parts));
+    int length = parts.stream().mapToInt(part -> part.length).sum();
+    return repeat(length, () -> putAndReadBack(key, etag, parts, length));
   }
 
-  private Optional<String> putAndReadBack(String key, @Nullable String etag, List<byte[]> parts)
-      throws IOException {
+  private Optional<String> putAndReadBack(
+      String key, @Nullable String etag, List<byte[]> parts, int length) throws IOException {
     BucketException failure;
     try {
-      int length = parts.stream().mapToInt(part -> part.length).sum();
       Optional<String> stored = bucket.putIf(key, etag, (to, at) -> copy(parts, at, to), length);
       if (stored.isPresent()) {
         return stored;
@@ -163,10 +162,10 @@ final class ObjectStore {
   }
 
   /** Also after a refusal, because keys can be renewed and a policy corrected. */
-  private <T> T repeat(Attempt<T> attempt) throws IOException {
+  private <T> T repeat(int bytes, Hedging.Attempt<T> attempt) throws IOException {
     for (int failures = 0; ; failures++) {
       try {
-        T result = attempt.run();
+        T result = hedging.run(bytes, attempt);
         if (failures >= QUIET_ATTEMPTS && failing.getAndSet(false)) {
           LOG.log(Level.INFO, "The bucket accepts the cluster's writes again");
         }

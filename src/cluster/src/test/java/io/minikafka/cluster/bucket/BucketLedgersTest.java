@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,7 +47,9 @@ class BucketLedgersTest extends LedgersContract {
             return written.add(key) ? fault : Fault.NONE;
           }
         };
-    var store = new ObjectStore(bucket.newClient().hook(hook), Thread::startVirtualThread, 0);
+    Executor threads = Thread::startVirtualThread;
+    var store =
+        new ObjectStore(bucket.newClient().hook(hook), threads, new TimedHedging(threads), 0);
     return new BucketStorage(store, 0, ids);
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * One ledger with a writer, a standby and brokers that fence and delete it. Uploads run in any
- * order, and each request may pause while the others act.
+ * order, and each request may pause while the others act. Some writes are sent twice.
  */
 class FencingSimulationTest {
   private static final long SEEDS = Long.getLong("seeds", 1_000);
@@ -48,7 +48,7 @@ class FencingSimulationTest {
     throw new AssertionError("no run lost an entry");
   }
 
-  private static final class World {
+  private static final class World implements Hedging {
     private static final int MAX_NESTING = 3;
 
     private final long seed;
@@ -76,7 +76,7 @@ class FencingSimulationTest {
       this.random = new Random(seed);
       this.bucket = new SimBucket(random.nextLong(), bug);
       this.confirmsInOrder = confirmsInOrder;
-      this.leader = bucket.connect(this::queue, _ -> pause());
+      this.leader = bucket.connect(this::queue, this, _ -> pause());
       this.standby = connect();
     }
 
@@ -97,8 +97,27 @@ class FencingSimulationTest {
       assertEquals(List.of(), failures, "seed " + seed);
     }
 
+    /** The attempt whose result is not used takes effect first, or at any later time. */
+    @Override
+    public <T> T run(int bytes, Attempt<T> attempt) throws IOException {
+      Runnable unused =
+          () -> {
+            try {
+              attempt.run();
+            } catch (IOException _) {
+              // Nobody waits for it.
+            }
+          };
+      switch (random.nextInt(8)) {
+        case 0 -> unused.run();
+        case 1 -> uploads.add(unused);
+        default -> {}
+      }
+      return attempt.run();
+    }
+
     private BucketStorage connect() {
-      return bucket.connect(Runnable::run, _ -> pause());
+      return bucket.connect(Runnable::run, this, _ -> pause());
     }
 
     private void queue(Runnable upload) {

@@ -45,7 +45,7 @@ public final class SimBucket {
 
   /** A connection without faults, pauses or threads. */
   public static BucketStorage direct(MemoryBucket bucket, Random ids) {
-    return new BucketStorage(new ObjectStore(bucket, Runnable::run, 0), 0, ids);
+    return new BucketStorage(new ObjectStore(bucket, Runnable::run, Hedging.NONE, 0), 0, ids);
   }
 
   /** An independent copy, as a crash of every broker would leave it now. */
@@ -57,7 +57,12 @@ public final class SimBucket {
    * @param observer sees each request, named like the call of {@code MemoryStorage} that it serves
    */
   public BucketStorage connect(Executor requests, Observer observer) {
-    return new BucketStorage(new ObjectStore(new Client(observer), requests, 0), 0, random);
+    return connect(requests, Hedging.NONE, observer);
+  }
+
+  BucketStorage connect(Executor requests, Hedging hedging, Observer observer) {
+    return new BucketStorage(
+        new ObjectStore(new Client(observer), requests, hedging, 0), 0, random);
   }
 
   private Fault nextFault(Operation operation, String key) {

@@ -8,8 +8,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current keys, refreshed by the requests that use them. If a refresh fails, the old keys stay
- * in use until the server refuses them, so a half-written file or a short STS outage does no harm.
+ * The current keys. A request starts their refresh, but waits only if it has no usable keys. If a
+ * refresh fails, the old keys stay in use until the server refuses them, so a half-written file or
+ * a short STS outage does no harm.
  */
 final class Credentials {
   private static final Duration RETRY_REFRESH = Duration.ofSeconds(10);
@@ -54,15 +55,27 @@ final class Credentials {
     if (keys == null) {
       return replace(null, limits);
     }
-    // One request refreshes. The others do not wait for it.
-    if (clock.instant().isBefore(refreshAt) || !loading.tryLock()) {
-      return keys;
+    if (!clock.instant().isBefore(refreshAt) && claimRefresh()) {
+      Thread.ofPlatform().daemon().name("bucket-credentials").start(this::refresh);
     }
+    return keys;
+  }
+
+  private synchronized boolean claimRefresh() {
+    Instant now = clock.instant();
+    if (now.isBefore(refreshAt) || loading.isLocked()) {
+      return false;
+    }
+    refreshAt = now.plus(RETRY_REFRESH);
+    return true;
+  }
+
+  private void refresh() {
+    loading.lock();
     try {
-      refreshAt = clock.instant().plus(RETRY_REFRESH);
-      return load();
-    } catch (RequestFailure reportedWhenTheKeysAreRefused) {
-      return keys;
+      load();
+    } catch (RequestFailure _) {
+      // It is reported when the server refuses the old keys.
     } finally {
       loading.unlock();
     }

@@ -4,7 +4,9 @@ import static io.minikafka.bucket.s3.S3BucketTest.assertFails;
 import static io.minikafka.bucket.s3.ScriptedServer.STORED;
 import static io.minikafka.bucket.s3.ScriptedServer.error;
 import static io.minikafka.bucket.s3.ScriptedServer.respond;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,11 +23,15 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Timeout(30)
 class CredentialsTest {
   @AutoClose private final ScriptedServer s3 = new ScriptedServer();
   @AutoClose private final ScriptedServer sts = new ScriptedServer();
@@ -33,7 +39,7 @@ class CredentialsTest {
   private final Map<String, String> environment = s3.environment();
   @AutoClose private Bucket bucket;
   @TempDir private Path dir;
-  private Instant now = Instant.now();
+  private volatile Instant now = Instant.now();
 
   CredentialsTest() throws IOException {}
 
@@ -54,8 +60,8 @@ class CredentialsTest {
     assertEquals("token", s3.lastHeader("X-Amz-Security-Token"));
 
     write("AWS_ACCESS_KEY_ID_FILE", "second");
-    now = now.plusSeconds(11);
-    assertEquals("second", keyOfNextRequest());
+    advanceSeconds(11);
+    awaitKey("second");
 
     write("AWS_ACCESS_KEY_ID_FILE", "third");
     s3.script(error(403, "InvalidAccessKeyId", ""), STORED);
@@ -69,7 +75,7 @@ class CredentialsTest {
         "[default]\naws_access_key_id=old\naws_secret_access_key=s\n");
     open();
     Files.delete(dir.resolve("AWS_SHARED_CREDENTIALS_FILE"));
-    now = now.plusSeconds(11);
+    advanceSeconds(11);
     assertEquals("old", keyOfNextRequest());
 
     s3.script(error(403, "InvalidAccessKeyId", ""));
@@ -89,19 +95,37 @@ class CredentialsTest {
         sts.received.getLast().body());
 
     sts.script(respond(503, ""));
-    now = now.plusSeconds(29 * 60);
+    advanceSeconds(29 * 60);
     assertEquals("first", keyOfNextRequest());
     assertEquals(0, sts.received.size());
-    now = now.plusSeconds(2 * 60);
+    advanceSeconds(2 * 60);
     assertEquals("first", keyOfNextRequest());
+    awaitRequest(sts);
     assertEquals("first", keyOfNextRequest());
     assertEquals(1, sts.received.size());
 
     write("AWS_WEB_IDENTITY_TOKEN_FILE", "jwt.two");
-    now = now.plusSeconds(11);
+    advanceSeconds(11);
     sts.script(keys("second"));
-    assertEquals("second", keyOfNextRequest());
+    awaitKey("second");
     assertTrue(sts.received.getLast().body().endsWith("jwt.two"));
+  }
+
+  @Test
+  void noRequestWaitsForAnAgentThatHangs() throws IOException {
+    environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", metadataUrl() + "/v1/credentials");
+    open();
+    metadata.script(roleKeys("first"));
+    assertEquals("first", keyOfNextRequest());
+
+    advanceSeconds(31 * 60);
+    var responds = new CompletableFuture<HttpHandler>();
+    metadata.script(exchange -> responds.join().handle(exchange));
+    assertEquals("first", keyOfNextRequest());
+    // A request that had waited for the agent's timeout would have lost this response.
+    responds.complete(roleKeys("second"));
+    awaitKey("second");
+    assertEquals(1, metadata.received.size());
   }
 
   @Test
@@ -130,12 +154,13 @@ class CredentialsTest {
         metadata.received.stream().map(one -> one.method() + " " + one.target()).toList());
     assertEquals("imds-token", metadata.lastHeader("X-aws-ec2-metadata-token"));
 
-    now = now.plusSeconds(31 * 60);
+    advanceSeconds(31 * 60);
     metadata.script(respond(500, ""));
     assertEquals("first", keyOfNextRequest());
-    now = now.plusSeconds(11);
+    awaitRequest(metadata);
+    advanceSeconds(11);
     metadata.script(respond(200, "imds-token"), respond(200, "logs"), roleKeys("second"));
-    assertEquals("second", keyOfNextRequest());
+    awaitKey("second");
   }
 
   @Test
@@ -223,6 +248,23 @@ class CredentialsTest {
 
   private void write(String variable, String content) throws IOException {
     environment.put(variable, Files.writeString(dir.resolve(variable), content).toString());
+  }
+
+  private synchronized void advanceSeconds(long seconds) {
+    now = now.plusSeconds(seconds);
+  }
+
+  private void awaitKey(String id) throws IOException {
+    while (!keyOfNextRequest().equals(id)) {
+      LockSupport.parkNanos(MILLISECONDS.toNanos(5));
+    }
+  }
+
+  private static void awaitRequest(ScriptedServer source) {
+    while (source.received.isEmpty()) {
+      assertFalse(Thread.interrupted(), "the keys were not refreshed");
+      LockSupport.parkNanos(MILLISECONDS.toNanos(5));
+    }
   }
 
   private String keyOfNextRequest() throws IOException {

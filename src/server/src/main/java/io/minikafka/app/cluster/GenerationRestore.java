@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.bucket.ConditionalWrites;
 import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.cluster.member.Election;
 import io.minikafka.cluster.member.bucket.BucketElection;
@@ -138,7 +139,7 @@ final class GenerationRestore implements ClaimGuard {
             Executors.newSingleThreadScheduledExecutor(
                 work -> NodeThreads.daemon("minikafka-lease", work))) {
       Election election = parts.election();
-      if (!election.tryAcquire()) {
+      if (!ConditionalWrites.retry(election::tryAcquire)) {
         throw new IOException("another restore into %s ran at the same time".formatted(bucket));
       }
       long intervalMs = timeoutMs / BucketElection.RENEWALS_PER_TIMEOUT;
@@ -150,7 +151,15 @@ final class GenerationRestore implements ClaimGuard {
               settings, parts.storage().ledgers(), parts.storage().rootStore(), cache)) {
         target.extract(source, progress);
       }
+      resign(election);
+    }
+  }
+
+  private static void resign(Election election) {
+    try {
       election.resign();
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "Cannot release the lease; the first broker waits until it expires", e);
     }
   }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.ConditionalBucket.Tagged;
+import io.minikafka.bucket.ConditionalWrites;
 import io.minikafka.cluster.member.Election;
 import io.minikafka.cluster.member.RouteStore;
 import java.io.IOException;
@@ -101,9 +102,8 @@ public final class BucketElection implements Election, RouteStore {
    * @return false if the object exists
    */
   public static boolean createReleased(ConditionalBucket bucket, String key) throws IOException {
-    return bucket
-        .create(key, LeaseRecord.released("").encode(UUID.randomUUID().toString()))
-        .isPresent();
+    byte[] released = LeaseRecord.released("").encode(UUID.randomUUID().toString());
+    return ConditionalWrites.put(bucket, key, null, released).isPresent();
   }
 
   @Override

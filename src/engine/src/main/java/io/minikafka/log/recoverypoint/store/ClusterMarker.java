@@ -4,6 +4,7 @@ import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.ConditionalBucket.Tagged;
+import io.minikafka.bucket.ConditionalWrites;
 import io.minikafka.text.PropertiesText;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -137,8 +138,7 @@ public record ClusterMarker(
     fields.setProperty("nonce", UUID.randomUUID().toString());
     byte[] content = PropertiesText.encode(fields);
     String stored =
-        bucket
-            .putIf(KEY, etag, Bucket.Source.of(content), content.length)
+        ConditionalWrites.put(bucket, KEY, etag, content)
             .orElseThrow(
                 () ->
                     new BucketException(

@@ -1,0 +1,98 @@
+package io.minikafka.cluster.bucket;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.bucket.MemoryBucket.Fault;
+import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.cluster.ledger.LedgerWriter;
+import io.minikafka.cluster.ledger.RootStore;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A writer whose PUTs get no response, or a slow one. */
+@Timeout(20)
+class LatePutTest {
+  private final MemoryBucket bucket = new MemoryBucket();
+  private final BucketStorage storage = new BucketStorage(bucket, 0, Thread::startVirtualThread);
+  private final AtomicInteger puts = new AtomicInteger();
+  private final Semaphore cancelled = new Semaphore(0);
+
+  @Test
+  void everyKindOfWriteIsSentAgain() throws Exception {
+    bucket.hook(
+        (operation, _) ->
+            operation == Operation.PUT && puts.incrementAndGet() % 2 == 1 ? hang() : Fault.NONE);
+    assertTrue(storage.rootStore().compareAndSet(RootStore.ABSENT, new byte[1]));
+    LedgerWriter writer = storage.ledgers().create();
+    append(writer).get();
+    writer.close();
+
+    cancelled.acquire(4);
+    assertEquals(1, storage.ledgers().open(writer.id()).end().entries());
+  }
+
+  @Test
+  void aConflictWithTheFirstAttemptLeadsToAThird() throws Exception {
+    LedgerWriter writer = storage.ledgers().create();
+    bucket.hook(
+        (operation, _) ->
+            switch (operation == Operation.PUT ? puts.incrementAndGet() : 0) {
+              case 1 -> hang();
+              case 2 -> Fault.UNAVAILABLE;
+              default -> Fault.NONE;
+            });
+    append(writer).get();
+    assertEquals(3, puts.get());
+  }
+
+  @Test
+  void theSecondAttemptCannotPassASeal() throws Exception {
+    LedgerWriter writer = storage.ledgers().create();
+    new BucketStorage(bucket.newClient(), 0, Runnable::run).ledgers().fence(writer.id());
+    bucket.hook((_, _) -> puts.incrementAndGet() == 1 ? hang() : Fault.NONE);
+    var failure = assertThrows(ExecutionException.class, append(writer)::get);
+    assertTrue(failure.getMessage().contains("fenced"), failure.getMessage());
+  }
+
+  @Test
+  void aServerThatIsAlwaysSlowSoonGetsEachPutOnce() throws Exception {
+    LedgerWriter writer = storage.ledgers().create();
+    bucket.hook(
+        (_, _) -> {
+          puts.incrementAndGet();
+          return respondAfter(Duration.ofMillis(500));
+        });
+    for (int writes = 0; puts.getAndSet(0) != 1; writes++) {
+      assertTrue(writes < 10, "every PUT is still sent twice");
+      append(writer).get();
+    }
+  }
+
+  private static CompletableFuture<Void> append(LedgerWriter writer) {
+    CompletableFuture<Void> confirmed = writer.append(new byte[1]);
+    writer.flush();
+    return confirmed;
+  }
+
+  private Fault hang() {
+    return respondAfter(Duration.ofHours(1));
+  }
+
+  private Fault respondAfter(Duration delay) {
+    try {
+      Thread.sleep(delay);
+    } catch (InterruptedException e) {
+      cancelled.release();
+      throw new IllegalStateException(e);
+    }
+    return Fault.NONE;
+  }
+}
