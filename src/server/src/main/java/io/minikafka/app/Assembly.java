@@ -305,7 +305,8 @@ final class Assembly {
             new StalePositions(
                 logs.restoreState().leaderEpochs().orElse(LeaderEpochs.INITIAL),
                 logs.restoreState().hasNewLeaderEpoch(),
-                threads.timers()));
+                threads.timers()),
+            storage.writeSchedule(settings.cluster().writeIntervalMs()));
     RequestDispatcher dispatcher =
         new RequestDispatcher(data, core.administration, resources.identity(port));
     UnaryOperator<WireProtocol> guard =

@@ -1,7 +1,10 @@
 package io.minikafka.app;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.minikafka.StoredCopies;
 import io.minikafka.app.process.NodeThreads;
+import io.minikafka.broker.data.pacing.WriteSchedule;
 import io.minikafka.directory.FormatGate;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.Replication;
@@ -26,5 +29,11 @@ record Storage(Disk disk, FormatGate formats, Optional<BooleanSupplier> lease) {
   /** Reads from the storage nodes can take seconds, and appends need the workers. */
   Executor readExecutor(NodeThreads threads) {
     return disk.replication().isPresent() ? threads.reader() : threads.worker();
+  }
+
+  Optional<WriteSchedule> writeSchedule(long intervalMs) {
+    return disk.replication()
+        .filter(Replication::limitsFsyncRate)
+        .map(log -> new WriteSchedule(MILLISECONDS.toNanos(intervalMs), log::nanosUntilFsync));
   }
 }

@@ -5,6 +5,7 @@ import io.minikafka.Pressure;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.data.Session;
+import io.minikafka.broker.data.pacing.ClientPacing;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.memory.FrameRoom;
 import io.minikafka.net.memory.NetMemory;
@@ -435,7 +436,8 @@ final class Connection extends ChannelInboundHandlerAdapter
                 inFlight,
                 session.parked(),
                 session.member(),
-                decoder.isHeld()));
+                decoder.isHeld(),
+                session.pacing().flatMap(ClientPacing::warning).orElse("")));
   }
 
   // How it ends.

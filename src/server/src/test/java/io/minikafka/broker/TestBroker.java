@@ -128,7 +128,8 @@ public final class TestBroker implements AutoCloseable {
             clients,
             TestSecurity.disabled(timers),
             observer,
-            new StalePositions(LeaderEpochs.INITIAL, false, timers));
+            new StalePositions(LeaderEpochs.INITIAL, false, timers),
+            Optional.empty());
     dispatcher =
         new RequestDispatcher(
             data,

@@ -64,6 +64,7 @@ final class ConnectionText {
         .put("requestsInFlight", connection.getRequestsInFlight())
         .put("requestsParked", connection.getRequestsParked())
         .put("held", connection.getHeld())
+        .putNonEmpty("warning", connection.getWarning())
         .putNonEmpty("group", connection.getGroup())
         .putIf(!connection.getGroup().isEmpty(), "memberId", connection.getMemberId());
   }

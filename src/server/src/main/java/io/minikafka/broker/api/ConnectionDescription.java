@@ -17,6 +17,7 @@ import java.util.OptionalInt;
  * @param parked those of them that wait for records, or for their group
  * @param member for whom it last spoke
  * @param held nothing is read from it, because a bound is reached
+ * @param warning why the client is slow and what helps; usually empty
  */
 public record ConnectionDescription(
     long id,
@@ -30,7 +31,8 @@ public record ConnectionDescription(
     int inFlight,
     int parked,
     Optional<Member> member,
-    boolean held) {
+    boolean held,
+    String warning) {
   /** A member of a group. */
   public record Member(String group, String id) {}
 }

@@ -7,9 +7,11 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.api.GroupClients;
+import io.minikafka.broker.data.pacing.WriteSchedule;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.security.Security;
 import io.minikafka.topic.Topics;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -18,6 +20,7 @@ import java.util.concurrent.Executor;
  * @param worker runs what may block
  * @param reader runs the fetches and offset lookups that may block
  * @param pool memory for records that are not sent straight from a file
+ * @param writes empty unless the storage limits its rate of writes
  */
 public record DataPlane(
     Topics topics,
@@ -32,7 +35,8 @@ public record DataPlane(
     GroupClients clients,
     Security security,
     EngineObserver observer,
-    StalePositions positions) {
+    StalePositions positions,
+    Optional<WriteSchedule> writes) {
   public Session open(Caller caller, Session.Peer peer) {
     return open(caller, Endpoint.DEFAULT, peer);
   }

@@ -6,6 +6,7 @@ import io.minikafka.Pressure;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.pacing.ClientPacing;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
@@ -52,6 +53,7 @@ public final class Session {
   private final Endpoint endpoint;
   private final Peer peer;
   private final Authentication authentication;
+  private final Optional<ClientPacing> pacing;
   private final Burst burst = new Burst();
 
   // Touched only by the connection's thread.
@@ -111,6 +113,7 @@ public final class Session {
     this.data = data;
     this.caller = caller;
     this.peer = peer;
+    this.pacing = data.writes().map(writes -> new ClientPacing(writes, data.timers()::nanoTime));
     this.authentication =
         new Authentication(
             data.security(), endpoint.logins(), caller.host(), peer, this::actAs, peer::revoked);
@@ -122,6 +125,11 @@ public final class Session {
   /** Any thread. */
   public Endpoint endpoint() {
     return endpoint;
+  }
+
+  /** Empty unless the storage limits its rate of writes. Any thread. */
+  public Optional<ClientPacing> pacing() {
+    return pacing;
   }
 
   public Caller caller() {

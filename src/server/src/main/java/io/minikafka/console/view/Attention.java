@@ -5,6 +5,7 @@ import io.minikafka.Counted;
 import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BucketServiceDescribeResponse;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
+import io.minikafka.admin.v1.Connection;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.Transaction;
 import io.minikafka.console.ui.Alert;
@@ -12,6 +13,7 @@ import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.text.Printable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -152,6 +154,19 @@ final class Attention {
                 "Transaction %s has been open for %s and blocks read_committed consumers."
                     .formatted(one.getTransactionalId(), Cell.duration(one.getDuration()).label()),
                 Link.to("Transaction", Urls.transaction(one.getTransactionalId(), "detail"))));
+    return this;
+  }
+
+  Attention connections(List<Connection> open) {
+    some(
+        open,
+        one -> !one.getWarning().isEmpty(),
+        one ->
+            new Alert(
+                Tone.WARNING,
+                "Client '%s' at %s %s."
+                    .formatted(
+                        Printable.of(one.getClientName()), one.getPeer(), one.getWarning())));
     return this;
   }
 

@@ -53,7 +53,9 @@ public final class ConnectionViews {
       table.actions(
           one -> Cell.actions(Link.action("Close", close.with("id", one.getId())).dangerous()));
     }
-    return new Page("Connections").refreshing().add(table.paged(request.url()));
+    Page page = new Page("Connections").refreshing();
+    new Attention().connections(connections).alerts().forEach(page::add);
+    return page.add(table.paged(request.url()));
   }
 
   public static Dialog askClose(Request request) {

@@ -6,12 +6,14 @@ import io.minikafka.Caller;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
+import io.minikafka.broker.data.pacing.ClientPacing;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
 import io.minikafka.net.Response;
 import io.minikafka.net.ResponseEncoder;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
+import io.minikafka.text.Printable;
 import io.minikafka.topic.Topic;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -223,6 +225,18 @@ public final class KafkaCall {
   /** Logs a rate-limited warning, for an error whose response cannot carry a message. */
   public void warn(String message) {
     connection.warn(message);
+  }
+
+  /** Names a client that waits for many writes in a row, once for each connection. */
+  public void warnIfSlow(ClientPacing pacing) {
+    pacing
+        .firstWarning()
+        .ifPresent(
+            text ->
+                LOG.log(
+                    Level.WARNING,
+                    "Client '%s' at %s %s"
+                        .formatted(Printable.of(caller.clientName()), caller.host(), text)));
   }
 
   /** Runs a step of a handler, and fails the call if the step throws. */

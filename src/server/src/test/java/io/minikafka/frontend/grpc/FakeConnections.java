@@ -29,7 +29,8 @@ public final class FakeConnections implements Connections {
             2,
             1,
             Optional.of(new ConnectionDescription.Member("orders", "m-" + id)),
-            false));
+            false,
+            ""));
   }
 
   @Override

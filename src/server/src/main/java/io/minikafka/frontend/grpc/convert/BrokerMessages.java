@@ -172,7 +172,8 @@ public final class BrokerMessages {
             .setSentBytes(told.sentBytes())
             .setRequestsInFlight(told.inFlight())
             .setRequestsParked(told.parked())
-            .setHeld(told.held());
+            .setHeld(told.held())
+            .setWarning(told.warning());
     told.version().ifPresent(connection::setProtocolVersion);
     told.member().ifPresent(member -> connection.setGroup(member.group()).setMemberId(member.id()));
     return connection.build();

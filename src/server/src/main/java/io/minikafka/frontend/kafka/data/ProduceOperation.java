@@ -8,6 +8,7 @@ import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Appender;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.data.pacing.ClientPacing;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.frontend.kafka.KafkaBroker;
@@ -105,10 +106,29 @@ final class ProduceOperation {
             && call.access().denies(WRITE, TRANSACTIONAL_ID, request.transactionalId());
     request.topicData().forEach(data -> operation.add(data, idDenied));
     operation.response.setThrottleTimeMs(call.session().chargeProduce(operation.bytes));
+    operation.beginPacing();
     if (request.transactionalId() != null && call.version() >= ADDS_PARTITIONS_SINCE) {
       operation.addToTransaction(request.transactionalId());
     } else {
       operation.proceed();
+    }
+  }
+
+  private void beginPacing() {
+    Optional<ClientPacing> pacing = call.session().pacing();
+    if (pacing.isPresent() && acks != 0) {
+      pacing
+          .get()
+          .onProduce(batches.stream().map(batch -> batch.target.partition().id()).toList(), bytes);
+      call.warnIfSlow(pacing.get());
+    }
+  }
+
+  private void endPacing() {
+    int pauseMs = call.session().pacing().map(ClientPacing::onProduceResponse).orElse(0);
+    // A pause would also delay the requests that end a transaction.
+    if (!hasTransactionalId) {
+      response.setThrottleTimeMs(Math.max(response.throttleTimeMs(), pauseMs));
     }
   }
 
@@ -251,6 +271,7 @@ final class ProduceOperation {
       return;
     }
     if (acks != 0) {
+      endPacing();
       call.respond(response);
     } else if (lastError == Errors.NONE) {
       call.abandon();

@@ -4,6 +4,7 @@ import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
+import io.minikafka.broker.data.pacing.ClientPacing;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.group.KafkaCommit;
@@ -73,12 +74,18 @@ final class OffsetWriteHandler {
         }
       }
     }
+    Optional<ClientPacing> pacing = call.session().pacing();
+    if (pacing.isPresent()) {
+      pacing.get().onCommit(offsets.stream().map(PartitionOffset::partition).toList());
+      call.warnIfSlow(pacing.get());
+    }
     var sender = CoordinatorCalls.identity(request.memberId(), request.groupInstanceId());
     coordinator.send(
         call,
         request.groupId(),
         new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets),
         error -> {
+          pacing.ifPresent(ClientPacing::onCommitResponse);
           // Without a generation, the error means that it is a share group.
           boolean tooNew =
               error == Errors.GROUP_ID_NOT_FOUND
@@ -89,6 +96,7 @@ final class OffsetWriteHandler {
           return response;
         },
         result -> {
+          pacing.ifPresent(ClientPacing::onCommitResponse);
           Iterator<Errors> errors = CoordinatorCalls.errors(result);
           undecided.forEach(partition -> partition.setErrorCode(call.noteError(errors.next())));
           return response;
