@@ -223,6 +223,11 @@ public final class LedgerReplica implements Replica {
   }
 
   @Override
+  public long cacheSpaceBytes() throws IOException {
+    return store.usableBytes();
+  }
+
+  @Override
   public ReplicaStatus status() {
     SharedLog leading = log;
     long position = leading == null ? follower.position() : leading.confirmed();

@@ -71,6 +71,9 @@ public interface Replica extends Closeable {
   /** Lifts any limit on the rate of fsyncs, which would delay the engine's stop. Never blocks. */
   void beginHandover();
 
+  /** What the cache can still take; unlimited while its volume is far from full. Any thread. */
+  long cacheSpaceBytes() throws IOException;
+
   /** Any thread; never blocks. */
   ReplicaStatus status();
 

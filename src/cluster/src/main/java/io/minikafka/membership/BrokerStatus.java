@@ -5,7 +5,7 @@ package io.minikafka.membership;
  *
  * @param address of its HTTP port
  * @param lagMs the time since it last reached the end of the log; 0 for a leader
- * @param reason why it cannot take over; empty if nothing is known against that
+ * @param reason why it cannot take over, or what is wrong with a leader; otherwise empty
  */
 public record BrokerStatus(
     String address, Role role, long lagMs, String reason, BrokerProfile profile) {

@@ -97,6 +97,13 @@ public record ClusterStatus(
     return brokers.stream().anyMatch(broker -> broker.role() == Role.LEADER);
   }
 
+  /** The leader, if something is wrong with it. */
+  public Optional<BrokerStatus> impairedLeader() {
+    return brokers.stream()
+        .filter(broker -> broker.role() == Role.LEADER && !broker.reason().isEmpty())
+        .findFirst();
+  }
+
   /** Whether enough storage nodes respond to this broker for it to write as the leader. */
   public boolean reachesEnoughNodes() {
     return view instanceof Connected(StorageStatus storage, _)
@@ -135,11 +142,15 @@ public record ClusterStatus(
     }
     if (!problems.isEmpty()) {
       for (BrokerStatus broker : brokers) {
-        if (!broker.reason().isEmpty()) {
+        if (broker.role() != Role.LEADER && !broker.reason().isEmpty()) {
           problems.add("broker %s is not ready: %s".formatted(broker.address(), broker.reason()));
         }
       }
     }
+    impairedLeader()
+        .ifPresent(
+            leader ->
+                problems.addFirst("leader %s: %s".formatted(leader.address(), leader.reason())));
     return problems;
   }
 

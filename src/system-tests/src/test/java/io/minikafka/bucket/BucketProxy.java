@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,6 +41,7 @@ public final class BucketProxy implements AutoCloseable {
   private final AtomicLong responseBytes = new AtomicLong();
   private final AtomicLong lostResponses = new AtomicLong();
   private volatile BooleanSupplier losesResponse = () -> false;
+  private volatile Predicate<String> hangs = _ -> false;
   private volatile State state = State.FORWARDING;
   private volatile Duration delay = Duration.ZERO;
 
@@ -85,12 +88,20 @@ public final class BucketProxy implements AutoCloseable {
     losesResponse = () -> random.nextInt(oneIn) == 0;
   }
 
+  /**
+   * Discards the requests whose {@linkplain #requestsByKind kind} matches, and sends no response.
+   */
+  public void hang(Predicate<String> kinds) {
+    hangs = kinds;
+  }
+
   public long lostResponses() {
     return lostResponses.get();
   }
 
   /** Ends every fault and the delay. */
   public void resume() {
+    hangs = _ -> false;
     losesResponse = () -> false;
     delay = Duration.ZERO;
     state = State.FORWARDING;
@@ -149,7 +160,10 @@ public final class BucketProxy implements AutoCloseable {
           }
           responseBytes.addAndGet(count);
         } else if (responded.getAndSet(false)) {
-          count(new String(block, 0, Math.min(count, 200), ISO_8859_1));
+          if (hangs.test(count(new String(block, 0, Math.min(count, 200), ISO_8859_1)))) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return;
+          }
           Thread.sleep(delay);
         }
         while (state == State.STALLED) {
@@ -168,14 +182,17 @@ public final class BucketProxy implements AutoCloseable {
     }
   }
 
-  private void count(String start) {
+  /** Returns the request's kind. */
+  private String count(String start) {
     requests.incrementAndGet();
     Matcher request = REQUEST.matcher(start);
     if (request.lookingAt()) {
       String kind =
           start.contains("?list-type") ? "LIST" : request.group(1) + " " + request.group(2);
       requestsByKind.merge(kind, 1L, Long::sum);
+      return kind;
     }
+    return "";
   }
 
   private void disconnect(Socket socket) {

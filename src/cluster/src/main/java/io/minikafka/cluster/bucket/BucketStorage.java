@@ -7,6 +7,7 @@ import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.cluster.ledger.StorageProfile;
+import io.minikafka.record.CorruptEntryException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
@@ -18,6 +19,8 @@ public final class BucketStorage implements AutoCloseable {
 
   /** Under light traffic each entry is an object, which takes a request to replay. */
   private static final int MAX_LOG_ENTRIES = 3_000;
+
+  private static final int MAX_ROOT_BYTES = 60 << 10;
 
   private final ObjectStore store;
   private final Watermark watermark = new Watermark();
@@ -57,6 +60,31 @@ public final class BucketStorage implements AutoCloseable {
       page = bucket.list(prefix, false, page.next());
     }
     return !page.objects().isEmpty();
+  }
+
+  /**
+   * Whether the root record is missing or corrupt, so that no broker could take over.
+   *
+   * @param directory the start of the storage's keys in this client
+   */
+  public boolean hasLostRoot(ConditionalBucket client, String directory) throws IOException {
+    byte[] root =
+        client
+            .read(directory + ObjectKeys.ROOT, MAX_ROOT_BYTES)
+            .map(ConditionalBucket.Tagged::content)
+            .orElse(new byte[0]);
+    try {
+      var _ = Envelope.decode(store, ObjectKeys.ROOT, root);
+      return false;
+    } catch (CorruptEntryException _) {
+      return root.length < MAX_ROOT_BYTES;
+    }
+  }
+
+  /** Stores and deletes an object as large as any of the log. */
+  public void testWrite() throws IOException {
+    store.bucket().put(ObjectKeys.WRITE_TEST, new byte[EntryObject.MAX_DATA_BYTES]);
+    store.bucket().delete(ObjectKeys.WRITE_TEST);
   }
 
   public Ledgers ledgers() {

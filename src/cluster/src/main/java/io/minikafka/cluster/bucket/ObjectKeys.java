@@ -10,6 +10,9 @@ final class ObjectKeys {
   static final String SCRUB = "scrub";
   static final String LEDGERS = "ledgers/";
 
+  /** Beside the log's objects, so that the same policy applies to it. */
+  static final String WRITE_TEST = "entries/test";
+
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
   private ObjectKeys() {}

@@ -109,7 +109,7 @@ public final class FileStore {
   }
 
   /** What the cache can still take; unlimited while archiving has time to make more space. */
-  long usableBytes() throws IOException {
+  public long usableBytes() throws IOException {
     long room = roomBytes();
     return room < headroomBytes ? room : Long.MAX_VALUE;
   }

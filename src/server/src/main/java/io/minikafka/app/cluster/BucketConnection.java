@@ -50,6 +50,8 @@ final class BucketConnection implements ClusterStorage {
   /** Whether the marker counts this broker's takeover, which may need several attempts. */
   private volatile boolean counted;
 
+  private volatile boolean lostRoot;
+
   /** Takes ownership of the client. */
   BucketConnection(
       BrokerSettings settings,
@@ -150,12 +152,29 @@ final class BucketConnection implements ClusterStorage {
 
   @Override
   public Inspection inspect(ReportExchange reports) throws IOException {
+    lostRoot =
+        reports.isLeader()
+            && parts.storage().hasLostRoot(bucket, ClusterMarker.directory(generation));
     reports.run(this);
     long failovers = Math.max(0, marker.get().takeovers() - 1);
     return new Inspection(
         new ClusterStatus.OnBucket(bucket.toString(), failovers),
         Optional.empty(),
         corruptLedgers.get());
+  }
+
+  @Override
+  public Optional<String> loss() {
+    return lostRoot
+        ? Optional.of(
+            "%s/%sroot is missing or corrupt, so no broker can take over; keep this one running, and see docs/recover/bucket-cluster.md"
+                .formatted(bucket, ClusterMarker.directory(generation)))
+        : Optional.empty();
+  }
+
+  @Override
+  public void testWrite() throws IOException {
+    parts.storage().testWrite();
   }
 
   @Override

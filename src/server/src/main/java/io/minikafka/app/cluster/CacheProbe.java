@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,6 +29,8 @@ final class CacheProbe {
   /** Odd while a write is in flight. Written by one thread. */
   private volatile long steps;
 
+  private volatile boolean full;
+
   // Touched only by the checking thread.
   private long seenSteps;
   private long seenPosition;
@@ -43,19 +46,27 @@ final class CacheProbe {
   /** Blocks until {@code stopped} holds. Like the cache itself, the file is never fsynced. */
   void run(Disk disk, Path file, BooleanSupplier stopped) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(PROBE_BYTES);
-    try (DiskFile probe = disk.open(file, Disk.Mode.CREATE)) {
-      for (long step = 0; !stopped.getAsBoolean(); ) {
-        steps = ++step;
-        try {
-          probe.truncate(0);
-          probe.write(bytes.clear(), 0);
-        } catch (DiskFullException _) {
-          // The disk responds, and a broker with a full cache can still serve reads and delete.
-        }
-        steps = ++step;
-        LockSupport.parkNanos(SECONDS.toNanos(1));
+    for (long step = 0; !stopped.getAsBoolean(); ) {
+      steps = ++step;
+      // A new file each time, because a volume can also run out of inodes.
+      try (DiskFile probe = disk.open(file, Disk.Mode.CREATE)) {
+        probe.write(bytes.clear(), 0);
+        full = false;
+      } catch (DiskFullException _) {
+        // The disk responds, and a broker with a full cache can still serve reads and delete.
+        full = true;
+      } catch (OpenFileLimitException _) {
+        // It says nothing about the disk.
       }
+      disk.delete(file);
+      steps = ++step;
+      LockSupport.parkNanos(SECONDS.toNanos(1));
     }
+  }
+
+  /** Whether the last write found no space. */
+  boolean isFull() {
+    return full;
   }
 
   /**

@@ -25,7 +25,9 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterClock;
+import io.minikafka.membership.ClusterStatus;
 import io.minikafka.membership.RoleWatch;
 import io.minikafka.monitoring.MeterReadings;
 import io.minikafka.monitoring.NodeState;
@@ -51,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code minikafka-standby} replays the log and enters the election. {@code minikafka-lease}
  * renews the lease, and ends the process if the writes of {@code minikafka-cache-probe} stall.
- * {@code minikafka-snapshots} and {@code minikafka-cluster-timer} belong to the replica, and
- * outlast the engine's threads.
+ * {@code minikafka-write-watch} ends a leader that cannot write. {@code minikafka-snapshots} and
+ * {@code minikafka-cluster-timer} belong to the replica, and outlast the engine's threads.
  */
 public final class ClusterMember {
   private static final System.Logger LOG = System.getLogger(ClusterMember.class.getName());
@@ -68,17 +70,21 @@ public final class ClusterMember {
   private static final int RENEWALS_PER_SESSION = 6;
   private static final int STALL_SESSIONS = 3;
 
+  /** Time for BookKeeper to replace a silent storage node. */
+  private static final long NODE_REPLACEMENT_MS = 30_000;
+
   /** Longer than a request to ZooKeeper is retried. */
   private static final int REPLAY_STALL_SESSIONS = 4;
 
   private static final long CLOCK_WAIT_NANOS = MILLISECONDS.toNanos(5_000);
   private static final long CHECK_INTERVAL_NANOS = MILLISECONDS.toNanos(2_000);
 
-  /** How long a broker with a hung disk tries to close its connections in good order. */
+  /** How long a broker that cannot write tries to close its connections in good order. */
   private static final long HALT_DELAY_MS = 10_000;
 
   private final ClusterCandidate candidate;
   private final CacheProbe cacheProbe;
+  private final WriteWatch writes;
   private final boolean onBucket;
   private final int renewalsPerSession;
   private final BrokerSettings settings;
@@ -130,6 +136,10 @@ public final class ClusterMember {
     this.onBucket = ClusterMode.isOnBucket(settings);
     this.renewalsPerSession = onBucket ? BucketElection.RENEWALS_PER_TIMEOUT : RENEWALS_PER_SESSION;
     this.cacheProbe = new CacheProbe(STALL_SESSIONS * renewalsPerSession);
+    this.writes =
+        new WriteWatch(
+            onBucket ? settings.cluster().writeIntervalMs() : NODE_REPLACEMENT_MS,
+            () -> connected().testWrite());
     this.replay = new RoleWatch(REPLAY_STALL_SESSIONS * renewalsPerSession);
     this.standby = waiting("connecting to " + storageName());
     Monitored monitored = new Monitored(state);
@@ -243,6 +253,7 @@ public final class ClusterMember {
         replica = opened;
         NodeThreads.daemon("minikafka-lease", () -> renewLease(election, opened)).start();
         NodeThreads.daemon("minikafka-cache-probe", this::probeCache).start();
+        NodeThreads.daemon("minikafka-write-watch", () -> watchWrites(election, opened)).start();
         routing().start(connected.brokers(), adminAddress);
         standBy(opened, election, check, agreement, standsBy);
       } catch (IOException e) {
@@ -469,11 +480,40 @@ public final class ClusterMember {
     }
   }
 
-  /** An orderly stop waits for the disk, so the election is left first and the stop is limited. */
+  private void watchWrites(Election election, Replica opened) {
+    while (!closed) {
+      pause(WriteWatch.INTERVAL_MS);
+      Optional<ClusterStatus> cluster = monitor.latest();
+      try {
+        if (cluster.isPresent()
+            && writes.check(
+                opened.status(), cache(opened, cluster.get()), holdsLease(), cluster.get())) {
+          stepDown(election, writes.problem().orElseThrow());
+          return;
+        }
+      } catch (IOException e) {
+        LOG.log(Level.DEBUG, "Cannot measure the cache; its probe reports a failed disk", e);
+      }
+    }
+  }
+
+  private WriteWatch.Cache cache(Replica opened, ClusterStatus cluster) throws IOException {
+    long volumeBytes = new LocalDisk().totalBytes(settings.dataDir());
+    return new WriteWatch.Cache(
+        cacheProbe.isFull() ? 0 : opened.cacheSpaceBytes(),
+        ClusterSetup.reservedBytes(
+            settings, cluster.space().map(Capacity::totalBytes).orElse(volumeBytes)));
+  }
+
   private void abandonHungDisk(Election election) {
     String reason =
         "its cache disk has not completed a write for %d ms (%s)"
             .formatted(STALL_SESSIONS * settings.cluster().sessionTimeoutMs(), settings.dataDir());
+    stepDown(election, reason);
+  }
+
+  /** An orderly stop waits for writes, so the election is left first and the stop is limited. */
+  private void stepDown(Election election, String reason) {
     fail(reason);
     election.endLease();
     resign(election);
@@ -644,7 +684,7 @@ public final class ClusterMember {
     public BrokerStatus self() {
       NodeState now = state.get();
       if (now instanceof NodeState.Serving) {
-        return status(Role.LEADER, 0, "");
+        return status(Role.LEADER, 0, connected().loss().or(writes::problem).orElse(""));
       }
       if (holdsLease()) {
         return status(Role.TAKING_OVER, 0, takeoverFailure);
@@ -652,7 +692,9 @@ public final class ClusterMember {
       long lagMs = (System.nanoTime() - reachedEndNanos) / 1_000_000;
       return switch (now) {
         case NodeState.Standby(boolean ready, String activity, _) ->
-            (ready ? bucketRefusal.get().or(() -> settingsConflict) : Optional.of(activity))
+            (ready
+                    ? bucketRefusal.get().or(() -> settingsConflict).or(writes::problem)
+                    : Optional.of(activity))
                 .map(reason -> status(Role.JOINING, lagMs, reason))
                 .orElseGet(() -> status(Role.STANDBY, lagMs, takeoverFailure));
         case NodeState.Failed(String reason) -> status(Role.JOINING, lagMs, reason);

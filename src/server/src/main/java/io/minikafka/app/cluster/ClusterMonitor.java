@@ -16,7 +16,6 @@ import io.minikafka.bucket.s3.S3Location;
 import io.minikafka.cluster.ReplicaStatus;
 import io.minikafka.cluster.disk.StorageSpace;
 import io.minikafka.cluster.ledger.Ledgers;
-import io.minikafka.log.file.FreeSpace;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterDeletion;
@@ -78,6 +77,7 @@ public final class ClusterMonitor implements ClusterAdministration {
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           work -> NodeThreads.daemon("minikafka-cluster-status", work));
+  private final PeerProbe peers = new PeerProbe();
   private final StorageNodeLog nodeLog = new StorageNodeLog();
 
   /** The nodes being decommissioned, and when their next audit may be requested. */
@@ -117,6 +117,10 @@ public final class ClusterMonitor implements ClusterAdministration {
             () -> ClusterGauges.value(member.replica(), ReplicaStatus::files),
             () -> ClusterGauges.value(member.replica(), ReplicaStatus::maxFiles))
         .register(registry);
+  }
+
+  Optional<ClusterStatus> latest() {
+    return latest;
   }
 
   /** Whether a broker was serving at the last check. */
@@ -204,8 +208,9 @@ public final class ClusterMonitor implements ClusterAdministration {
         && found.view() instanceof ClusterStatus.Connected(StorageStatus storage, _)) {
       nodeLog.update(storage);
     }
+    List<BrokerStatus> brokers = client.brokers().brokers();
     return status(
-        client.brokers().brokers(),
+        client.nodes().isEmpty() ? peers.check(brokers, member.self().address()) : brokers,
         found.view(),
         found.space().map(this::forProducers),
         found.corruptLedgers());
@@ -213,8 +218,7 @@ public final class ClusterMonitor implements ClusterAdministration {
 
   private Capacity forProducers(Ledgers.Space space) {
     long unarchivedBytes = member.replica().map(ReplicaStatus::unarchivedBytes).orElse(0L);
-    long configured = settings.storage().reservedDiskBytes();
-    long reservedBytes = configured > 0 ? configured : FreeSpace.defaultReserve(space.totalBytes());
+    long reservedBytes = ClusterSetup.reservedBytes(settings, space.totalBytes());
     return new Capacity(
         Math.max(0, StorageSpace.spareBytes(space, unarchivedBytes) - reservedBytes),
         space.totalBytes());

@@ -11,6 +11,7 @@ import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
 import io.minikafka.cluster.ReplicaSettings;
+import io.minikafka.log.file.FreeSpace;
 import io.minikafka.net.relay.Route;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -151,5 +152,11 @@ public final class ClusterSetup {
       }
     }
     return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+
+  /** The free space below which a leader refuses records. */
+  static long reservedBytes(BrokerSettings settings, long totalBytes) {
+    long configured = settings.storage().reservedDiskBytes();
+    return configured > 0 ? configured : FreeSpace.defaultReserve(totalBytes);
   }
 }

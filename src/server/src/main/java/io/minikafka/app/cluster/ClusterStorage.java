@@ -35,6 +35,14 @@ interface ClusterStorage extends Closeable {
   /** Also runs the exchange of reports. */
   Inspection inspect(ReportExchange reports) throws IOException;
 
+  /** What this broker has lost as the leader, as of the last {@link #inspect}. Never blocks. */
+  default Optional<String> loss() {
+    return Optional.empty();
+  }
+
+  /** Fails if the storage would not take this standby's log, although it responds. */
+  default void testWrite() throws IOException {}
+
   /** Call after winning the election, and before writing to the log. */
   default void beginTakeover() throws IOException {}
 

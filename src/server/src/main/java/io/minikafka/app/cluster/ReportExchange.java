@@ -28,6 +28,10 @@ final class ReportExchange {
     this.meters = meters;
   }
 
+  boolean isLeader() {
+    return self.get().role() == BrokerStatus.Role.LEADER;
+  }
+
   /** Blocks. Returns whether the clocks could be compared. */
   synchronized boolean run(ClusterStorage client) throws IOException {
     client.brokers().publish(self.get(), ownCertificates(client));

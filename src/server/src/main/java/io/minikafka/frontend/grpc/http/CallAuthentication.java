@@ -54,7 +54,7 @@ public class CallAuthentication {
     } else {
       switch (broker.state()) {
         case BrokerAccess.State.Unavailable unavailable ->
-            proceed(routing, new AuthenticationResult(null, Statuses.of(unavailable)));
+            proceed(routing, new AuthenticationResult(null, Statuses.of(explained(unavailable))));
         case BrokerAccess.State.Serving(ControlPlane controls) ->
             await(
                 routing,
@@ -65,6 +65,16 @@ public class CallAuthentication {
                     controls.security().authenticator()));
       }
     }
+  }
+
+  /** Even the cluster's status fails then. The readiness probe gives anyone the same reason. */
+  private static BrokerAccess.State.Unavailable explained(BrokerAccess.State.Unavailable state) {
+    return state.why() == BrokerAccess.Why.NOT_LEADER
+        ? new BrokerAccess.State.Unavailable(
+            state.why(),
+            "no leader can be reached, and only a leader can check credentials; " + state.message(),
+            state.leader())
+        : state;
   }
 
   /** Quarkus keeps the request paused until a route reads it. */

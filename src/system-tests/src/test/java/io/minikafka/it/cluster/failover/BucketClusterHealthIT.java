@@ -1,0 +1,142 @@
+package io.minikafka.it.cluster.failover;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.Minio;
+import io.minikafka.bucket.S3Server;
+import io.minikafka.it.cluster.Volume;
+import io.minikafka.it.cluster.failover.SupervisedBucketCluster.Member;
+import io.minikafka.suite.Chaos;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Faults that leave the brokers of a cluster on a bucket running, with their default timeouts. */
+@Chaos
+@Timeout(600)
+class BucketClusterHealthIT {
+  private static final String LOG_WRITE = "PUT entries";
+
+  @TempDir Path root;
+  private Minio minio;
+  private SupervisedBucketCluster cluster;
+  private Member leader;
+  private Member standby;
+
+  @BeforeEach
+  void prepare() throws Exception {
+    minio = Minio.start(root.resolve("minio"));
+    cluster = new SupervisedBucketCluster(root, minio);
+    leader = cluster.members().getFirst();
+    standby = cluster.members().getLast();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    try (var _ = minio) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void aLeaderWithAFullDiskStepsDown() throws Exception {
+    try (Volume volume = Volume.tmpfs(leader.node().dataDir(), 64);
+        var producer = start()) {
+      volume.fill();
+      awaitProblem("is full");
+      assertStepsDown();
+      assertEquals(1, send(producer).get().offset());
+    }
+  }
+
+  @Test
+  void aLeaderWhoseWritesHangStepsDownOnceItsStandbyCanWrite() throws Exception {
+    try (var producer = start()) {
+      cluster.members().forEach(member -> member.proxy().hang(LOG_WRITE::equals));
+      Future<RecordMetadata> waiting = send(producer);
+      awaitProblem("do not complete");
+      awaitProblem("its test write");
+      assertThrows(TimeoutException.class, () -> waiting.get(12, SECONDS));
+      assertTrue(leader.operator().isReady());
+
+      standby.proxy().stop();
+      standby.proxy().resume();
+      assertStepsDown();
+      assertEquals(1, waiting.get().offset());
+    }
+  }
+
+  @Test
+  void theLeaderReportsAKilledStandbyAndALostRootAtOnce() throws Exception {
+    start().close();
+    standby.node().kill();
+    assertFalse(leader.operator().status().getHealthy());
+
+    try (Bucket storage = minio.open("faults/cluster/1")) {
+      // On some versions of MinIO, each snapshot creates the object again.
+      leader.proxy().hang("PUT root"::equals);
+      storage.delete("root");
+    }
+    awaitProblem("root is missing");
+  }
+
+  @Test
+  void withSecurityTheStatusSaysWhyNoBrokerLeads() throws Exception {
+    Path password = Files.writeString(root.resolve("password"), "correct-horse-battery");
+    String[] secured = {
+      "-Dminikafka.security.enabled=true", "-Dminikafka.security.admin-password-file=" + password
+    };
+    leader.node().start(secured).awaitOutput(" serves: ");
+    standby.node().start(secured).awaitOutput(" stands by: ");
+    standby.proxy().stop();
+    leader.node().kill();
+
+    String output = standby.operator().run(1, "cluster status --check");
+    assertTrue(output.contains("no leader") && output.contains(S3Server.url("faults")), output);
+  }
+
+  /** Returns a producer that has written one record to a healthy cluster. */
+  private KafkaProducer<String, String> start() throws Exception {
+    leader.node().start("-Dminikafka.topics=orders").awaitOutput(" serves: ");
+    standby.node().start("-Dminikafka.topics=orders");
+    leader.operator().awaitHealthy();
+    var producer =
+        new KafkaProducer<>(
+            Map.<String, Object>of("bootstrap.servers", cluster.dataAddresses()),
+            new StringSerializer(),
+            new StringSerializer());
+    send(producer).get();
+    return producer;
+  }
+
+  private static Future<RecordMetadata> send(KafkaProducer<String, String> producer) {
+    return producer.send(new ProducerRecord<>("orders", 0, "key", "value"));
+  }
+
+  private void awaitProblem(String text) throws Exception {
+    leader.operator().await(text, status -> status.getProblemsList().toString().contains(text));
+  }
+
+  private void assertStepsDown() throws Exception {
+    standby.node().awaitOutput(" serves: ");
+    assertEquals(1, leader.node().exitCode());
+    assertTrue(leader.node().output().contains("its cluster: it cannot write"));
+  }
+}
