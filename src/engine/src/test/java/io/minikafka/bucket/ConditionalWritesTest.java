@@ -3,12 +3,15 @@ package io.minikafka.bucket;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.LogLines;
 import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,26 @@ class ConditionalWritesTest {
 
     requests.set(0);
     assertThrows(BucketException.class, () -> next.write(bucket), "a second restore must lose");
+  }
+
+  @Test
+  void aServerThatMatchesAMissingObjectGetsAWarning() throws IOException {
+    try (var log = new LogLines(ConditionalWriteProbe.class.getName())) {
+      MemoryBucket bucket = new MemoryBucket();
+      ConditionalWriteProbe.check(bucket);
+      assertEquals(List.of(), log.lines());
+
+      bucket.hook(
+          (_, key) -> {
+            if (key.endsWith("-missing")) {
+              bucket.ignoreConditions();
+            }
+            return Fault.NONE;
+          });
+      ConditionalWriteProbe.check(bucket);
+      assertTrue(log.lines().getFirst().contains("accepts If-Match"));
+      assertEquals(Map.of(), bucket.objects());
+    }
   }
 
   @Test

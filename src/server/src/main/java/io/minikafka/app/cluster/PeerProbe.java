@@ -2,6 +2,7 @@ package io.minikafka.app.cluster;
 
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.net.relay.Route;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -35,7 +36,7 @@ final class PeerProbe {
   }
 
   private boolean hasEnded(String address) {
-    InetSocketAddress peer = ClusterSetup.directAddress(address);
+    InetSocketAddress peer = Route.address(address);
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(peer.getHostString(), peer.getPort()), TIMEOUT_MS);
       reached.add(address);

@@ -13,7 +13,6 @@ import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
-import io.minikafka.text.Printable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -165,8 +164,7 @@ final class Attention {
             new Alert(
                 Tone.WARNING,
                 "Client '%s' at %s %s."
-                    .formatted(
-                        Printable.of(one.getClientName()), one.getPeer(), one.getWarning())));
+                    .formatted(one.getClientName(), one.getPeer(), one.getWarning())));
     return this;
   }
 

@@ -13,6 +13,7 @@ import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
+import io.minikafka.console.ui.Region;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Url;
@@ -53,9 +54,10 @@ public final class ConnectionViews {
       table.actions(
           one -> Cell.actions(Link.action("Close", close.with("id", one.getId())).dangerous()));
     }
-    Page page = new Page("Connections").refreshing();
-    new Attention().connections(connections).alerts().forEach(page::add);
-    return page.add(table.paged(request.url()));
+    return new Page("Connections")
+        .refreshing()
+        .add(Region.stack("slow-clients", new Attention().connections(connections).alerts()))
+        .add(table.paged(request.url()));
   }
 
   public static Dialog askClose(Request request) {
