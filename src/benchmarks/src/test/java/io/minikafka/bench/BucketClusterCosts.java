@@ -21,11 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -37,6 +43,8 @@ import picocli.CommandLine.Option;
 final class BucketClusterCosts implements Callable<Integer> {
   private static final String TOPIC = "steady";
   private static final int MB = 1_000_000;
+  private static final int PUTS_PER_HANG = 200;
+  private static final int KAFKAJS_PARTITIONS = 24;
 
   /** A real bucket has processors of its own. */
   private static final int MINIO_NICENESS = 5;
@@ -46,6 +54,10 @@ final class BucketClusterCosts implements Callable<Integer> {
     IDLE,
     THROUGHPUT,
     LATENCY,
+    HANGS,
+    LIBRDKAFKA,
+    KAFKAJS,
+    ADMIN,
     FAILOVER,
     START
   }
@@ -79,6 +91,9 @@ final class BucketClusterCosts implements Callable<Integer> {
 
   @Option(names = "--program", description = "The minikafka launcher.")
   Path program = Path.of("target/minikafka");
+
+  @Option(names = "--python", description = "An interpreter that has confluent_kafka.")
+  String python = "/usr/bin/python3";
 
   private BucketProxy proxy;
   private MinikafkaCluster cluster;
@@ -132,6 +147,16 @@ final class BucketClusterCosts implements Callable<Integer> {
             "no idempotence, 1,000 in flight",
             Map.of("enable.idempotence", false, "max.in.flight.requests.per.connection", 1_000));
       }
+      case HANGS -> measureHangs();
+      case LIBRDKAFKA -> {
+        measureLibrdkafka(false);
+        measureLibrdkafka(true);
+      }
+      case KAFKAJS -> {
+        measureKafkaJs("flushed");
+        measureKafkaJs("written");
+      }
+      case ADMIN -> countingRequests(() -> BulkAdminRequests.measure(cluster.clients(), TOPIC));
       case FAILOVER -> {
         measureFailover(Signal.KILL);
         measureFailover(Signal.TERM);
@@ -177,10 +202,61 @@ final class BucketClusterCosts implements Callable<Integer> {
   }
 
   private void measureLatency(String name, Map<String, Object> settings) throws Exception {
+    printLatency(
+        "Produce at 1 MB/s, " + name, () -> produce((long) seconds * MB, 1_000, MB, settings));
+  }
+
+  /**
+   * Counts each kind of PUT apart, so that even a short run loses some of the log and the lease.
+   */
+  private void measureHangs() throws Exception {
+    Map<String, Integer> counts = new ConcurrentHashMap<>();
+    List<String> hung = new CopyOnWriteArrayList<>();
+    proxy.hang(
+        kind ->
+            kind.startsWith("PUT")
+                && counts.merge(kind, 1, Integer::sum) % PUTS_PER_HANG == 10
+                && hung.add(kind));
+    printLatency(
+        "Default producer while one PUT in %d hangs".formatted(PUTS_PER_HANG),
+        () -> produce(seconds * 9L / 4 * MB, 1_000, MB, Map.of()));
+    proxy.hang(_ -> false);
+    System.out.println("    without a response: " + hung);
+  }
+
+  private void measureLibrdkafka(boolean idempotent) throws Exception {
+    printLatency(
+        "librdkafka at 1 MB/s, enable.idempotence=" + idempotent,
+        () -> otherClients().librdkafka(python, TOPIC, partitions, idempotent));
+  }
+
+  private void measureKafkaJs(String durability) throws Exception {
+    String name = "kafkajs-" + durability;
+    cluster.clients().create(name, KAFKAJS_PARTITIONS, Map.of());
+    try (Admin admin = cluster.clients().admin()) {
+      var set =
+          new AlterConfigOp(
+              new ConfigEntry("commit.durability", durability), AlterConfigOp.OpType.SET);
+      admin
+          .incrementalAlterConfigs(
+              Map.of(new ConfigResource(ConfigResource.Type.GROUP, name), List.of(set)))
+          .all()
+          .get();
+    }
+    printLatency(
+        "KafkaJS from end to end, commit.durability=" + durability,
+        () -> otherClients().kafkaJs(name, KAFKAJS_PARTITIONS));
+  }
+
+  private OtherClients otherClients() throws IOException {
+    return new OtherClients(cluster.directAddress(), seconds, out);
+  }
+
+  private void printLatency(String name, Callable<double[]> sortedMs) throws Exception {
     countingRequests(
         () -> {
-          double[] ms = produce((long) seconds * MB, 1_000, MB, settings);
-          return "Produce at 1 MB/s, %s: p50 %.0f ms, p99 %.0f ms, max %.0f ms"
+          double[] ms = sortedMs.call();
+          return "%s: p50 %.0f ms, p99 %.0f ms, max %.0f ms"
               .formatted(name, ms[ms.length / 2], ms[ms.length * 99 / 100], ms[ms.length - 1]);
         });
   }

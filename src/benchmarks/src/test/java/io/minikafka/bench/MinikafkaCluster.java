@@ -33,6 +33,7 @@ final class MinikafkaCluster extends LocalCluster {
   private final String program;
   private final Extras extras;
   private final int dataPort = FreePorts.next();
+  private final int directPort = FreePorts.next();
   private final int httpPort = FreePorts.next();
   private final String peers = Peer.join(List.of(newPeer(), newPeer(), newPeer()));
   private final List<ServerProcess> storage = new ArrayList<>();
@@ -84,6 +85,7 @@ final class MinikafkaCluster extends LocalCluster {
     words.addAll(List.of(program, "serve", "--cluster=" + location, "--host=" + host, flag));
     words.addAll(List.of("--port=" + dataPort, "--http-port=" + httpPort));
     words.add("-Dminikafka.kafka.advertise-loopback=false");
+    words.add("-Dminikafka.listeners=PLAINTEXT://%s:%d".formatted(host, directPort));
     words.addAll(extras.brokerFlags());
     brokers.add(launch("broker" + (brokers.size() + 1), words));
     return brokers.getLast();
@@ -140,6 +142,11 @@ final class MinikafkaCluster extends LocalCluster {
       bytes += (long) LinuxProcess.number(io, "write_bytes:").orElseThrow();
     }
     return bytes;
+  }
+
+  /** The current leader, for clients that do not read the JVM's hosts file. */
+  String directAddress() throws IOException {
+    return HOSTS.get(leaderIndex()) + ":" + directPort;
   }
 
   /** The current leader, for minikafka's own client. */
