@@ -11,6 +11,7 @@ import io.minikafka.record.CorruptEntryException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** One broker's connection to a cluster's storage in a bucket. Any thread. */
@@ -33,9 +34,10 @@ public final class BucketStorage implements AutoCloseable {
    * @param writeIntervalMs the average time between the shared log's PUTs, unless they are large
    * @param requests gives each task a thread at once; writers and readers limit their own tasks
    */
-  public BucketStorage(ConditionalBucket bucket, long writeIntervalMs, Executor requests) {
+  public BucketStorage(
+      ConditionalBucket bucket, long writeIntervalMs, Executor requests, LongSupplier nanoClock) {
     this(
-        new ObjectStore(bucket, requests, new TimedHedging(requests), RETRY_MS),
+        new ObjectStore(bucket, requests, new TimedHedging(requests, nanoClock), RETRY_MS),
         writeIntervalMs,
         new SecureRandom());
   }

@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
 
 /**
  * Sends a write again when it takes much longer than others of its size. The log is confirmed in
@@ -30,6 +31,7 @@ final class TimedHedging implements Hedging {
   private static final int SMALL_BYTES = 64 << 10;
 
   private final Executor executor;
+  private final LongSupplier nanoClock;
 
   /** Moving averages of successful attempts, one for each doubling of the size. */
   private final AtomicLongArray usualNanos = new AtomicLongArray(Integer.SIZE + 1);
@@ -37,8 +39,9 @@ final class TimedHedging implements Hedging {
   /**
    * @param executor gives each task a thread at once
    */
-  TimedHedging(Executor executor) {
+  TimedHedging(Executor executor, LongSupplier nanoClock) {
     this.executor = executor;
+    this.nanoClock = nanoClock;
   }
 
   @Override
@@ -88,10 +91,10 @@ final class TimedHedging implements Hedging {
   }
 
   private <T> T measure(Attempt<T> attempt, int sizeClass) throws IOException {
-    long began = System.nanoTime();
+    long began = nanoClock.getAsLong();
     T result = attempt.run();
     usualNanos.accumulateAndGet(
-        sizeClass, System.nanoTime() - began, (usual, took) -> usual + (took - usual) / 8);
+        sizeClass, nanoClock.getAsLong() - began, (usual, took) -> usual + (took - usual) / 8);
     return result;
   }
 }

@@ -49,7 +49,8 @@ class BucketLedgersTest extends LedgersContract {
         };
     Executor threads = Thread::startVirtualThread;
     var store =
-        new ObjectStore(bucket.newClient().hook(hook), threads, new TimedHedging(threads), 0);
+        new ObjectStore(
+            bucket.newClient().hook(hook), threads, new TimedHedging(threads, System::nanoTime), 0);
     return new BucketStorage(store, 0, ids);
   }
 }

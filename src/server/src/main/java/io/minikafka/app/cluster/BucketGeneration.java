@@ -44,7 +44,10 @@ final class BucketGeneration implements AutoCloseable {
             prefix.requests());
     storage =
         new BucketStorage(
-            client, writeIntervalMs, NodeThreads.unboundedPool("minikafka-ledger-io-"));
+            client,
+            writeIntervalMs,
+            NodeThreads.unboundedPool("minikafka-ledger-io-"),
+            System::nanoTime);
     var cluster =
         new BucketElection.Cluster() {
           @Override

@@ -4,8 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import java.util.Arrays;
-
 /**
  * Tells a producer to keep its requests until just before the next write. Its five responses arrive
  * together, so it would send the next five at once, and all later records would miss that write.
@@ -24,11 +22,14 @@ final class ProducerPacer {
   private static final long KEEP_PACING_NANOS = SECONDS.toNanos(60);
 
   /** Five larger requests may need the whole interval for their transfer. */
-  private static final long MAX_WINDOW_BYTES = 1 << 20;
+  private static final long MAX_REQUEST_BYTES = 200 << 10;
+
+  /** Several windows, because a pause moves records from one window to another. */
+  private static final int AVERAGED_REQUESTS = 32;
 
   private final long intervalNanos;
   private final long[] arrivalNanos = new long[WINDOW];
-  private final long[] requestBytes = new long[WINDOW];
+  private long averageBytes;
   private int oldest;
   private int inFlight;
   private boolean hasLargerWindow;
@@ -46,7 +47,7 @@ final class ProducerPacer {
 
   void onRequest(long bytes, long nowNanos) {
     arrivalNanos[oldest] = nowNanos;
-    requestBytes[oldest] = bytes;
+    averageBytes += (bytes - averageBytes) / AVERAGED_REQUESTS;
     oldest = (oldest + 1) % WINDOW;
     inFlight++;
     hasLargerWindow |= inFlight > WINDOW;
@@ -62,9 +63,7 @@ final class ProducerPacer {
   /** Returns for how many ms the producer should send nothing. */
   int onResponse(long nanosUntilWrite, long nowNanos) {
     inFlight--;
-    if (hasLargerWindow
-        || nowNanos - pacedUntilNanos >= 0
-        || Arrays.stream(requestBytes).sum() > MAX_WINDOW_BYTES) {
+    if (hasLargerWindow || nowNanos - pacedUntilNanos >= 0 || averageBytes > MAX_REQUEST_BYTES) {
       return 0;
     }
     long pauseMs = NANOSECONDS.toMillis(Math.max(0, nanosUntilWrite - LEAD_NANOS - latenessNanos));
