@@ -385,7 +385,7 @@ class ClusterLogTest {
   }
 
   private static ScrubStore scrubStore(MemoryBucket bucket) {
-    return new BucketStorage(bucket, 0, Runnable::run).ledgers().scrubStore();
+    return new BucketStorage(bucket, 0, Runnable::run, System::nanoTime).ledgers().scrubStore();
   }
 
   private static PartitionStores restoreAndOpen(

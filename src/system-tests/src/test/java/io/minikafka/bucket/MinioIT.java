@@ -51,7 +51,8 @@ class MinioIT extends LedgersContract {
 
   private BucketStorage connect(String clusterId) {
     ConditionalBucket bucket = minio.open(clusterId);
-    BucketStorage storage = new BucketStorage(bucket, 0, Thread::startVirtualThread);
+    BucketStorage storage =
+        new BucketStorage(bucket, 0, Thread::startVirtualThread, System::nanoTime);
     opened.addAll(List.of(storage, bucket));
     return storage;
   }

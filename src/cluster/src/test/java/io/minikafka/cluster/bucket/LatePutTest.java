@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(20)
 class LatePutTest {
   private final MemoryBucket bucket = new MemoryBucket();
-  private final BucketStorage storage = new BucketStorage(bucket, 0, Thread::startVirtualThread);
+  private final BucketStorage storage =
+      new BucketStorage(bucket, 0, Thread::startVirtualThread, System::nanoTime);
   private final AtomicInteger puts = new AtomicInteger();
   private final Semaphore cancelled = new Semaphore(0);
 
@@ -56,7 +57,9 @@ class LatePutTest {
   @Test
   void theSecondAttemptCannotPassASeal() throws Exception {
     LedgerWriter writer = storage.ledgers().create();
-    new BucketStorage(bucket.newClient(), 0, Runnable::run).ledgers().fence(writer.id());
+    new BucketStorage(bucket.newClient(), 0, Runnable::run, System::nanoTime)
+        .ledgers()
+        .fence(writer.id());
     bucket.hook((_, _) -> puts.incrementAndGet() == 1 ? hang() : Fault.NONE);
     var failure = assertThrows(ExecutionException.class, append(writer)::get);
     assertTrue(failure.getMessage().contains("fenced"), failure.getMessage());

@@ -27,7 +27,7 @@ class BatchedLogTest {
 
   @BeforeEach
   void useUpTheBurst() throws IOException {
-    BucketStorage storage = new BucketStorage(bucket, INTERVAL_MS, Runnable::run);
+    BucketStorage storage = new BucketStorage(bucket, INTERVAL_MS, Runnable::run, System::nanoTime);
     Ledgers ledgers = storage.ledgers();
     Lifecycle lifecycle = new Lifecycle(_ -> {});
     RootRecord root = new RootRecord(storage.rootStore(), lifecycle);

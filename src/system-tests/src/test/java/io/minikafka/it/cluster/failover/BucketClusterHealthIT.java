@@ -1,5 +1,7 @@
 package io.minikafka.it.cluster.failover;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,18 +11,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.Minio;
 import io.minikafka.bucket.S3Server;
+import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.Volume;
 import io.minikafka.it.cluster.failover.SupervisedBucketCluster.Member;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,6 +121,53 @@ class BucketClusterHealthIT {
 
     String output = standby.operator().run(1, "cluster status --check");
     assertTrue(output.contains("no leader") && output.contains(S3Server.url("faults")), output);
+  }
+
+  @Test
+  void aJavaProducerIsPausedAndAConsumerThatWaitsForEachCommitIsNamed() throws Exception {
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers", cluster.dataAddresses(), "group.id", "g", "client.id", "serial");
+    try (var producer = start();
+        var consumer =
+            new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        var traffic = Executors.newSingleThreadScheduledExecutor()) {
+      var _ =
+          traffic.scheduleAtFixedRate(
+              () -> {
+                var _ = send(producer);
+              },
+              0,
+              5,
+              MILLISECONDS);
+      Node.await(
+          "a pause",
+          () ->
+              producer.metrics().values().stream()
+                  .anyMatch(
+                      metric ->
+                          metric.metricName().name().equals("produce-throttle-time-max")
+                              && (double) metric.metricValue() > 0));
+
+      leader.operator().run(0, "topic create wide --partitions 8");
+      URL page =
+          URI.create("http://%s/ui/connections".formatted(leader.operator().adminAddress()))
+              .toURL();
+      Node.await(
+          "a warning in the console and the log",
+          () -> {
+            for (int i = 0; i < 8; i++) {
+              consumer.commitSync(
+                  Map.of(
+                      new TopicPartition("wide", i),
+                      new OffsetAndMetadata(0, "" + System.nanoTime())));
+            }
+            try (InputStream body = page.openStream()) {
+              return new String(body.readAllBytes(), UTF_8).contains("commit.durability")
+                  && leader.node().output().contains("Client 'serial' at 127.0.0.1 commits");
+            }
+          });
+    }
   }
 
   /** Returns a producer that has written one record to a healthy cluster. */
