@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** A command line to which tests append arguments. */
-record Program(List<String> command) {
+public record Program(List<String> command) {
   private static final Path SOURCES = Path.of("src/system-tests/programs");
 
   /** Debian's Python packages are visible only to Debian's interpreter. */
@@ -41,7 +41,7 @@ record Program(List<String> command) {
   }
 
   /** Uses the conda environment on the PATH, whose packages are newer than Debian's. */
-  static Program condaPython(String script, String modules) throws InterruptedException {
+  public static Program condaPython(String script, String modules) throws InterruptedException {
     Path interpreter =
         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
             .map(Path::of)
@@ -59,7 +59,7 @@ record Program(List<String> command) {
   }
 
   /** Skips the test unless the module is on NODE_PATH. */
-  static Program node(String script, String module) throws InterruptedException {
+  public static Program node(String script, String module) throws InterruptedException {
     assumeSucceeds("node", "-e", "require.resolve('" + module + "')");
     return new Program(List.of("node", SOURCES.resolve(script).toString()));
   }
@@ -100,7 +100,7 @@ record Program(List<String> command) {
     return jvm(new KafkaInstallation(classes + File.pathSeparator + libraries), mainClass);
   }
 
-  Program with(String... args) {
+  public Program with(String... args) {
     return with(List.of(args));
   }
 
