@@ -198,6 +198,7 @@ final class ControlAssembly {
                 topics,
                 logs,
                 coordinator,
+                security,
                 around.clock(),
                 threads.timers(),
                 threads.worker(),

@@ -36,6 +36,7 @@ import io.minikafka.net.http.HttpConnections;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Security;
+import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -184,6 +185,7 @@ final class Engine {
     Security security = assembly.loadSecurity(openedLogs);
     Topics madeTopics = assembly.makeTopics(openedLogs, () -> coordinator);
     topics = Optional.of(madeTopics);
+    security.origins().useTopicIds(name -> madeTopics.topic(name).map(Topic::id));
     if (!enter(Phase.RECOVERING) || !recover(assembly, madeTopics)) {
       return false;
     }

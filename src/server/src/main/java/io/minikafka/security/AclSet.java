@@ -84,6 +84,16 @@ final class AclSet {
     return allowed;
   }
 
+  /** The allows and denies that apply to a request for a topic. */
+  List<Acl> onTopic(Caller caller, Operation operation, String name) {
+    return Stream.of(caller.principal(), Acl.ANY)
+        .flatMap(
+            user -> Stream.of(name, Acl.ANY).map(key -> new Key(user, ResourceType.TOPIC, key)))
+        .flatMap(key -> index.getOrDefault(key, List.of()).stream())
+        .filter(acl -> acl.matches(name) && acl.covers(operation, caller.host()))
+        .toList();
+  }
+
   /** Whether the operation is allowed on at least one possible name. */
   boolean allowsAny(Caller caller, Operation operation, ResourceType type) {
     // No ACL has a control character, so only a deny of the whole prefix matches the longer name.

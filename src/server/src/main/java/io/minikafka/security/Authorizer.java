@@ -1,5 +1,8 @@
 package io.minikafka.security;
 
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
@@ -18,11 +21,13 @@ public final class Authorizer {
   static final int MAX_ACLS = 10_000;
 
   private final StoredValue<AclSet> stored;
+  private final TopicOrigins origins;
   private final AuditLog audit;
   private final boolean openWithoutAcls;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
-  Authorizer(boolean openWithoutAcls, Security.Surroundings surroundings) {
+  Authorizer(boolean openWithoutAcls, TopicOrigins origins, Security.Surroundings surroundings) {
+    this.origins = origins;
     this.openWithoutAcls = openWithoutAcls;
     stored =
         new StoredValue<>(
@@ -91,13 +96,30 @@ public final class Authorizer {
         .thenApply(
             result -> {
               if (!validateOnly && !changed.isEmpty() && result instanceof Result.Done<?>) {
-                listeners.forEach(Runnable::run);
+                notifyListeners();
                 changed.forEach(acl -> audit.changed(caller, verb, acl));
               }
               return result.map(_ -> changed);
             })
         // A caller that cancels must not skip the listeners and the audit log.
         .copy();
+  }
+
+  /**
+   * The principals that an ACL lets read topic {@code copy}, but that may not read the original.
+   */
+  public List<String> additionalReaders(String original, String copy) {
+    return list().stream()
+        .filter(acl -> !acl.deny() && acl.type() == TOPIC && acl.operation().implies(READ))
+        .filter(acl -> acl.matches(copy) && !acl.matches(original))
+        .filter(acl -> !allows(new Caller(0, acl.user(), "", acl.host()), READ, TOPIC, original))
+        .map(Acl::principal)
+        .distinct()
+        .toList();
+  }
+
+  void notifyListeners() {
+    listeners.forEach(Runnable::run);
   }
 
   Runnable whenChanged(Runnable listener) {
@@ -107,6 +129,10 @@ public final class Authorizer {
 
   boolean allows(Caller caller, Operation operation, ResourceType type, String name) {
     AclSet acls = acls();
+    if (type == TOPIC && origins.mayAffect(name)) {
+      return origins.deciding(operation, name).stream()
+          .allMatch(origin -> origin.allows(acls, openWithoutAcls, caller, operation));
+    }
     return acls.allows(caller, operation, type, name)
         || (openWithoutAcls && !acls.covers(type, name));
   }

@@ -30,6 +30,8 @@ public final class Security {
 
   private final Options options;
   private final @Nullable Authorizer authorizer;
+  private final TopicOrigins origins;
+  private final LetterKeys letterKeys;
   private final Users users;
   private final Quotas quotas;
   private final Optional<BearerTokens> tokens;
@@ -70,9 +72,11 @@ public final class Security {
     this.options = options;
     this.tokens = tokens;
     this.timers = surroundings.timers();
+    this.origins = new TopicOrigins(surroundings, this::onOriginsChanged);
+    this.letterKeys = new LetterKeys(surroundings);
     this.authorizer =
         options.enabled()
-            ? new Authorizer(options.aclMode() == AclMode.PERMISSIVE, surroundings)
+            ? new Authorizer(options.aclMode() == AclMode.PERMISSIVE, origins, surroundings)
             : null;
     this.users = new Users(surroundings);
     this.quotas = new Quotas(surroundings);
@@ -108,6 +112,20 @@ public final class Security {
   /** They also apply to an open broker, whose clients are all anonymous. */
   public Quotas quotas() {
     return quotas;
+  }
+
+  public TopicOrigins origins() {
+    return origins;
+  }
+
+  private void onOriginsChanged() {
+    if (authorizer != null) {
+      authorizer.notifyListeners();
+    }
+  }
+
+  public LetterKeys letterKeys() {
+    return letterKeys;
   }
 
   public Users users() {

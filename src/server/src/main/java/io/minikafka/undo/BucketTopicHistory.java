@@ -12,12 +12,14 @@ import io.minikafka.log.LogDirectory;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.restore.SavedTopic;
 import io.minikafka.log.recoverypoint.restore.TopicPoints;
+import io.minikafka.log.recoverypoint.store.StoredPoints;
 import io.minikafka.log.remote.LimitedExecutor;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.security.Security;
 import io.minikafka.topic.SavedCatalog;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -55,6 +58,8 @@ public final class BucketTopicHistory implements TopicHistory {
 
   private final UncapturedDeletions uncaptured;
   private final Captures captures;
+  private final DeletedTopics deleted;
+  private final RestoredAccess access;
   private final AtomicBoolean restoring = new AtomicBoolean();
 
   /** The parts of the broker that a restore uses. */
@@ -62,6 +67,7 @@ public final class BucketTopicHistory implements TopicHistory {
       Topics topics,
       LogDirectory logs,
       Coordinator coordinator,
+      Security security,
       InstantSource wallClock,
       Timers timers,
       Executor worker,
@@ -70,7 +76,8 @@ public final class BucketTopicHistory implements TopicHistory {
   /**
    * @param executor must not limit its threads, because its tasks wait for each other
    */
-  public BucketTopicHistory(Engine engine, BucketBackup backup, Bucket bucket, Executor executor) {
+  public BucketTopicHistory(
+      Engine engine, BucketBackup backup, Bucket bucket, Executor executor, long historyMs) {
     this.engine = engine;
     this.backup = backup;
     this.history =
@@ -78,11 +85,14 @@ public final class BucketTopicHistory implements TopicHistory {
     this.executor = executor;
     this.listings = new LimitedExecutor(executor, 1);
     this.uncaptured = new UncapturedDeletions(engine.logs.meta());
+    this.deleted = new DeletedTopics(engine.logs.meta(), engine.wallClock, historyMs);
+    this.access = new RestoredAccess(engine.security, new StoredPoints(bucket, executor));
     this.captures =
         new Captures(
             backup::capture,
             () -> !backup.status().error().isEmpty(),
             uncaptured,
+            deleted,
             engine.timers,
             engine.worker);
   }
@@ -90,6 +100,11 @@ public final class BucketTopicHistory implements TopicHistory {
   @Override
   public CompletableFuture<Result<List<Point>>> points(String name) {
     return CompletableFuture.supplyAsync(() -> list(name), listings);
+  }
+
+  @Override
+  public OptionalInt earlierPartitions(String name) {
+    return deleted.partitions(name);
   }
 
   private Result<List<Point>> list(String name) {
@@ -154,7 +169,8 @@ public final class BucketTopicHistory implements TopicHistory {
 
   private Result<Outcome> run(Caller caller, Request request, RestoreFeed feed) {
     try (var _ = backup.pin()) {
-      Outcome outcome = new TopicRestore(engine, history, captures, request, feed).run(uncaptured);
+      Outcome outcome =
+          new TopicRestore(engine, history, captures, access, request, feed).run(uncaptured);
       if (!request.validateOnly()) {
         audit(caller, outcome);
       }

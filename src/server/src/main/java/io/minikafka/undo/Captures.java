@@ -41,6 +41,7 @@ final class Captures {
   private final Supplier<CompletableFuture<?>> capture;
   private final BooleanSupplier isFailing;
   private final UncapturedDeletions uncaptured;
+  private final DeletedTopics deleted;
   private final Timers timers;
   private final Executor worker;
   private final Map<UUID, Recent> recent = new ConcurrentHashMap<>();
@@ -52,11 +53,13 @@ final class Captures {
       Supplier<CompletableFuture<?>> capture,
       BooleanSupplier isFailing,
       UncapturedDeletions uncaptured,
+      DeletedTopics deleted,
       Timers timers,
       Executor worker) {
     this.capture = capture;
     this.isFailing = isFailing;
     this.uncaptured = uncaptured;
+    this.deleted = deleted;
     this.timers = timers;
     this.worker = worker;
   }
@@ -91,7 +94,14 @@ final class Captures {
       Topic topic, Consumer<String> warnings, Supplier<CompletableFuture<T>> deletion) {
     return topic
         .pauseAppends()
-        .thenCompose(_ -> attempt())
+        .thenCompose(
+            _ -> {
+              // As in PointChoice, an empty topic does not hide an earlier one.
+              if (topic.endOffsets() > 0) {
+                deleted.add(topic.name(), topic.partitions().size());
+              }
+              return attempt();
+            })
         .thenAcceptAsync(
             failure ->
                 failure.ifPresent(
@@ -100,6 +110,7 @@ final class Captures {
                       remember(topic);
                     }),
             worker)
+        .thenRunAsync(deleted::store, worker)
         .thenCompose(_ -> deletion.get())
         .whenComplete((_, _) -> topic.resumeAppends());
   }

@@ -6,6 +6,7 @@ import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.log.recoverypoint.restore.SavedTopic;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
+import io.minikafka.security.TopicOrigin;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.time.Instant;
@@ -18,7 +19,6 @@ import java.util.UUID;
 
 /** Decides which recovery point a restore uses, and what becomes of a topic that has its name. */
 record PointChoice(Topics topics) {
-  private static final String REPLACED = "-replaced";
 
   /** Leaves space for the suffix and a number within Kafka's limit of 249. */
   private static final int MAX_STEM_CHARS = 230;
@@ -115,7 +115,7 @@ record PointChoice(Topics topics) {
   }
 
   private static String stem(String name) {
-    return name.substring(0, Math.min(name.length(), MAX_STEM_CHARS)) + REPLACED;
+    return name.substring(0, Math.min(name.length(), MAX_STEM_CHARS)) + TopicOrigin.REPLACED;
   }
 
   TopicHistory.Point describe(SavedTopic point) {

@@ -21,6 +21,8 @@ import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.security.TopicOrigin;
+import io.minikafka.security.TopicOrigins;
 import io.minikafka.text.Listing;
 import io.minikafka.topic.SavedCatalog;
 import io.minikafka.topic.SettingChange;
@@ -50,7 +52,8 @@ import java.util.function.LongFunction;
  *   <li>Stage the topic under a new ID.
  *   <li>If another topic has the name, pause it, capture it, and stage it too, under another name.
  *       A plain rename would not do: clients that know its ID would keep writing to it.
- *   <li>Store the groups' offsets, and then publish with one write of the catalog.
+ *   <li>Store whose ACLs the topics follow and the groups' offsets, and then publish with one write
+ *       of the catalog.
  * </ol>
  *
  * <p>Before that write, a failure or crash leaves every topic as it was; see {@link StagedTopics}.
@@ -66,17 +69,21 @@ final class TopicRestore {
   private final TopicPoints history;
   private final PointChoice choice;
   private final Captures captures;
+  private final RestoredAccess access;
+  private final TopicOrigins origins;
   private final Request request;
   private final RestoreFeed feed;
   private final Set<UUID> usedIds = new HashSet<>();
   private final List<String> losses = new CopyOnWriteArrayList<>();
   private final Set<String> aborted = new TreeSet<>();
   private String replacedAs = "";
+  private boolean targetWasInUse;
 
   TopicRestore(
       BucketTopicHistory.Engine engine,
       TopicPoints history,
       Captures captures,
+      RestoredAccess access,
       Request request,
       RestoreFeed feed) {
     this.engine = engine;
@@ -84,6 +91,8 @@ final class TopicRestore {
     this.history = history;
     this.choice = new PointChoice(topics);
     this.captures = captures;
+    this.access = access;
+    this.origins = engine.security().origins();
     this.request = request;
     this.feed = feed;
   }
@@ -100,6 +109,8 @@ final class TopicRestore {
             one -> {
               if (TopicIds.isRestored(one.id())) {
                 usedIds.add(one.id());
+              } else if (one.name().equals(request.target()) && one.endOffsets() > 0) {
+                targetWasInUse = true;
               }
               if (one.name().equals(request.name())) {
                 points.add(one);
@@ -107,6 +118,7 @@ final class TopicRestore {
             });
     SavedTopic point = choice.choose(request, points);
     Optional<Topic> live = choice.replaced(request, point);
+    TopicOrigin origin = access.origin(point, request.target(), live, targetWasInUse);
     TopicDownload download = history.open(point);
     SavedCatalog catalog = SavedCatalog.decode(download.catalog());
     TopicEntry saved = catalog.topic(point.id());
@@ -127,7 +139,7 @@ final class TopicRestore {
           "the topic was deleted before its last %s reached the bucket"
               .formatted(Counted.grouped(unsaved, "offset")));
     }
-    List<String> notes = notes(point, points);
+    List<String> notes = notes(point, points, live);
     requireAccepted();
     if (request.validateOnly()) {
       feed.expect(download.bytes());
@@ -139,6 +151,7 @@ final class TopicRestore {
       return new Outcome(
           draft, choice.describe(point), 0, List.of(), List.of(), aside, losses, notes);
     }
+    origins.expect(origin);
     try (var staging = new Staging(topics.staged(), engine.logs(), feed)) {
       Staging.Ready ready = stage(staging, download, request.target());
       List<SuspendedSetting> suspended =
@@ -158,12 +171,12 @@ final class TopicRestore {
                           .toList()));
       var entry = new TopicEntry(request.target(), ready.entry().id(), saved.partitions(), own);
       live = choice.replaced(request, point);
-      Result<List<Topic>> result = publish(staging, entry, ready.groups(), live);
+      Result<List<Topic>> result = publish(staging, entry, origin, ready.groups(), live);
       if (live.isEmpty()
           && result instanceof Result.Refused<?>(Refusal why)
           && why.error() == BrokerError.STATE_MOVED) {
         // A client has auto-created it just now.
-        result = publish(staging, entry, ready.groups(), choice.replaced(request, point));
+        result = publish(staging, entry, origin, ready.groups(), choice.replaced(request, point));
       }
       orThrow(result);
       return new Outcome(
@@ -175,11 +188,20 @@ final class TopicRestore {
           replacedAs,
           losses,
           notes);
+    } finally {
+      origins.endRestore();
     }
   }
 
-  private List<String> notes(SavedTopic point, List<SavedTopic> points) {
+  private List<String> notes(SavedTopic point, List<SavedTopic> points, Optional<Topic> live) {
     List<String> notes = new ArrayList<>();
+    access.note(point.name(), request.target()).ifPresent(notes::add);
+    int before = live.map(topic -> topic.partitions().size()).orElse(point.partitions());
+    if (before != point.partitions()) {
+      notes.add(
+          "the partition count changes from %d to %d; restart the producers of keyed records, which can use the old count for minutes"
+              .formatted(before, point.partitions()));
+    }
     if (point.expiredOffsets() > 0) {
       notes.add(
           "the oldest %s of this point had passed the topic's retention, and left the history"
@@ -219,23 +241,31 @@ final class TopicRestore {
   }
 
   private Result<List<Topic>> publish(
-      Staging staging, TopicEntry entry, List<RestoreOffsets.Saved> groups, Optional<Topic> live)
+      Staging staging,
+      TopicEntry entry,
+      TopicOrigin origin,
+      List<RestoreOffsets.Saved> groups,
+      Optional<Topic> live)
       throws IOException {
     List<TopicEntry> entries = new ArrayList<>(List.of(entry));
+    List<TopicOrigin> newOrigins = new ArrayList<>(List.of(origin.withId(entry.id())));
     List<RestoreOffsets.Saved> offsets = new ArrayList<>(groups);
     live.ifPresent(topic -> topic.pauseAppends().join());
     try {
       if (live.isPresent() && live.get().endOffsets() > 0) {
         replacedAs = choice.nameForReplaced(entry.name());
+        TopicOrigin replaced = origins.of(live.get().id(), entry.name()).replacedAs(replacedAs);
+        origins.expect(replaced);
         Staging.Ready aside = stage(staging, capture(live.get()), replacedAs);
         entries.add(aside.entry());
+        newOrigins.add(replaced.withId(aside.entry().id()));
         offsets.addAll(aside.groups());
       }
       feed.requireOpen();
       Result<List<Topic>> result =
           topics
               .staged()
-              .publish(entries, live.map(Topic::entry), () -> storeOffsets(offsets))
+              .publish(entries, live.map(Topic::entry), () -> store(newOrigins, offsets))
               .join();
       if (result instanceof Result.Refused<?> && topics.staged().isReserved(entry.id()).join()) {
         var _ = ask(RestoreOffsets.Discard::new).join();
@@ -272,8 +302,12 @@ final class TopicRestore {
     return download;
   }
 
-  private CompletableFuture<Optional<Refusal>> storeOffsets(List<RestoreOffsets.Saved> groups) {
-    return ask(ticket -> new RestoreOffsets(ticket, groups))
+  private CompletableFuture<Optional<Refusal>> store(
+      List<TopicOrigin> newOrigins, List<RestoreOffsets.Saved> groups) {
+    return origins
+        .addRestored(newOrigins)
+        .thenCompose(
+            stored -> stored.compose(_ -> ask(ticket -> new RestoreOffsets(ticket, groups))))
         .thenApply(
             result ->
                 switch (result) {

@@ -11,19 +11,14 @@ import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.result.BrokerError;
 import io.minikafka.suite.Slow;
 import io.minikafka.topic.SettingChange;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RestoreFailuresTest extends UndoRig {
@@ -130,34 +125,5 @@ class RestoreFailuresTest extends UndoRig {
       }
     }
     assertEquals(2, outcomes.size());
-  }
-
-  /** Repeats the copy until no other thread has changed a file meanwhile. */
-  private Path copyData() {
-    Path data = root.resolve("data");
-    for (int attempt = 0; ; attempt++) {
-      try {
-        Path copy = Files.createTempDirectory(root, "crash").resolve("data");
-        Map<Path, Long> before = changeTimes(data);
-        for (Path path : before.keySet()) {
-          Files.copy(path, copy.resolve(data.relativize(path)));
-        }
-        if (before.equals(changeTimes(data))) {
-          return copy;
-        }
-      } catch (IOException | UncheckedIOException e) {
-        assertTrue(attempt < 100, e::toString);
-      }
-    }
-  }
-
-  private static Map<Path, Long> changeTimes(Path data) throws IOException {
-    Map<Path, Long> times = new TreeMap<>();
-    try (Stream<Path> paths = Files.walk(data)) {
-      paths
-          .filter(path -> !path.endsWith("lock"))
-          .forEach(path -> times.put(path, path.toFile().lastModified()));
-    }
-    return times;
   }
 }

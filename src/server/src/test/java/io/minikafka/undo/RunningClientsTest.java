@@ -4,7 +4,6 @@ import static io.minikafka.app.EngineBench.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.client.Consumer;
 import io.minikafka.client.ConsumerSettings;
@@ -14,7 +13,6 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.suite.Interop;
 import io.minikafka.suite.Slow;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +31,6 @@ import org.junit.jupiter.api.Test;
  * the restored offset, so a consumer that kept its position would skip records.
  */
 class RunningClientsTest extends UndoRig {
-  private static final String PYTHON = System.getProperty("interop.python", "/usr/bin/python3");
 
   private final List<String> seen = new CopyOnWriteArrayList<>();
 
@@ -152,20 +149,12 @@ class RunningClientsTest extends UndoRig {
   @Test
   @Interop
   void librdkafkaClientsContinue() throws Exception {
-    assumeTrue(
-        Path.of(PYTHON).toFile().canExecute()
-            && new ProcessBuilder(PYTHON, "-c", "import confluent_kafka").start().waitFor() == 0,
-        "python3-confluent-kafka is not installed");
+
     produce("t", "old", 5);
     commit("rdkafka", 3);
     delete("t");
     produce("t", "between", 4);
-    Process python =
-        new ProcessBuilder(
-                PYTHON, "-Bu", "src/system-tests/programs/undeleted_topic.py", broker.address())
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    clients.push(python::destroyForcibly);
+    Process python = python("undeleted_topic.py");
     Thread.startVirtualThread(() -> python.inputReader().lines().forEach(seen::add));
     roundTrip(python, "first");
     restore(UNDELETE);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.Caller;
 import io.minikafka.app.EmbeddedBroker;
@@ -21,6 +22,8 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.topic.TopicEntry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -92,6 +96,23 @@ abstract class UndoRig {
     producer.close(Duration.ZERO);
     admin.close(Duration.ZERO);
     broker.close();
+  }
+
+  /** Starts a librdkafka program, or skips the test. */
+  Process python(String program) throws Exception {
+    String interpreter = System.getProperty("interop.python", "/usr/bin/python3");
+    assumeTrue(
+        Path.of(interpreter).toFile().canExecute()
+            && new ProcessBuilder(interpreter, "-c", "import confluent_kafka").start().waitFor()
+                == 0,
+        "python3-confluent-kafka is not installed");
+    Process python =
+        new ProcessBuilder(
+                interpreter, "-Bu", "src/system-tests/programs/" + program, broker.address())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    clients.push(python::destroyForcibly);
+    return python;
   }
 
   void awaitOwner() throws Exception {
@@ -212,6 +233,35 @@ abstract class UndoRig {
         .get()
         .forEach((partition, commit) -> offsets.put(partition.toString(), commit.offset()));
     return offsets;
+  }
+
+  /** Repeats the copy until no other thread has changed a file meanwhile. */
+  Path copyData() {
+    Path data = root.resolve("data");
+    for (int attempt = 0; ; attempt++) {
+      try {
+        Path copy = Files.createTempDirectory(root, "crash").resolve("data");
+        Map<Path, Long> before = changeTimes(data);
+        for (Path path : before.keySet()) {
+          Files.copy(path, copy.resolve(data.relativize(path)));
+        }
+        if (before.equals(changeTimes(data))) {
+          return copy;
+        }
+      } catch (IOException | UncheckedIOException e) {
+        assertTrue(attempt < 100, e::toString);
+      }
+    }
+  }
+
+  private static Map<Path, Long> changeTimes(Path data) throws IOException {
+    Map<Path, Long> times = new TreeMap<>();
+    try (Stream<Path> paths = Files.walk(data)) {
+      paths
+          .filter(path -> !path.endsWith("lock"))
+          .forEach(path -> times.put(path, path.toFile().lastModified()));
+    }
+    return times;
   }
 
   /** Includes the offsets log. */

@@ -22,7 +22,13 @@ import org.jspecify.annotations.Nullable;
 record MetadataFiles(LogContext context, LocalMeta meta, DirectorySnapshot.Collector files) {
   /** A broker never deletes these, and cannot rebuild them. */
   private static final Set<String> PERMANENT =
-      Set.of("topics", "security-users", "security-acls", "security-quotas", "leader-epochs");
+      Set.of(
+          "topics",
+          "security-users",
+          "security-acls",
+          "security-topic-origins",
+          "security-quotas",
+          "leader-epochs");
 
   /** A broker may start without this file, but cannot use a corrupt one. */
   private static final String PRODUCER_IDS = "producer-ids";

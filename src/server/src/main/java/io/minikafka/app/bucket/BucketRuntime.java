@@ -209,7 +209,9 @@ public final class BucketRuntime implements AutoCloseable {
   public Optional<TopicHistory> topicHistory(BucketTopicHistory.Engine engine) {
     return backup
         .filter(_ -> settings.historyMs() > 0)
-        .map(started -> new BucketTopicHistory(engine, started, bucket, backups));
+        .map(
+            started ->
+                new BucketTopicHistory(engine, started, bucket, backups, settings.historyMs()));
   }
 
   /** See {@link BucketBackup#requestPoint}. Does nothing before {@link #start}. */

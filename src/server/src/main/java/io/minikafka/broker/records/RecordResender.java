@@ -2,6 +2,7 @@ package io.minikafka.broker.records;
 
 import io.minikafka.Caller;
 import io.minikafka.Counted;
+import io.minikafka.TopicIds;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
@@ -11,9 +12,9 @@ import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.security.TopicOrigin;
 import io.minikafka.topic.Topic;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,13 @@ final class RecordResender {
    * @param onSent runs if the copy was appended, even after a cancellation
    */
   private record Request(
-      Caller caller, Target source, long offset, Topic topic, Destination to, Runnable onSent) {}
+      Caller caller,
+      Target source,
+      long offset,
+      Topic topic,
+      Destination to,
+      KeyPlacement keys,
+      Runnable onSent) {}
 
   RecordResender(Locator locator, RecordAccess.Surroundings around) {
     this.locator = locator;
@@ -48,16 +55,17 @@ final class RecordResender {
     String what =
         "offset %d of partition %d of topic '%s'"
             .formatted(from.offset(), from.partition(), from.topic());
-    return resend(caller, from, to, () -> log(what, to, caller));
+    return resend(caller, from, to, new KeyPlacement(), () -> log(what, to, caller));
   }
 
   /** Logs one line for all matches. */
   CompletableFuture<Result<ResentMatches>> resendMatches(
       Caller caller, String topic, Supplier<Result<Feed<SearchPage>>> search, Destination to) {
     AtomicInteger sent = new AtomicInteger();
+    var keys = new KeyPlacement();
     MatchResender.Sender sender =
         (partition, offset) ->
-            resend(caller, new Location(topic, partition, offset), to, sent::incrementAndGet);
+            resend(caller, new Location(topic, partition, offset), to, keys, sent::incrementAndGet);
     BooleanSupplier withinQuota = () -> to.quota().delayMs(caller.principal()) == 0;
     Runnable onEnd =
         () -> {
@@ -91,13 +99,15 @@ final class RecordResender {
   }
 
   private CompletableFuture<Result<AppendedRecord>> resend(
-      Caller caller, Location from, Destination to, Runnable onSent) {
+      Caller caller, Location from, Destination to, KeyPlacement keys, Runnable onSent) {
     return writable(to)
         .flatMap(
             topic ->
                 locator
                     .locate(from.topic(), from.partition())
-                    .map(source -> new Request(caller, source, from.offset(), topic, to, onSent)))
+                    .map(
+                        source ->
+                            new Request(caller, source, from.offset(), topic, to, keys, onSent)))
         .compose(this::enqueue);
   }
 
@@ -128,8 +138,13 @@ final class RecordResender {
     if (copy.batch() instanceof BatchCheck.Refused(String reason)) {
       return Result.refusedFuture(BrokerError.MESSAGE_TOO_LARGE, reason);
     }
-    CheckedBatch batch = (CheckedBatch) copy.batch();
-    Target to = destination(request, copy);
+    return partition(request, copy)
+        .map(number -> new Target(request.topic, request.topic.partitions().get(number)))
+        .compose(to -> append(request, (CheckedBatch) copy.batch(), to));
+  }
+
+  private static CompletableFuture<Result<AppendedRecord>> append(
+      Request request, CheckedBatch batch, Target to) {
     Optional<AppendResult.Refused> objection = to.partition().objection(batch);
     if (objection.isPresent() || request.to.validateOnly()) {
       return CompletableFuture.completedFuture(
@@ -143,22 +158,29 @@ final class RecordResender {
     return appended.thenApply(result -> report(request, to, result));
   }
 
-  private Target destination(Request request, RecordCopy copy) {
+  private Result<Integer> partition(Request request, RecordCopy copy) {
     Topic topic = request.topic;
-    int count = topic.partitions().size();
-    int number =
-        request
-            .to
-            .partition()
-            .orElseGet(
-                () ->
-                    topic.id().equals(request.source.topic().id())
-                        ? request.source.number()
-                        : copy.key()
-                            .map(key -> Partitioner.MURMUR2.partition(key, count))
-                            .orElseGet(
-                                () -> Integer.remainderUnsigned(turn.getAndIncrement(), count)));
-    return new Target(topic, topic.partitions().get(number));
+    if (request.to.partition().isPresent() || hasSamePartitions(request.source.topic(), topic)) {
+      return Result.done(request.to.partition().orElse(request.source.number()));
+    }
+    return copy.key()
+        .map(key -> request.keys.partition(topic, key))
+        .orElseGet(
+            () ->
+                Result.done(
+                    Integer.remainderUnsigned(turn.getAndIncrement(), topic.partitions().size())));
+  }
+
+  /**
+   * A topic, its restored copies and the topics that it replaced were written by the same
+   * producers.
+   */
+  private static boolean hasSamePartitions(Topic source, Topic target) {
+    boolean related =
+        TopicIds.original(source.id()).equals(TopicIds.original(target.id()))
+            || (TopicIds.isRestored(source.id())
+                && source.name().startsWith(target.name() + TopicOrigin.REPLACED));
+    return related && source.partitions().size() == target.partitions().size();
   }
 
   private static Result<AppendedRecord> report(Request request, Target to, AppendResult result) {

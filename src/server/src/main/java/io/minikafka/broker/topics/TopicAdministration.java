@@ -82,6 +82,11 @@ public final class TopicAdministration {
     return history.isPresent();
   }
 
+  /** A topic that may still be restored keeps its count, so that its keys keep their partitions. */
+  public int partitionsForAutoCreation(String name, int byDefault) {
+    return history.map(kept -> kept.earlierPartitions(name).orElse(byDefault)).orElse(byDefault);
+  }
+
   public Result<TopicHistory> history() {
     return history
         .map(Result::done)

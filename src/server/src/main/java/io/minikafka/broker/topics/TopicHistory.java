@@ -8,6 +8,7 @@ import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,9 @@ public interface TopicHistory {
    * The points of a name or, if it is empty, the last point of each deleted topic. Newest first.
    */
   CompletableFuture<Result<List<Point>>> points(String name);
+
+  /** The partition count of a recently deleted topic that had records. */
+  OptionalInt earlierPartitions(String name);
 
   /** Closing the feed cancels the restore, unless it is already being committed. */
   Result<Feed<Progress>> restore(Caller caller, Request request);

@@ -6,6 +6,7 @@ import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.Names;
 import io.minikafka.broker.api.BrokerIdentity;
+import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.frontend.kafka.AuthorizedOperations;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
@@ -113,10 +114,10 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
     if (call.access().checkTopicOrCluster(CREATE, name).isPresent()) {
       return CompletableFuture.completedFuture(Errors.TOPIC_AUTHORIZATION_FAILED);
     }
-    return broker
-        .controls()
-        .topics()
-        .create(call.caller(), name, broker.options().defaultPartitions(), List.of(), false)
+    TopicAdministration topics = broker.controls().topics();
+    int partitions = topics.partitionsForAutoCreation(name, broker.options().defaultPartitions());
+    return topics
+        .create(call.caller(), name, partitions, List.of(), false)
         .thenApply(
             result ->
                 result instanceof Result.Refused<?>(Refusal refusal)

@@ -1,0 +1,116 @@
+package io.minikafka.security;
+
+import static io.minikafka.codec.Field.field;
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.Caller;
+import io.minikafka.TopicIds;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.Codecs;
+import io.minikafka.codec.Messages;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The other names whose ACLs protect the records of one topic.
+ *
+ * @param replaced whether a restore chose the name, so that a prefix can match it by accident
+ * @param earlierNames all their ACLs apply
+ * @param sources the topic has records from these, and only their denies of READ apply
+ */
+public record TopicOrigin(
+    UUID id, String name, boolean replaced, List<String> earlierNames, List<String> sources) {
+  /** Added to the name of a topic that a restore replaces. */
+  public static final String REPLACED = "-replaced";
+
+  private static final Pattern REPLACED_NAME = Pattern.compile("(.+)" + REPLACED + "(-[0-9]+)?");
+
+  static final Codec<TopicOrigin> CODEC =
+      Messages.of(
+          TopicOrigin::new,
+          field("id", Codecs.ID, TopicOrigin::id),
+          field("name", Codecs.STR, TopicOrigin::name),
+          field("replaced", Codecs.BOOL, TopicOrigin::replaced),
+          field("earlierNames", Codecs.list(Codecs.STR), TopicOrigin::earlierNames),
+          field("sources", Codecs.list(Codecs.STR), TopicOrigin::sources));
+
+  /** For a topic with no stored origin. Release 0.5.0 stored none for those that it replaced. */
+  static TopicOrigin implied(UUID id, String name) {
+    Matcher match = REPLACED_NAME.matcher(name);
+    return new TopicOrigin(
+        id,
+        name,
+        false,
+        List.of(),
+        TopicIds.isRestored(id) && match.matches() ? List.of(match.group(1)) : List.of());
+  }
+
+  public TopicOrigin withId(UUID newId) {
+    return new TopicOrigin(newId, name, replaced, earlierNames, sources);
+  }
+
+  /**
+   * @param inUse whether the name belongs to another topic, whose future records the users of this
+   *     one must not gain
+   */
+  public TopicOrigin restoredAs(String newName, boolean inUse) {
+    if (newName.equals(name)) {
+      return this;
+    }
+    int earlier = earlierNames.indexOf(newName);
+    if (earlier >= 0) {
+      return new TopicOrigin(id, newName, false, earlierNames.subList(0, earlier), sources);
+    }
+    return inUse
+        ? new TopicOrigin(id, newName, false, List.of(), names())
+        : renamed(newName, false);
+  }
+
+  public TopicOrigin replacedAs(String newName) {
+    return renamed(newName, true);
+  }
+
+  private TopicOrigin renamed(String newName, boolean byReplacement) {
+    return replaced
+        ? new TopicOrigin(id, newName, byReplacement, earlierNames, union(sources, List.of(name)))
+        : new TopicOrigin(id, newName, byReplacement, union(earlierNames, List.of(name)), sources);
+  }
+
+  TopicOrigin withRecordsOf(TopicOrigin source) {
+    return new TopicOrigin(id, name, replaced, earlierNames, union(sources, source.names()));
+  }
+
+  private List<String> names() {
+    return union(union(earlierNames, sources), List.of(name));
+  }
+
+  private static List<String> union(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
+  }
+
+  boolean allows(AclSet acls, boolean openWithoutAcls, Caller caller, Operation operation) {
+    List<Acl> own = acls.onTopic(caller, operation, name);
+    if (own.stream().anyMatch(Acl::deny)) {
+      return false;
+    }
+    // An ACL that names both the user and this topic is a deliberate exception.
+    if (own.stream().anyMatch(acl -> acl.name().equals(name) && !acl.user().equals(Acl.ANY))) {
+      return true;
+    }
+    boolean allowed = own.stream().anyMatch(acl -> !replaced || acl.name().contains(REPLACED));
+    boolean open = openWithoutAcls && !acls.covers(TOPIC, name);
+    for (String other : operation == READ ? union(earlierNames, sources) : earlierNames) {
+      List<Acl> inherited = acls.onTopic(caller, operation, other);
+      if (inherited.stream().anyMatch(Acl::deny)) {
+        return false;
+      }
+      allowed |= !inherited.isEmpty() && earlierNames.contains(other);
+      open = open && (!inherited.isEmpty() || !acls.covers(TOPIC, other));
+    }
+    return allowed || open;
+  }
+}

@@ -1,0 +1,160 @@
+package io.minikafka.security;
+
+import static io.minikafka.codec.Field.field;
+import static io.minikafka.security.Operation.READ;
+
+import io.minikafka.TopicIds;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.Codecs;
+import io.minikafka.codec.Messages;
+import io.minikafka.result.Result;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Stores the {@link TopicOrigin} of restored topics and dead-letter topics, also while security is
+ * off. Any thread.
+ *
+ * <p>An origin is durable before its records are visible, and belongs to a topic's ID. A crash
+ * therefore exposes nothing, and a later topic of the same name inherits nothing. Origins are not
+ * ACLs, so a tool that replaces all ACLs cannot remove them.
+ */
+public final class TopicOrigins {
+  private static final String NAME = "topic-origins";
+
+  /** Relative to the data directory. */
+  public static final String FILE = "meta/" + StoredValue.PREFIX + NAME;
+
+  private static final Codec<Index> CODEC =
+      Messages.of(Index::of, field("origins", Codecs.list(TopicOrigin.CODEC), Index::all));
+
+  private final StoredValue<Index> stored;
+  private final List<TopicOrigin> expected = new CopyOnWriteArrayList<>();
+  private final Runnable onChange;
+  private volatile Function<String, Optional<UUID>> ids = _ -> Optional.empty();
+
+  private record Index(List<TopicOrigin> all, Map<String, List<TopicOrigin>> byName) {
+    static Index of(List<TopicOrigin> all) {
+      return new Index(all, all.stream().collect(Collectors.groupingBy(TopicOrigin::name)));
+    }
+
+    List<TopicOrigin> named(String name) {
+      return byName.getOrDefault(name, List.of());
+    }
+
+    TopicOrigin find(UUID id, String name) {
+      return named(name).stream()
+          .filter(origin -> origin.id().equals(id))
+          .findAny()
+          .orElseGet(() -> TopicOrigin.implied(id, name));
+    }
+  }
+
+  TopicOrigins(Security.Surroundings around, Runnable onChange) {
+    this.onChange = onChange;
+    stored = new StoredValue<>(around.meta(), around.worker(), NAME, CODEC, Index.of(List.of()));
+  }
+
+  /** Call before the first request, with the lookup of existing topics by name. */
+  public void useTopicIds(Function<String, Optional<UUID>> lookup) {
+    ids = lookup;
+  }
+
+  public TopicOrigin of(UUID id, String name) {
+    return stored.get().find(id, name);
+  }
+
+  /** The origin of a topic according to the value of an earlier {@link #FILE}. */
+  public static TopicOrigin read(Optional<ByteBuffer> value, UUID id, String name) {
+    return value
+        .map(bytes -> CODEC.readAll(bytes.slice().order(ByteOrder.LITTLE_ENDIAN)).find(id, name))
+        .orElseGet(() -> TopicOrigin.implied(id, name));
+  }
+
+  /**
+   * Restricts reads of a name until {@link #endRestore}, because a request is authorized before its
+   * topic is looked up.
+   */
+  public void expect(TopicOrigin origin) {
+    expected.add(origin);
+    onChange.run();
+  }
+
+  public void endRestore() {
+    expected.clear();
+  }
+
+  /** Call just before the topics are published, while no other topic can change. */
+  public CompletableFuture<Result<Boolean>> addRestored(List<TopicOrigin> origins) {
+    return update(this::exists, () -> origins);
+  }
+
+  /** Call before records of the source are copied to the topic. */
+  public CompletableFuture<Result<Boolean>> addSource(UUID id, String name, TopicOrigin source) {
+    TopicOrigin now = of(id, name);
+    return now.withRecordsOf(source).equals(now)
+        ? CompletableFuture.completedFuture(Result.done(true))
+        // A restored topic that does not exist may be about to be published.
+        : update(
+            old -> exists(old) || TopicIds.isRestored(old.id()),
+            () -> List.of(of(id, name).withRecordsOf(source)));
+  }
+
+  private CompletableFuture<Result<Boolean>> update(
+      Predicate<TopicOrigin> keep, Supplier<List<TopicOrigin>> changed) {
+    return stored
+        .update(
+            old -> {
+              Map<UUID, TopicOrigin> next = new LinkedHashMap<>();
+              Stream.concat(old.all.stream().filter(keep), changed.get().stream())
+                  .forEach(origin -> next.put(origin.id(), origin));
+              next.values()
+                  .removeIf(
+                      origin -> origin.equals(TopicOrigin.implied(origin.id(), origin.name())));
+              return Result.done(Index.of(List.copyOf(next.values())));
+            })
+        .thenApply(
+            result -> {
+              onChange.run();
+              return result.map(_ -> true);
+            });
+  }
+
+  private boolean exists(TopicOrigin origin) {
+    return ids.apply(origin.name()).equals(Optional.of(origin.id()));
+  }
+
+  /** False for most names, which then need no further lookup. */
+  boolean mayAffect(String name) {
+    return !expected.isEmpty()
+        || !stored.get().named(name).isEmpty()
+        || name.contains(TopicOrigin.REPLACED);
+  }
+
+  /** The origins that must all allow an operation on this name. Never empty. */
+  List<TopicOrigin> deciding(Operation operation, String name) {
+    Optional<UUID> id = ids.apply(name);
+    List<TopicOrigin> all = new ArrayList<>(List.of(of(id.orElse(new UUID(0, 0)), name)));
+    if (operation == READ) {
+      expected.stream().filter(origin -> origin.name().equals(name)).forEach(all::add);
+      if (id.isEmpty()) {
+        // A fetch can still hold the partitions of a topic that has just been deleted.
+        all.addAll(stored.get().named(name));
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,136 @@
+package io.minikafka.undo;
+
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.Caller;
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.topics.TopicHistory;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.result.Result;
+import io.minikafka.security.TestAcls;
+import io.minikafka.suite.Slow;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Who may read topic t once a restore has given its records another name. */
+class RestoredAclsTest extends UndoRig {
+  private static final String[] ACLS = {
+    "allow denied read topic *",
+    "deny denied read topic t",
+    "allow owner all topic t",
+    "allow neighbor read topic t-r..."
+  };
+
+  @BeforeEach
+  void secure() throws Exception {
+    producer.close();
+    admin.close();
+    Files.writeString(root.resolve("password"), TestAcls.PASSWORD);
+    broker.restart(secured());
+    awaitOwner();
+    admin = broker.admin(login("admin"));
+    producer = broker.producer(login("admin"));
+    TestAcls.set(broker.controls().security(), ACLS);
+    produce("t", "old", 1);
+    delete("t");
+    produce("t", "new", 1);
+  }
+
+  @Test
+  void replacedTopicsAndCopiesFollowTheAclsOfTheOriginal() throws Exception {
+    restore(UNDELETE);
+    restore(as("copy", false));
+    assertEquals(List.of("owner"), readers(broker, "t-replaced"));
+    assertEquals(List.of("owner"), readers(broker, "copy"));
+
+    delete("copy");
+    broker.createTopic("copy", 1);
+    assertEquals(List.of("denied"), readers(broker, "copy"), "an unrelated topic");
+    restore(as("other", false));
+    restore(new TopicHistory.Request("copy", OptionalLong.empty(), "second", false, false, false));
+    // As 'apply --prune' would, this leaves only the declared ACLs.
+    TestAcls.set(broker.controls().security(), ACLS);
+    broker.stop();
+    Disk.deleteTree(new LocalDisk(), root.resolve("data"));
+    broker.restart("bucket.restore", "true");
+    assertEquals(List.of("owner"), readers(broker, "t-replaced"));
+    assertEquals(List.of("owner"), readers(broker, "second"));
+  }
+
+  @Test
+  @Slow
+  void aTopicThatIsOverwrittenGainsNoUsers() throws Exception {
+    broker.createTopic("t-reports", 1);
+    for (int round = 0; round < 2; round++) {
+      List<String> notes = restore(as("t-reports", true)).notes();
+      assertEquals(List.of("neighbor"), readers(broker, "t-reports"));
+      assertTrue(notes.toString().contains("User:neighbor"), notes::toString);
+    }
+  }
+
+  @Test
+  @Slow
+  void noCrashExposesACopy() throws Exception {
+    List<Path> crashes = new CopyOnWriteArrayList<>();
+    broker.beforeEachFsync(() -> crashes.add(copyData()));
+    restore(as("copy", false));
+    broker.beforeEachFsync(() -> {});
+    crashes.add(copyData());
+    Set<Boolean> outcomes = new HashSet<>();
+    for (Path data : crashes) {
+      try (var restarted = EmbeddedBroker.start(data, bucket::copy, secured())) {
+        boolean exists = restarted.controls().topics().describe("copy") instanceof Result.Done<?>;
+        outcomes.add(exists);
+        if (!exists) {
+          restarted.createTopic("copy", 1);
+        }
+        assertEquals(List.of(exists ? "owner" : "denied"), readers(restarted, "copy"));
+      }
+    }
+    assertEquals(Set.of(false, true), outcomes);
+  }
+
+  private static List<String> readers(EmbeddedBroker of, String topic) {
+    return Stream.of("denied", "owner", "neighbor")
+        .filter(
+            user ->
+                of.controls()
+                    .security()
+                    .access(new Caller(1, user, "", "127.0.0.1"))
+                    .allows(READ, TOPIC, topic))
+        .toList();
+  }
+
+  private String[] secured() {
+    return new String[] {
+      "security.enabled",
+      "true",
+      "security.admin-password-file",
+      root.resolve("password").toString()
+    };
+  }
+
+  private static String[] login(String user) {
+    return new String[] {
+      "security.protocol",
+      "SASL_PLAINTEXT",
+      "sasl.mechanism",
+      "PLAIN",
+      "sasl.jaas.config",
+      "org.apache.kafka.common.security.plain.PlainLoginModule required username='%s' password='%s';"
+          .formatted(user, TestAcls.PASSWORD)
+    };
+  }
+}
