@@ -79,7 +79,7 @@ final class GroupRedriveCommand extends ChangeCommand {
               .formatted(
                   Counted.grouped(counts.missing, "dead letter"),
                   appendMissing
-                      ? "appending needs a copy and a topic without compaction"
+                      ? "appending needs a copy, a topic without compaction and, with ACLs, a letter that this broker has signed"
                       : "--append-missing appends copies, which every group receives"));
     }
     if (counts.sent() < ranges.size()) {

@@ -148,7 +148,7 @@ public final class DeadLetterQueues {
               destinations
                   .topics()
                   .topic(name)
-                  .map(topic -> LetterPage.read(group, topic, ranges, state.redriven))
+                  .map(topic -> LetterPage.read(group, topic, ranges, state.redriven, signingKey()))
                   .orElse(Result.done(LetterPage.EMPTY));
           return CompletableFuture.completedFuture(
               read.map(
@@ -179,12 +179,20 @@ public final class DeadLetterQueues {
                   }
                   var plan =
                       new RedrivePlan(
-                          locator, access, state.commits.keySet(), request.appendMissing);
+                          locator,
+                          access,
+                          state.commits.keySet(),
+                          letter -> request.appendMissing && isTrusted(letter));
                   return locator
                       .topic(name)
                       .compose(
                           topic ->
-                              LetterPage.read(request.group, topic, request.ranges, state.redriven)
+                              LetterPage.read(
+                                      request.group,
+                                      topic,
+                                      request.ranges,
+                                      state.redriven,
+                                      signingKey())
                                   .compose(page -> redrive(caller, request, topic, page, plan)));
                 }));
   }
@@ -223,6 +231,15 @@ public final class DeadLetterQueues {
     return new Redrive(coordinator, executor, request.group, letters, wallClock.millis())
         .run(plan, scanned)
         .thenApply(result -> result.map(_ -> counts));
+  }
+
+  private Optional<String> signingKey() {
+    return destinations.security().letterKeys().current();
+  }
+
+  /** Without ACLs, whoever wrote a letter could also have written to its topic. */
+  private boolean isTrusted(Letter letter) {
+    return letter.signed() || destinations.security().authorizer() instanceof Result.Refused<?>;
   }
 
   /** Continues on the executor, if the caller may read the group's dead-letter topic. */

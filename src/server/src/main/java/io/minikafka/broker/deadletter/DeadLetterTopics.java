@@ -11,6 +11,7 @@ import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.security.Security;
+import io.minikafka.security.TopicOrigins;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
@@ -89,6 +90,16 @@ public record DeadLetterTopics(
                     SettingChange.set(SettingKey.CLEANUP_POLICY.key(), "delete")),
                 false)
             .thenApply(created -> created.flatMap(_ -> locator.topic(name)));
+  }
+
+  /** Stores what must be durable before a letter is visible, and returns the key that signs it. */
+  CompletableFuture<Result<String>> prepare(GroupConfig config, Topic source, Topic letters) {
+    TopicOrigins origins = security.origins();
+    return config.deadLetterCopies()
+        ? origins
+            .addSource(letters.id(), letters.name(), origins.of(source.id(), source.name()))
+            .thenCompose(added -> added.compose(_ -> security.letterKeys().getOrCreate()))
+        : security.letterKeys().getOrCreate();
   }
 
   private Optional<String> sourceProblem(GroupConfig config, String source) {

@@ -221,7 +221,14 @@ final class DeadLetterWriter {
 
   private CompletableFuture<Result<GroupResult>> write(
       Failures failures, Target source, Topic topic) {
-    var letters = new LetterBuilder(failures, source, wallClock.millis());
+    return destinations
+        .prepare(failures.config(), source.topic(), topic)
+        .thenCompose(prepared -> prepared.compose(key -> append(failures, source, topic, key)));
+  }
+
+  private CompletableFuture<Result<GroupResult>> append(
+      Failures failures, Target source, Topic topic, String signingKey) {
+    var letters = new LetterBuilder(failures, source, wallClock.millis(), signingKey);
     Partition partition = topic.partitions().get(source.number() % topic.partitions().size());
     return Appends.durably(partition, executor, out -> fill(letters, out))
         .thenCompose(results -> finish(failures, letters, results));

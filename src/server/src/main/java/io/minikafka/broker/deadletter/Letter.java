@@ -2,6 +2,7 @@ package io.minikafka.broker.deadletter;
 
 import io.minikafka.broker.records.RawRecord;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A stored dead letter, with the start of its key and value.
  *
  * @param checksum of the whole key and value; empty if it has neither
+ * @param signed whether this broker wrote it; false for imported letters and those of release 0.5.0
  */
 public record Letter(
     int partition,
@@ -18,8 +20,11 @@ public record Letter(
     Origin origin,
     String key,
     String value,
-    OptionalLong checksum) {
-  static Letter of(int partition, long offset, Origin origin, RawRecord record) {
+    OptionalLong checksum,
+    Optional<RecordId> recordId,
+    boolean signed) {
+  static Letter of(
+      int partition, long offset, Origin origin, RawRecord record, Optional<String> signingKey) {
     return new Letter(
         partition,
         offset,
@@ -27,7 +32,9 @@ public record Letter(
         origin,
         Origin.preview(record.key()),
         Origin.preview(record.value()),
-        checksumOf(record));
+        checksumOf(record),
+        RecordId.of(record),
+        signingKey.filter(key -> LetterSignature.isValid(key, record)).isPresent());
   }
 
   public boolean hasCopy() {

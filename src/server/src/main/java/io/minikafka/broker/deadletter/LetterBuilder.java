@@ -1,5 +1,6 @@
 package io.minikafka.broker.deadletter;
 
+import io.minikafka.TopicIds;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.RawRecord;
 import io.minikafka.broker.records.Skipped;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /**
@@ -28,14 +30,16 @@ final class LetterBuilder {
   private final Failures failures;
   private final Target source;
   private final long nowMs;
+  private final String signingKey;
   private final Deque<Origin> due = new ArrayDeque<>();
   private final List<Long> built = new ArrayList<>();
   private Optional<String> problem = Optional.empty();
 
-  LetterBuilder(Failures failures, Target source, long nowMs) {
+  LetterBuilder(Failures failures, Target source, long nowMs, String signingKey) {
     this.failures = failures;
     this.source = source;
     this.nowMs = nowMs;
+    this.signingKey = signingKey;
     failures
         .ranges()
         .flatMap(
@@ -55,9 +59,7 @@ final class LetterBuilder {
   }
 
   void fill(Appends out) {
-    if (!failures.config().deadLetterCopies()) {
-      addWithoutCopies(out, Long.MAX_VALUE, "");
-    }
+
     while (hasNext(out)) {
       long next =
           RawRecord.scan(
@@ -87,9 +89,14 @@ final class LetterBuilder {
   private boolean visit(Appends out, long offset, RawRecord record) {
     addWithoutCopies(out, offset, COMPACTED);
     if (hasNext(out) && due.getFirst().offset() == offset) {
-      Optional<Refusal> refusal = out.add(due.getFirst().letter(nowMs, record));
+      var timestamp = OptionalLong.of(record.timestamp());
+      if (!failures.config().deadLetterCopies()) {
+        addWithoutCopy(out, timestamp, "");
+        return hasNext(out);
+      }
+      Optional<Refusal> refusal = add(out, timestamp, due.getFirst().letter(nowMs, record));
       if (refusal.isPresent() && refusal.get().error() == BrokerError.MESSAGE_TOO_LARGE) {
-        addWithoutCopy(out, "the record is too large: " + refusal.get().message());
+        addWithoutCopy(out, timestamp, "the record is too large: " + refusal.get().message());
       } else {
         advance(refusal);
       }
@@ -108,12 +115,17 @@ final class LetterBuilder {
 
   private void addWithoutCopies(Appends out, long end, String why) {
     while (hasNext(out) && due.getFirst().offset() < end) {
-      addWithoutCopy(out, why);
+      addWithoutCopy(out, OptionalLong.empty(), failures.config().deadLetterCopies() ? why : "");
     }
   }
 
-  private void addWithoutCopy(Appends out, String why) {
-    advance(out.add(due.getFirst().letter(nowMs, why)));
+  private void addWithoutCopy(Appends out, OptionalLong timestamp, String why) {
+    advance(add(out, timestamp, due.getFirst().letter(nowMs, why)));
+  }
+
+  private Optional<Refusal> add(Appends out, OptionalLong timestamp, RawRecord letter) {
+    var id = new RecordId(TopicIds.original(source.topic().id()), timestamp);
+    return out.add(LetterSignature.sign(signingKey, id.addTo(letter)));
   }
 
   private void advance(Optional<Refusal> refusal) {

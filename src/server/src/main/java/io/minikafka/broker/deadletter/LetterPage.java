@@ -42,7 +42,8 @@ public record LetterPage(
       String group,
       Topic topic,
       List<LetterRange> wanted,
-      Map<PartitionId, CommittedOffset> redriven) {
+      Map<PartitionId, CommittedOffset> redriven,
+      Optional<String> signingKey) {
     var none = new CommittedOffset(0, 0, 0, "");
     List<LetterRange> ranges = new ArrayList<>();
     for (LetterRange range : wanted.isEmpty() ? whole(topic) : wanted) {
@@ -74,7 +75,11 @@ public record LetterPage(
     }
     Partition partition = topic.partitions().get(ranges.getFirst().partition());
     return scan(
-        group, new Target(topic, partition), ranges, redriven.getOrDefault(partition.id(), none));
+        group,
+        new Target(topic, partition),
+        ranges,
+        redriven.getOrDefault(partition.id(), none),
+        signingKey);
   }
 
   private static List<LetterRange> whole(Topic topic) {
@@ -84,7 +89,11 @@ public record LetterPage(
   }
 
   private static Result<LetterPage> scan(
-      String group, Target target, List<LetterRange> ranges, CommittedOffset redriven) {
+      String group,
+      Target target,
+      List<LetterRange> ranges,
+      CommittedOffset redriven,
+      Optional<String> signingKey) {
     LetterRange range = ranges.removeFirst();
     List<Letter> letters = new ArrayList<>();
     List<Skipped> skipped = new ArrayList<>();
@@ -92,7 +101,9 @@ public record LetterPage(
         (offset, record) -> {
           Origin.parse(group, record)
               .filter(_ -> redriven.finishedBetween(offset, offset + 1) == 0)
-              .ifPresent(origin -> letters.add(Letter.of(target.number(), offset, origin, record)));
+              .ifPresent(
+                  origin ->
+                      letters.add(Letter.of(target.number(), offset, origin, record, signingKey)));
           return letters.size() < MAX_LETTERS;
         };
     long next = range.from();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** What the headers of a dead letter say about its record. Their names and texts are Kafka's. */
 public record Origin(
     String group, String topic, int partition, long offset, int deliveries, String message) {
-  private static final String PREFIX = "__dlq.errors.";
+  static final String PREFIX = "__dlq.errors.";
   private static final ByteBuffer PREFIX_BYTES = UTF_8.encode(PREFIX);
   private static final List<ByteBuffer> NAMES =
       Stream.of("topic", "partition", "offset", "group", "delivery.count", "message")
@@ -70,6 +70,31 @@ public record Origin(
     }
   }
 
+  /** The start of the last header of this name; empty if there is none. */
+  static String header(RawRecord record, ByteBuffer wanted) {
+    String[] found = {""};
+    record
+        .headers()
+        .forEach(
+            (name, value) -> {
+              if (name.equals(wanted)) {
+                found[0] = preview(value);
+              }
+            });
+    return found[0];
+  }
+
+  static RawRecord withHeader(RawRecord record, ByteBuffer name, String value) {
+    return new RawRecord(
+        record.timestamp(),
+        record.key(),
+        record.value(),
+        visitor -> {
+          record.headers().forEach(visitor);
+          visitor.visit(name, UTF_8.encode(value));
+        });
+  }
+
   /** The start of a field as UTF-8. */
   static String preview(@Nullable ByteBuffer field) {
     if (field == null) {
@@ -84,16 +109,8 @@ public record Origin(
    * @param omitted why the record is not copied; empty if the group wants no copies
    */
   RawRecord letter(long nowMs, String omitted) {
-    return new RawRecord(
-        nowMs,
-        null,
-        null,
-        visitor -> {
-          visitHeaders(visitor);
-          if (!omitted.isEmpty()) {
-            visitor.visit(COPY_OMITTED, UTF_8.encode(omitted));
-          }
-        });
+    var letter = new RawRecord(nowMs, null, null, this::visitHeaders);
+    return omitted.isEmpty() ? letter : withHeader(letter, COPY_OMITTED, omitted);
   }
 
   /** Unlike Kafka, it keeps the record's headers, without which many jobs cannot run again. */

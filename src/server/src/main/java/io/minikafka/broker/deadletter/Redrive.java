@@ -11,52 +11,91 @@ import io.minikafka.group.share.ShareRequest;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** Carries out the {@link RedrivePlan} for one partition of a dead-letter topic. */
 record Redrive(
     Coordinator coordinator, Executor executor, String group, Target letters, long nowMs) {
-  /** The originals return atomically. A crash between a copy and its mark can repeat that copy. */
+  /** The last copy of a write may exceed it. */
+  private static final int MAX_BYTES = 512 << 10;
+
+  /** The originals return atomically. A crash between copies and their mark can repeat them. */
   CompletableFuture<Result<GroupResult>> run(RedrivePlan plan, LetterRange scanned) {
+    Map<PartitionId, Deque<RedrivePlan.Copy>> byPartition = new LinkedHashMap<>();
+    plan.copies.forEach(
+        copy ->
+            byPartition
+                .computeIfAbsent(copy.to().partition().id(), _ -> new ArrayDeque<>())
+                .add(copy));
     var steps = mark(plan.done(letters.partition().snapshot().start(), scanned), plan.originals);
-    for (RedrivePlan.Copy copy : plan.copies) {
-      steps = steps.thenCompose(result -> result.compose(_ -> append(copy)));
+    for (Deque<RedrivePlan.Copy> copies : byPartition.values()) {
+      steps = steps.thenCompose(result -> result.compose(_ -> append(copies)));
     }
     return steps;
   }
 
-  private CompletableFuture<Result<GroupResult>> append(RedrivePlan.Copy copy) {
-    long offset = copy.letter().offset();
-    List<Refusal> refusals = new ArrayList<>();
-    return Appends.durably(
-            copy.to().partition(), executor, out -> add(offset, out).ifPresent(refusals::add))
+  /** Empties a queue of copies for one partition, or stops after the first write with an error. */
+  private CompletableFuture<Result<GroupResult>> append(Deque<RedrivePlan.Copy> due) {
+    List<RedrivePlan.Copy> added = new ArrayList<>();
+    List<Refusal> errors = new ArrayList<>();
+    Consumer<Appends> fill =
+        out -> {
+          while (!due.isEmpty() && errors.isEmpty() && out.bytes() < MAX_BYTES) {
+            RedrivePlan.Copy copy = due.removeFirst();
+            add(copy, out)
+                .ifPresentOrElse(why -> errors.add(error(copy, why)), () -> added.add(copy));
+          }
+        };
+    return Appends.durably(due.getFirst().to().partition(), executor, fill)
+        .thenCompose(results -> markAppended(added, results, errors))
         .thenCompose(
-            results -> {
-              if (refusals.isEmpty()
-                  && results.getFirst() instanceof AppendResult.Refused(Refusal why)) {
-                refusals.add(why);
+            marked -> {
+              if (!errors.isEmpty()) {
+                return Result.refusedFuture(errors.getFirst());
               }
-              return refusals.isEmpty()
-                  ? mark(List.of(new OffsetRange(offset, offset + 1)), Map.of())
-                  : Result.refusedFuture(
-                      refusals.getFirst().error(),
-                      "cannot append dead letter %d:%d to %s: %s"
-                          .formatted(
-                              letters.number(),
-                              offset,
-                              copy.to().text(),
-                              refusals.getFirst().message()));
+              return due.isEmpty()
+                  ? CompletableFuture.completedFuture(marked)
+                  : marked.compose(_ -> append(due));
             });
   }
 
-  private Optional<Refusal> add(long offset, Appends out) {
+  private CompletableFuture<Result<GroupResult>> markAppended(
+      List<RedrivePlan.Copy> copies, List<AppendResult> results, List<Refusal> errors) {
+    List<OffsetRange> done = new ArrayList<>();
+    for (int i = 0; i < results.size(); i++) {
+      long offset = copies.get(i).letter().offset();
+      if (results.get(i) instanceof AppendResult.Refused(Refusal why)) {
+        errors.add(error(copies.get(i), why));
+      } else {
+        done.add(new OffsetRange(offset, offset + 1));
+      }
+    }
+    return mark(done, Map.of());
+  }
+
+  private Refusal error(RedrivePlan.Copy copy, Refusal why) {
+    return Refusal.of(
+        why.error(),
+        "cannot append dead letter %d:%d to %s: %s"
+            .formatted(letters.number(), copy.letter().offset(), copy.to().text(), why.message()));
+  }
+
+  private Optional<Refusal> add(RedrivePlan.Copy copy, Appends out) {
+    long offset =
+        copy.renamed().isPresent() ? copy.letter().origin().offset() : copy.letter().offset();
     return switch (RawRecord.read(
-        letters, offset, letter -> out.add(Origin.stripped(nowMs, letter)))) {
+        copy.renamed().orElse(letters),
+        offset,
+        record -> out.add(Origin.stripped(nowMs, record)))) {
       case Result.Done<Optional<Refusal>>(var refusal) -> refusal;
       case Result.Refused<Optional<Refusal>>(Refusal why) -> Optional.of(why);
     };

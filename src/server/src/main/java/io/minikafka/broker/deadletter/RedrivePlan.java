@@ -1,6 +1,7 @@
 package io.minikafka.broker.deadletter;
 
 import io.minikafka.PartitionId;
+import io.minikafka.TopicIds;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.RawRecord;
@@ -18,12 +19,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
 
 /** Decides how each dead letter of a page can return to its group. Blocks; one thread at a time. */
 final class RedrivePlan {
-  /** A letter whose copy is appended to the partition that it came from. */
-  record Copy(Letter letter, Target to) {}
+  /**
+   * A letter whose record is appended to the partition that it came from.
+   *
+   * @param renamed where the record is now, if the letter has no copy
+   */
+  record Copy(Letter letter, Optional<Target> renamed, Target to) {}
 
   /** The records that are still in their topics. */
   final Map<PartitionId, List<Long>> originals = new LinkedHashMap<>();
@@ -36,16 +44,17 @@ final class RedrivePlan {
   private final Locator locator;
   private final Access access;
   private final Set<PartitionId> consumed;
-  private final boolean appendMissing;
+  private final Predicate<Letter> mayAppend;
 
   /**
    * @param consumed the partitions in which the group has an offset
    */
-  RedrivePlan(Locator locator, Access access, Set<PartitionId> consumed, boolean appendMissing) {
+  RedrivePlan(
+      Locator locator, Access access, Set<PartitionId> consumed, Predicate<Letter> mayAppend) {
     this.locator = locator;
     this.access = access;
     this.consumed = consumed;
-    this.appendMissing = appendMissing;
+    this.mayAppend = mayAppend;
   }
 
   /** Returns why the whole page is refused. */
@@ -64,8 +73,7 @@ final class RedrivePlan {
     if (!source.partition().snapshot().readable()) {
       return Optional.of(Refusal.of(BrokerError.PARTITION_OFFLINE, source.text() + " is offline"));
     }
-    Result<Boolean> found =
-        RawRecord.read(source, origin.offset(), record -> isOriginal(letter, source, record));
+    Result<Boolean> found = hasOriginal(letter, source);
     if (found instanceof Result.Refused<?>(Refusal why)
         && why.error() != BrokerError.OFFSET_OUT_OF_RANGE) {
       return Optional.of(why);
@@ -78,20 +86,60 @@ final class RedrivePlan {
     }
     missing.add(letter.offset());
     // In a compacted topic, the copy would replace the newer value of its key.
-    if (!appendMissing
-        || !letter.hasCopy()
-        || source.topic().settings().store().cleanup().compacts()) {
+    if (!mayAppend.test(letter) || source.topic().settings().store().cleanup().compacts()) {
       return Optional.empty();
     }
-    copies.add(new Copy(letter, source));
+    Optional<Target> renamed = letter.hasCopy() ? Optional.empty() : findRenamed(letter);
+    if (!letter.hasCopy() && renamed.isEmpty()) {
+      return Optional.empty();
+    }
+    copies.add(new Copy(letter, renamed, source));
     return access.check(Operation.WRITE, ResourceType.TOPIC, origin.topic());
   }
 
-  /** A recreated or truncated topic has another record at the same offset. */
+  /** Looks in the topics that restores have made of the letter's topic. */
+  private Optional<Target> findRenamed(Letter letter) {
+    for (UUID id :
+        letter.recordId().stream().map(RecordId::topic).flatMap(TopicIds::forRestoreOf).toList()) {
+      if (locator.locate(id, letter.origin().partition())
+              instanceof Result.Done<Target>(Target target)
+          && access.allows(Operation.READ, ResourceType.TOPIC, target.topic().name())
+          && hasOriginal(letter, target).equals(Result.done(true))) {
+        return Optional.of(target);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Result<Boolean> hasOriginal(Letter letter, Target source) {
+    return RawRecord.read(
+        source, letter.origin().offset(), record -> isOriginal(letter, source, record));
+  }
+
+  /** A recreated, restored or truncated topic has another record at the same offset. */
   private static boolean isOriginal(Letter letter, Target source, RawRecord record) {
+    UUID topic = source.topic().id();
+    boolean sameTopic =
+        letter.recordId().filter(id -> id.topic().equals(TopicIds.original(topic))).isPresent();
+    OptionalLong timestamp =
+        letter.recordId().map(RecordId::timestamp).orElse(OptionalLong.empty());
+    // An imported letter is not signed, and its topic has another ID here.
+    if ((letter.signed() && !sameTopic)
+        || timestamp.orElse(record.timestamp()) != record.timestamp()) {
+      return false;
+    }
     if (letter.hasCopy()) {
       return letter.checksum().equals(Letter.checksumOf(record));
     }
+    if (timestamp.isPresent()) {
+      return true;
+    }
+    // The records of a restored topic are also older than the letters of the topic that it
+    // replaced.
+    return (sameTopic || !TopicIds.isRestored(topic)) && isOlder(letter, source, record);
+  }
+
+  private static boolean isOlder(Letter letter, Target source, RawRecord record) {
     try {
       // An import keeps only the timestamp, and a producer's clock can be ahead.
       return record.timestamp() <= letter.timestamp()

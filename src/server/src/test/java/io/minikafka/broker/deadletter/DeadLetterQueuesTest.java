@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.cli.importer.ImportRun;
 import io.minikafka.group.config.GroupConfig;
@@ -27,11 +28,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,10 +45,12 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -183,8 +188,7 @@ class DeadLetterQueuesTest {
     start();
     produce("secret");
     work("g", 1, AcknowledgeType.REJECT);
-    Path password = Files.writeString(directory.resolve("password"), TestAcls.PASSWORD);
-    broker.restart("security.enabled", "true", "security.admin-password-file", password.toString());
+    enableAcls();
     var alice = new Caller(1, "alice", "", "127.0.0.1");
     var security = broker.controls().security();
     var all = new DeadLetterQueues.RedriveRequest("g", List.of(), false, false);
@@ -321,6 +325,119 @@ class DeadLetterQueuesTest {
       // The client can time out just as the response leaves.
       assertLinesMatch(List.of("second#[12] .*"), received);
     }
+  }
+
+  @Test
+  void lettersOfAReplacedTopicFindTheirOwnRecords() throws Exception {
+    startWithHistoryAndNoCopies();
+    produce("finished");
+    work("g", 1, AcknowledgeType.ACCEPT);
+    reject("failed before");
+    value(broker.controls().topics().delete(Caller.BROKER, "t", false));
+    reject("failed between");
+    restore(OptionalLong.empty());
+    assertEquals(List.of(1, 0, 1), redrive(false));
+    assertEquals(List.of(0, 1, 0), redrive(true));
+    assertEquals(
+        List.of("failed before#1 [trace]", "failed between#1 [trace]"),
+        work("g", 2, AcknowledgeType.ACCEPT));
+
+    // A letter of release 0.5.0 does not say which of the two topics it is from.
+    writeLetter(null, header -> !header.matches(".*(record.id|signature)"));
+    assertEquals(List.of(0, 0, 1), redrive(true));
+  }
+
+  @Test
+  @Slow
+  void letterFindsItsRecordAfterARollbackHasReusedItsOffset() throws Exception {
+    startWithHistoryAndNoCopies();
+    assertEquals("", broker.controls().topics().checkUndo().get());
+    long empty =
+        value(broker.controls().topics().history().compose(all -> all.points("t")))
+            .getFirst()
+            .timeMs();
+    reject("failed");
+    restore(OptionalLong.of(empty));
+    try (var producer = broker.producer()) {
+      producer
+          .send(new ProducerRecord<>("t", 0, empty - 1, null, "finished".getBytes(UTF_8)))
+          .get();
+    }
+    work("g", 1, AcknowledgeType.ACCEPT);
+    assertEquals(List.of(0, 1, 0), redrive(true));
+    assertEquals(List.of("failed#1 [trace]"), work("g", 1, AcknowledgeType.ACCEPT));
+  }
+
+  @Test
+  void withAclsOnlyTheBrokersLettersAreAppended() throws Exception {
+    start("group.dead-letter-auto-create", "true");
+    reject("job");
+    writeLetter("other value", _ -> true);
+    writeLetter("job", header -> !header.equals("trace"));
+    writeLetter("unsigned", header -> !header.endsWith("signature"));
+    deleteRecords(1);
+    enableAcls();
+    TestAcls.set(broker.controls().security(), "allow broker all topic *");
+    assertEquals(List.of(0, 1, 3), redrive(true));
+    broker.restart("security.acl-mode", "off");
+    assertEquals(List.of(0, 3, 0), redrive(true));
+  }
+
+  @Test
+  void copiesAreHiddenFromAUserWhoIsDeniedTheirTopic() throws Exception {
+    start("group.dead-letter-auto-create", "true");
+    reject("secret");
+    enableAcls();
+    var security = broker.controls().security();
+    Access alice = security.access(new Caller(1, "alice", "", "127.0.0.1"));
+    TestAcls.set(security, "allow alice read topic *", "deny alice read topic t");
+    assertRefused(BrokerError.FORBIDDEN, queues().list(alice, "g", List.of()));
+    TestAcls.set(security, "allow alice read topic dlq....");
+    assertEquals(1, value(queues().list(alice, "g", List.of())).page().letters().size());
+  }
+
+  private void enableAcls() throws Exception {
+    Path password = Files.writeString(directory.resolve("password"), TestAcls.PASSWORD);
+    broker.restart("security.enabled", "true", "security.admin-password-file", password.toString());
+  }
+
+  private void reject(String job) throws Exception {
+    produce(job);
+    work("g", 1, AcknowledgeType.REJECT);
+    await(() -> lag("g") == 0);
+  }
+
+  /** As a client, with the key and some of the headers of the first letter. */
+  private void writeLetter(String value, Predicate<String> headers) throws Exception {
+    var first = read(DLQ, 1).getFirst();
+    try (var producer =
+        new KafkaProducer<>(
+            broker.clientConfig(), new StringSerializer(), new StringSerializer())) {
+      var kept =
+          Stream.of(first.headers().toArray())
+              .filter(header -> headers.test(header.key()))
+              .toList();
+      producer.send(new ProducerRecord<>(DLQ, 0, first.key(), value, kept)).get();
+    }
+  }
+
+  private void startWithHistoryAndNoCopies() throws Exception {
+    broker =
+        EmbeddedBroker.start(
+            directory, new MemoryBucket()::newClient, "group.dead-letter-auto-create", "true");
+    broker.awaitGauge("minikafka.bucket.owner", 1);
+    broker.createTopic("t", 1);
+    configure("g");
+    value(alterGroup(Caller.BROKER, "g", Map.of(COPY, "false")));
+  }
+
+  private void restore(OptionalLong atMs) throws Exception {
+    var request = new TopicHistory.Request("t", atMs, "t", true, false, false);
+    var feed =
+        value(
+            CompletableFuture.completedFuture(
+                broker.controls().topics().restore(Caller.BROKER, request)));
+    await(() -> value(feed.next()).orElseThrow().outcome().isPresent());
   }
 
   private void start(String... settings) throws Exception {

@@ -174,6 +174,8 @@ abstract class ShareScenarios extends Scenarios {
             for (var letter : reader.poll(Duration.ofMillis(50))) {
               var headers =
                   Stream.of(letter.headers().toArray())
+                      // minikafka adds these two to the headers of Kafka.
+                      .filter(header -> !header.key().matches("__dlq.errors.(record.id|signature)"))
                       .map(header -> header.key() + "=" + new String(header.value(), UTF_8));
               letters.add(letter.key() + "=" + letter.value() + " " + headers.toList());
             }
