@@ -30,6 +30,9 @@ import java.util.function.Supplier;
  * <p><b>A full disk.</b> Retention makes room only after a checkpoint, so a checkpoint must be
  * possible on a full disk: the {@link Reserve} is given up for it.
  *
+ * <p><b>A disk that limits its fsyncs</b> keeps its changes in order. A new epoch therefore needs
+ * no fsync there, and those who need one wait for it without the lock.
+ *
  * <p>Any thread. A failed force is final for the data directory, as everywhere.
  */
 final class Checkpointer implements LogContext.Checkpoints {
@@ -52,6 +55,7 @@ final class Checkpointer implements LogContext.Checkpoints {
 
   // Guarded by this.
   private Map<PartitionId, CheckpointEntry> entries;
+  private Map<OpenLog, CheckpointEntry> unforced = Map.of();
   private long coveredRequests;
   private boolean ended;
 
@@ -122,7 +126,7 @@ final class Checkpointer implements LogContext.Checkpoints {
       return;
     }
     try {
-      write();
+      writeOrdered();
     } catch (IOException e) {
       System.getLogger(Checkpointer.class.getName())
           .log(System.Logger.Level.WARNING, "Checkpoint write failed: {0}", e.getMessage());
@@ -134,6 +138,30 @@ final class Checkpointer implements LogContext.Checkpoints {
 
   @Override
   public void write() throws IOException {
+    writeOrdered();
+    if (file.defersFsync()) {
+      force();
+    }
+  }
+
+  private void force() throws IOException {
+    Map<OpenLog, CheckpointEntry> covered;
+    synchronized (this) {
+      covered = unforced;
+    }
+    try {
+      file.force();
+    } catch (IOException e) {
+      onForceFailure.accept("checkpoint", e);
+      throw e;
+    }
+    synchronized (this) {
+      covered.forEach((log, entry) -> log.checkpoint().onDurable(entry));
+    }
+  }
+
+  /** No later change to the disk survives a crash without this checkpoint. */
+  private void writeOrdered() throws IOException {
     long request = requests.incrementAndGet();
     synchronized (this) {
       if (coveredRequests >= request) {
@@ -155,7 +183,7 @@ final class Checkpointer implements LogContext.Checkpoints {
         other.checkpoint().include();
       }
     }
-    write();
+    writeOrdered();
   }
 
   /** Makes builds that do not know the journal refuse both checkpoints. */
@@ -186,6 +214,9 @@ final class Checkpointer implements LogContext.Checkpoints {
    */
   synchronized void writeLast(boolean clean) throws IOException {
     write(clean);
+    if (file.defersFsync()) {
+      force();
+    }
     ended = true;
     endedClean = clean;
   }
@@ -229,10 +260,16 @@ final class Checkpointer implements LogContext.Checkpoints {
       throw e;
     }
     entries = now;
+    unforced = new HashMap<>();
     for (OpenLog log : open) {
       CheckpointEntry written = now.get(log.id());
       if (written != null) {
         log.checkpoint().onWritten(written);
+        if (file.defersFsync()) {
+          unforced.put(log, written);
+        } else {
+          log.checkpoint().onDurable(written);
+        }
       }
     }
     keepReserve();

@@ -451,17 +451,26 @@ public final class LogDirectory implements PartitionStores {
 
   @Override
   public void deleteTopic(UUID topicId) throws IOException {
+    deleteTopics(List.of(topicId));
+  }
+
+  @Override
+  public void deleteTopics(List<UUID> topicIds) throws IOException {
+    for (UUID id : topicIds) {
+      deleteFiles(id);
+    }
+    // Also if nothing was left, because an earlier attempt may have ended before its fsync.
+    context.orderNames(data, "the deletion of topics");
+    checkpointer.soon();
+  }
+
+  private void deleteFiles(UUID topicId) throws IOException {
     if (logs.keySet().stream().anyMatch(id -> id.topicId().equals(topicId))) {
       throw new IllegalStateException("topic " + topicId + " has open logs");
     }
     checkpointer.forgetTopic(topicId);
     context.producers().forgetTopics(topicId::equals);
-    Path directory = LogFiles.topic(data, topicId);
-    if (disk.exists(directory)) {
-      Disk.deleteTree(disk, directory);
-      context.forceDirectory(data, "the deletion of topic " + topicId);
-    }
-    checkpointer.soon();
+    Disk.deleteTree(disk, LogFiles.topic(data, topicId));
   }
 
   /** For a topic that has no files and no open logs. {@link #deleteTopic} undoes it. */

@@ -323,6 +323,12 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
   }
 
   @Override
+  public void prepareTrim(long offset) throws IOException {
+    log.checkpoint().onStartRequested(offset);
+    trimmer.prepare(offset);
+  }
+
+  @Override
   public void trimTo(long offset) throws IOException {
     log.checkpoint().onStartRequested(offset);
     trimmer.trimTo(offset);

@@ -278,6 +278,11 @@ public final class Partition {
     }
   }
 
+  /** Runs short work once the earlier batches are written or refused, without their fsync. */
+  public void afterWrites(Runnable work) {
+    queue.barrier(work);
+  }
+
   /**
    * Appends all of the batches if the log ends at {@code expectedEnd} when their turn comes, and
    * otherwise none. They must have no producer id. The topic's limits are not checked.
@@ -466,6 +471,11 @@ public final class Partition {
 
   public void resumeAppends() {
     queue.barrier(() -> queue.addPauses(-1));
+  }
+
+  /** See {@link PartitionStore#prepareTrim}. */
+  public void prepareTrim(long offset) throws IOException {
+    store.prepareTrim(offset);
   }
 
   /** Moves the log start; may block. See {@link PartitionStore#trimTo}. */

@@ -110,6 +110,12 @@ public interface PartitionStore extends Closeable {
   void trimTo(long offset) throws IOException;
 
   /**
+   * Begins a {@link #trimTo}, which must follow. The stores that are prepared together share one
+   * checkpoint. May block.
+   */
+  default void prepareTrim(long offset) throws IOException {}
+
+  /**
    * Discards the corrupt range that contains an offset, after copying its bytes to quarantine. It
    * is atomic, also across a crash. It blocks, and trims wait for it. A truncation moves the log
    * end, so no append may be in flight; {@link Partition} ensures this.

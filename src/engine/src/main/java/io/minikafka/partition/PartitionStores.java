@@ -5,6 +5,7 @@ import io.minikafka.directory.Backup;
 import io.minikafka.directory.MetaStore;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +42,13 @@ public interface PartitionStores extends Closeable {
    * still being sent to a reader stay readable until it has them.
    */
   void deleteTopic(UUID topicId) throws IOException;
+
+  /** Like {@link #deleteTopic} for each. They may share an fsync. */
+  default void deleteTopics(List<UUID> topicIds) throws IOException {
+    for (UUID id : topicIds) {
+      deleteTopic(id);
+    }
+  }
 
   /**
    * Takes a snapshot of all stores and the metadata. At most one backup may be open.

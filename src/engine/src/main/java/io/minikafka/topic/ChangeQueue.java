@@ -2,18 +2,31 @@ package io.minikafka.topic;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out changes one at a time, in the order they came, each to its end before the next
  * begins. Each begins on the worker and may block there.
  *
+ * <p>The exception is a change of one topic that calls {@link #defer}. The waiting changes of other
+ * topics then begin too, and all share one write. No other kind of change runs until they have
+ * ended.
+ *
  * <p>A change that was cancelled before its turn is left out. Any thread.
  */
 final class ChangeQueue {
+  /** Keeps a steady stream of changes from postponing the write. */
+  private static final int MAX_CHANGES_PER_WRITE = 1000;
+
   private final Executor worker;
 
   // Guarded by itself.
@@ -22,7 +35,30 @@ final class ChangeQueue {
   /** Guarded by {@link #waiting}. */
   private boolean busy;
 
-  private record Change<T>(Supplier<CompletableFuture<T>> work, CompletableFuture<T> promise) {}
+  // Used only by whoever has the turn.
+  private final Map<String, Change<?>> deferred = new HashMap<>();
+  private @Nullable Change<?> current;
+  private Runnable write = () -> {};
+  private int begunSinceDeferral;
+
+  /**
+   * @param ended unlike the promise, it cannot be cancelled
+   */
+  private record Change<T>(
+      @Nullable String topic,
+      Supplier<CompletableFuture<T>> work,
+      CompletableFuture<T> promise,
+      CompletableFuture<Void> ended,
+      AtomicBoolean hasTurn) {
+    Change(@Nullable String topic, Supplier<CompletableFuture<T>> work) {
+      this(
+          topic,
+          work,
+          new CompletableFuture<>(),
+          new CompletableFuture<>(),
+          new AtomicBoolean(true));
+    }
+  }
 
   ChangeQueue(Executor worker) {
     this.worker = worker;
@@ -32,23 +68,81 @@ final class ChangeQueue {
    * @return completes as what {@code work} returns does; cancel it to withdraw the change
    */
   <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> work) {
-    CompletableFuture<T> promise = new CompletableFuture<>();
+    return submit(null, work);
+  }
+
+  /**
+   * @param topic the only one that the change reads or modifies; null if there is no such topic
+   */
+  <T> CompletableFuture<T> submit(@Nullable String topic, Supplier<CompletableFuture<T>> work) {
+    var change = new Change<>(topic, work);
     synchronized (waiting) {
-      waiting.add(new Change<>(work, promise));
+      waiting.add(change);
       if (busy) {
-        return promise;
+        return change.promise;
       }
       busy = true;
     }
     next();
-    return promise;
+    return change.promise;
+  }
+
+  /**
+   * Ends the turn of the running change, which must have a topic.
+   *
+   * @param sharedWrite runs once for all deferred changes, and makes them end
+   */
+  void defer(Runnable sharedWrite) {
+    Change<?> change = Objects.requireNonNull(current);
+    deferred.put(Objects.requireNonNull(change.topic), change);
+    write = sharedWrite;
+    endTurn(change);
+  }
+
+  private void endTurn(Change<?> change) {
+    if (change.hasTurn.getAndSet(false)) {
+      next();
+    }
+  }
+
+  private Change<?> nextIndependentOrWrite() {
+    if (++begunSinceDeferral < MAX_CHANGES_PER_WRITE) {
+      for (var changes = waiting.iterator(); changes.hasNext(); ) {
+        Change<?> change = changes.next();
+        if (change.topic == null) {
+          break;
+        }
+        if (!deferred.containsKey(change.topic)) {
+          changes.remove();
+          return change;
+        }
+      }
+    }
+    List<Change<?>> batch = List.copyOf(deferred.values());
+    deferred.clear();
+    begunSinceDeferral = 0;
+    var shared =
+        new Change<Void>(
+            null,
+            () -> {
+              write.run();
+              return CompletableFuture.allOf(
+                  batch.stream().map(Change::ended).toArray(CompletableFuture<?>[]::new));
+            });
+    var _ =
+        shared.promise.exceptionally(
+            failure -> {
+              batch.forEach(change -> change.promise.completeExceptionally(failure));
+              return null;
+            });
+    return shared;
   }
 
   private void next() {
     while (true) {
       Change<?> change;
       synchronized (waiting) {
-        change = waiting.poll();
+        change = deferred.isEmpty() ? waiting.poll() : nextIndependentOrWrite();
         if (change == null) {
           busy = false;
           return;
@@ -67,6 +161,7 @@ final class ChangeQueue {
   }
 
   private <T> void begin(Change<T> change) {
+    current = change;
     CompletableFuture<T> done;
     try {
       done = change.promise.isDone() ? change.promise : change.work.get();
@@ -80,7 +175,8 @@ final class ChangeQueue {
           } else {
             change.promise.complete(value);
           }
-          next();
+          change.ended.complete(null);
+          endTurn(change);
         });
   }
 }

@@ -1,8 +1,10 @@
 package io.minikafka.topic;
 
 import io.minikafka.partition.PartitionStores;
+import io.minikafka.time.BatchQueue;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -21,21 +23,21 @@ final class Deletions {
   private static final System.Logger LOG = System.getLogger(Deletions.class.getName());
 
   private final PartitionStores stores;
-  private final Executor worker;
-  private final Function<List<UUID>, ? extends CompletableFuture<?>> forget;
+  private final BatchQueue<UUID, Boolean> files;
+  private final Function<UUID, ? extends CompletableFuture<?>> forget;
   private final BooleanSupplier stopping;
   private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param forget takes ids out of the catalog
+   * @param forget takes an id out of the catalog
    */
   Deletions(
       PartitionStores stores,
       Executor worker,
-      Function<List<UUID>, ? extends CompletableFuture<?>> forget,
+      Function<UUID, ? extends CompletableFuture<?>> forget,
       BooleanSupplier stopping) {
     this.stores = stores;
-    this.worker = worker;
+    this.files = new BatchQueue<>(worker, this::deleteBytes);
     this.forget = forget;
     this.stopping = stopping;
   }
@@ -50,15 +52,14 @@ final class Deletions {
    * @return completes when all is done that can be done now
    */
   CompletableFuture<Void> delete(UUID id, CompletableFuture<Void> closed) {
-    CompletableFuture<Boolean> bytes =
-        closed.handleAsync((done, failure) -> deleteBytes(id), worker);
+    CompletableFuture<Boolean> bytes = closed.handle((_, _) -> id).thenCompose(files::submit);
     underWay.add(bytes);
     return bytes
         .whenComplete((done, failure) -> underWay.remove(bytes))
         .thenCompose(
             gone ->
                 gone
-                    ? forget.apply(List.of(id)).<Void>handle((done, failure) -> null)
+                    ? forget.apply(id).<Void>handle((done, failure) -> null)
                     : CompletableFuture.completedFuture(null));
   }
 
@@ -67,20 +68,23 @@ final class Deletions {
     return List.copyOf(underWay).stream();
   }
 
-  private boolean deleteBytes(UUID id) {
+  private List<Boolean> deleteBytes(List<UUID> ids) {
     if (stopping.getAsBoolean()) {
-      return false;
+      return Collections.nCopies(ids.size(), false);
     }
     try {
-      stores.deleteTopic(id);
-      return true;
+      stores.deleteTopics(ids);
+      return Collections.nCopies(ids.size(), true);
     } catch (IOException e) {
+      if (ids.size() > 1) {
+        return ids.stream().map(id -> deleteBytes(List.of(id)).getFirst()).toList();
+      }
       LOG.log(
           System.Logger.Level.WARNING,
           "Could not remove the files of deleted topic {0}; will retry at the next start: {1}",
-          id,
+          ids.getFirst(),
           e.getMessage());
-      return false;
+      return List.of(false);
     }
   }
 }

@@ -34,6 +34,7 @@ final class TopicChanges {
   private final PartitionStores stores;
   private final PartitionOpener opener;
   private final TopicCatalog catalog;
+  private final CatalogBatch batch;
   private final Published published;
   private final Supplier<UUID> ids;
   private final MetadataLimit memory;
@@ -64,12 +65,14 @@ final class TopicChanges {
       PartitionStores stores,
       PartitionOpener opener,
       TopicCatalog catalog,
+      ChangeQueue queue,
       Published published,
       Supplier<UUID> ids,
       MetadataLimit memory) {
     this.stores = stores;
     this.opener = opener;
     this.catalog = catalog;
+    this.batch = new CatalogBatch(catalog, queue);
     this.published = published;
     this.ids = ids;
     this.memory = memory;
@@ -122,12 +125,15 @@ final class TopicChanges {
       return now(answer(invalid, changed));
     }
     // Shorter retention is what an operator turns to when the disk is full.
-    Optional<Refusal> error = catalog.replaceFromReserve(catalog.content().with(changed));
-    if (error.isPresent()) {
-      return now(Result.refused(error.get()));
-    }
-    Topic after = new Topic(changed, published.settings(changed), before.partitions());
-    return published.changed(before, after).thenApply(done -> Result.done(changed));
+    return batch.store(
+        content -> content.with(changed),
+        error -> {
+          if (error.isPresent()) {
+            return now(Result.refused(error.get()));
+          }
+          Topic after = new Topic(changed, published.settings(changed), before.partitions());
+          return published.changed(before, after).thenApply(done -> Result.done(changed));
+        });
   }
 
   /** A topic that already has the setting, from a backup for example, can still be changed. */
@@ -221,17 +227,21 @@ final class TopicChanges {
             CompletableFuture<Void> nothing = CompletableFuture.completedFuture(null);
             return now(Result.done(new Deleted(topic.entry(), nothing)));
           }
-          Optional<Refusal> error =
-              catalog.replaceFromReserve(catalog.content().deleting(topic.entry()));
-          if (error.isEmpty()) {
-            return now(Result.done(new Deleted(topic.entry(), published.deleted(topic))));
-          }
-          if (catalog.unsure().isPresent()) {
-            // The next start may find it deleted: nothing more may be acknowledged in it.
-            published.deleted(topic);
-          }
-          return now(Result.refused(error.get()));
+          return batch.store(
+              content -> content.deleting(topic.entry()),
+              error -> now(publishDeletion(topic, error)));
         });
+  }
+
+  private Result<Deleted> publishDeletion(Topic topic, Optional<Refusal> error) {
+    if (error.isEmpty()) {
+      return Result.done(new Deleted(topic.entry(), published.deleted(topic)));
+    }
+    if (catalog.unsure().isPresent()) {
+      // The next start may find it deleted: nothing more may be acknowledged in it.
+      var _ = published.deleted(topic);
+    }
+    return Result.refused(error.get());
   }
 
   /** See {@link StagedTopics#reserve}. */
@@ -292,10 +302,10 @@ final class TopicChanges {
     return Result.refused(error.get());
   }
 
-  /** The bytes of these topics are gone. */
-  CompletableFuture<Result<Integer>> forget(List<UUID> gone) {
-    Optional<Refusal> error = catalog.replaceFromReserve(catalog.content().forgetting(gone));
-    return now(answer(error, gone.size()));
+  /** The files of this topic are gone. */
+  CompletableFuture<Result<UUID>> forget(UUID gone) {
+    return batch.store(
+        content -> content.forgetting(List.of(gone)), error -> now(answer(error, gone)));
   }
 
   private CompletableFuture<Result<TopicEntry>> open(
@@ -306,13 +316,16 @@ final class TopicChanges {
         .thenCompose(
             outcome ->
                 outcome.compose(
-                    partitions -> {
-                      Optional<Refusal> error = catalog.replace(catalog.content().with(entry));
-                      return error.isEmpty()
-                          ? whenDurable.apply(partitions)
-                          : PartitionOpener.close(partitions)
-                              .handle((closed, ignored) -> Result.refused(error.get()));
-                    }));
+                    partitions ->
+                        batch.store(
+                            content -> content.with(entry),
+                            from == 0 ? 1 : 0,
+                            partitions.size(),
+                            error ->
+                                error.isEmpty()
+                                    ? whenDurable.apply(partitions)
+                                    : PartitionOpener.close(partitions)
+                                        .handle((_, _) -> Result.refused(error.get())))));
   }
 
   CompletableFuture<Result<List<Partition>>> openPartitions(
@@ -342,8 +355,8 @@ final class TopicChanges {
   }
 
   private Optional<Refusal> limitError(TopicEntry entry, int newTopics, int newPartitions) {
-    int topics = published.now().topics().size() + newTopics;
-    long partitions = published.now().partitions() + newPartitions;
+    int topics = published.now().topics().size() + batch.newTopics() + newTopics;
+    long partitions = published.now().partitions() + batch.newPartitions() + newPartitions;
     return memory
         .error(topics, partitions)
         .filter(error -> !entry.isInternal())

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that exist, and their partitions, open.
@@ -45,10 +46,10 @@ import java.util.stream.Stream;
  *
  * <p><b>Threads.</b> Lookups: any, without a lock; they see the newest state that was published,
  * all of it or none. Changes: any; they are queued, return at once, and are carried out one at a
- * time on the worker, which may be a single thread. A change is durable, and seen by every lookup,
- * before its answer completes. Cancelling the answer withdraws a change that has not begun. A
- * change that changes nothing writes nothing, and returns the same instance that lookups already
- * return.
+ * time on the worker, which may be a single thread. Waiting changes of different topics share a
+ * write. A change is durable, and seen by every lookup, before its answer completes. Cancelling the
+ * answer withdraws a change that has not begun. A change that changes nothing writes nothing, and
+ * returns the same instance that lookups already return.
  *
  * <p><b>Errors.</b> What is refused is a value ({@link Result.Refused}); an answer that completes
  * exceptionally is a bug, except for {@link #start} and {@link #close}.
@@ -191,7 +192,8 @@ public final class Topics {
               registry = Registry.of(topics.build().toList());
               recovering = Map.of();
               changes =
-                  Optional.of(new TopicChanges(stores, opener, catalog, new Live(), ids, memory));
+                  Optional.of(
+                      new TopicChanges(stores, opener, catalog, queue, new Live(), ids, memory));
               deletions.takeUp(catalog.content().deleting());
             });
   }
@@ -346,7 +348,7 @@ public final class Topics {
   public CompletableFuture<Result<TopicEntry>> create(
       String name, long partitions, List<SettingChange> settings, boolean validateOnly) {
     return TopicDraft.of(name, partitions, settings)
-        .compose(draft -> change(running -> running.create(draft, validateOnly)));
+        .compose(draft -> change(name, running -> running.create(draft, validateOnly)));
   }
 
   /**
@@ -360,6 +362,7 @@ public final class Topics {
         .compose(
             draft ->
                 change(
+                    name,
                     running ->
                         topic(name)
                             .map(
@@ -371,7 +374,7 @@ public final class Topics {
   /** Changes settings of a topic, all or none. */
   public CompletableFuture<Result<TopicEntry>> alter(
       String name, List<SettingChange> settings, boolean validateOnly) {
-    return change(running -> running.alter(name, settings, validateOnly));
+    return change(name, running -> running.alter(name, settings, validateOnly));
   }
 
   /**
@@ -387,7 +390,9 @@ public final class Topics {
                 CompletableFuture.completedFuture(
                     Result.<TopicEntry>refused(Refusal.invalid("partitions", error))))
         .orElseGet(
-            () -> change(running -> running.addPartitions(name, (int) partitions, validateOnly)));
+            () ->
+                change(
+                    name, running -> running.addPartitions(name, (int) partitions, validateOnly)));
   }
 
   /**
@@ -395,16 +400,19 @@ public final class Topics {
    * deleted at the next start; the topic is gone all the same.
    */
   public CompletableFuture<Result<TopicEntry>> delete(String name, boolean validateOnly) {
-    return finishDeletion(change(running -> running.delete(name, validateOnly)), validateOnly);
+    return finishDeletion(
+        change(name, running -> running.delete(name, validateOnly)), validateOnly);
   }
 
   /** Deletes the client topic with this id, and never a later topic of the same name. */
   public CompletableFuture<Result<TopicEntry>> delete(UUID id) {
+    String name = nameOf(id).orElse("");
     return finishDeletion(
         change(
+            name,
             running ->
-                topic(id)
-                    .filter(topic -> !topic.isInternal())
+                topic(name)
+                    .filter(topic -> topic.id().equals(id) && !topic.isInternal())
                     .map(topic -> running.delete(topic.name(), false))
                     .orElseGet(
                         () ->
@@ -465,13 +473,19 @@ public final class Topics {
     }
   }
 
-  private CompletableFuture<Result<Integer>> forget(List<UUID> gone) {
-    return change(running -> running.forget(gone));
+  private CompletableFuture<Result<UUID>> forget(UUID gone) {
+    return change(gone.toString(), running -> running.forget(gone));
   }
 
   <T> CompletableFuture<Result<T>> change(
       Function<TopicChanges, CompletableFuture<Result<T>>> work) {
+    return change(null, work);
+  }
+
+  private <T> CompletableFuture<Result<T>> change(
+      @Nullable String topic, Function<TopicChanges, CompletableFuture<Result<T>>> work) {
     return queue.submit(
+        topic,
         () ->
             changes
                 .map(work)

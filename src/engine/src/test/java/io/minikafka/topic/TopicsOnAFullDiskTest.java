@@ -50,6 +50,14 @@ class TopicsOnAFullDiskTest {
   }
 
   @Test
+  void aCreationDoesNotFailTheDeletionThatSharesItsWrite() {
+    var creation = broker.topics.create("u", 1, List.of(), false);
+
+    done(broker.await(broker.topics.delete("t", false)));
+    assertEquals(BrokerError.DISK_FULL, refused(creation).error());
+  }
+
+  @Test
   void topicIsDeleted() {
     done(broker.await(broker.topics.delete("t", false)));
 

@@ -7,10 +7,13 @@ import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.time.BatchQueue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -36,7 +39,7 @@ public final class StoredValue<T> {
   private static final int MAX_BYTES = 1 << 20;
 
   private final MetaStore meta;
-  private final Executor worker;
+  private final BatchQueue<Function<T, Result<T>>, Result<T>> changes;
   private final String name;
   private final Codec<T> codec;
   private volatile T value;
@@ -49,7 +52,7 @@ public final class StoredValue<T> {
    */
   public StoredValue(MetaStore meta, Executor worker, String name, Codec<T> codec, T empty) {
     this.meta = meta;
-    this.worker = worker;
+    this.changes = new BatchQueue<>(worker, this::apply);
     this.name = name;
     this.codec = codec;
     try {
@@ -70,25 +73,37 @@ public final class StoredValue<T> {
   }
 
   /**
-   * Applies a change on the worker, one at a time. The new value is durable before it is visible.
+   * Applies a change on the worker, in order. Waiting changes share a write. The new value is
+   * durable before it is visible.
    */
   public CompletableFuture<Result<T>> update(Function<T, Result<T>> change) {
-    return CompletableFuture.supplyAsync(() -> apply(change), worker);
+    return changes.submit(change);
   }
 
-  private synchronized Result<T> apply(Function<T, Result<T>> change) {
-    return change
-        .apply(value)
-        .flatMap(next -> next.equals(value) ? Result.done(next) : store(next));
+  private List<Result<T>> apply(List<Function<T, Result<T>>> batch) {
+    List<Result<T>> results = new ArrayList<>();
+    T next = value;
+    for (var change : batch) {
+      results.add(change.apply(next).flatMap(this::checkSize));
+      if (results.getLast() instanceof Result.Done<T>(T changed)) {
+        next = changed;
+      }
+    }
+    Result<T> stored = next.equals(value) ? Result.done(next) : store(next);
+    return results.stream().map(result -> stored.flatMap(_ -> result)).toList();
   }
 
-  private Result<T> store(T next) {
-    ByteBuffer bytes = BufferSink.encode(codec, next);
-    if (bytes.remaining() > MAX_BYTES) {
+  private Result<T> checkSize(T next) {
+    if (BufferSink.encode(codec, next).remaining() > MAX_BYTES) {
       return Result.refused(
           BrokerError.LIMIT_REACHED,
           "The %s would exceed %d bytes; delete unused ones".formatted(name, MAX_BYTES));
     }
+    return Result.done(next);
+  }
+
+  private Result<T> store(T next) {
+    ByteBuffer bytes = BufferSink.encode(codec, next);
     try {
       // An older build would ignore the value and serve everyone.
       meta.requireFormat(FormatVersion.KAFKA);

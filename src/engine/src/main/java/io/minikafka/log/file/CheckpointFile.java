@@ -120,13 +120,13 @@ public final class CheckpointFile {
         whole.force();
       }
       moveIntoPlace();
-    } else {
-      Disk.forceNames(disk, data);
     }
+    force();
   }
 
   /**
-   * Durable when this returns. On an exception the old or the new one survives.
+   * Durable when this returns, unless it {@link #defersFsync}. On an exception the old or the new
+   * one survives.
    *
    * @param clean every log was forced and closed, and nothing will be written any more
    */
@@ -136,12 +136,27 @@ public final class CheckpointFile {
     disk.delete(temporary);
     try (DiskFile out = disk.open(temporary, Disk.Mode.CREATE)) {
       out.write(next.encode(), 0);
-      out.force();
+      if (!defersFsync()) {
+        out.force();
+      }
     }
     lastNumber++;
     moveIntoPlace();
+    if (!defersFsync()) {
+      force();
+    }
     previousIsRaised = currentIsRaised;
     currentIsRaised = next.raisedForJournal();
+  }
+
+  /** Whether a write is durable only after {@link #force}, or with any later change to the disk. */
+  public boolean defersFsync() {
+    return disk.omitsOrderingFsyncs();
+  }
+
+  /** Any thread. */
+  public void force() throws IOException {
+    Disk.forceNames(disk, data);
   }
 
   /** While set, checkpoints get a version that builds without the journal refuse. */
@@ -175,7 +190,6 @@ public final class CheckpointFile {
     currentIsValid = false;
     disk.rename(temporary, file);
     currentIsValid = true;
-    Disk.forceNames(disk, data);
   }
 
   private Optional<Checkpoint> read(Path from, List<String> problems) throws IOException {

@@ -145,7 +145,9 @@ public final class LocalMeta implements MetaStore {
 
   private void write(String name, Versioned value, int format, Way way) throws IOException {
     try {
-      Disk.createDirectoriesIn(disk, directory.resolveSibling(""), directory);
+      if (!disk.omitsOrderingFsyncs() || !disk.isDirectory(directory)) {
+        Disk.createDirectoriesIn(disk, directory.resolveSibling(""), directory);
+      }
     } catch (NoSuchFileException e) {
       onForceFailure.accept(file(name).toString(), e);
       throw e;

@@ -328,12 +328,13 @@ public final class LogFlusher extends FlushTarget {
       markFlushed(segment);
       flushedSealed = true;
     }
-    if (changes != flushedDirectoryChanges) {
+    boolean rises = taken.durable() < taken.end();
+    if (changes != flushedDirectoryChanges && (rises || !log.disk().omitsOrderingFsyncs())) {
       log.context().reserve().run(() -> log.disk().forceDirectory(log.directory()));
       flushedDirectoryChanges = changes;
     }
     ActiveSegment active = taken.content().active();
-    boolean rises = taken.durable() < taken.end();
+
     if (rises && active != null && taken.content().endPosition() > 0) {
       log.sync().force(active.file());
     }

@@ -114,7 +114,9 @@ final class LogTruncator {
   List<SegmentReport> force(List<SegmentReport> kept, long durable) throws IOException {
     if (!mode.mayTearWrites()) {
       // What a takeover finds is durable, so only the changes of this recovery need an fsync.
-      Disk.forceNames(disk, directory);
+      if (!disk.omitsOrderingFsyncs()) {
+        Disk.forceNames(disk, directory);
+      }
       return List.of();
     }
     List<SegmentReport> rewritten = new ArrayList<>();

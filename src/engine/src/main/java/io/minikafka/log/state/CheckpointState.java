@@ -102,9 +102,13 @@ public final class CheckpointState {
             now.content().lastMarkerCrc()));
   }
 
-  /** A checkpoint with this entry is durable. One thread at a time. */
+  /** A checkpoint with this entry precedes all later writes. One thread at a time. */
   public void onWritten(CheckpointEntry entry) {
     durableEpoch = Math.max(durableEpoch, entry.logEpoch());
+  }
+
+  /** A checkpoint with this entry is durable. One thread at a time. */
+  public void onDurable(CheckpointEntry entry) {
     durableStart = Math.max(durableStart, entry.start());
   }
 }

@@ -76,10 +76,17 @@ public record LogContext(
     }
   }
 
-  /** Like {@link Disk#createDirectoriesIn}. A failed fsync or a missing data directory is fatal. */
+  /**
+   * Like {@link Disk#createDirectoriesIn}, with the durability of {@link #orderNames}. A failed
+   * fsync or a missing data directory is fatal.
+   */
   public void createDirectories(Path directory, String what) throws IOException {
     try {
-      Disk.createDirectoriesIn(disk, data, directory);
+      if (disk.omitsOrderingFsyncs() && disk.isDirectory(directory.resolveSibling(""))) {
+        disk.createDirectory(directory);
+      } else {
+        Disk.createDirectoriesIn(disk, data, directory);
+      }
     } catch (NoSuchFileException e) {
       failure.report(what, e);
       throw e;
@@ -91,9 +98,7 @@ public record LogContext(
   /** The new name is not durable yet; it is fsynced before the first segment is created. */
   public void createPartitionDirectory(Path directory, String what) throws IOException {
     Path topic = directory.resolveSibling("");
-    if (!disk.omitsOrderingFsyncs() || !disk.isDirectory(topic)) {
-      createDirectories(topic, what);
-    }
+    createDirectories(topic, what);
     try {
       // The lock of createDirectories would serialize the fsyncs of all new partitions.
       disk.createDirectory(directory);
@@ -127,8 +132,8 @@ public record LogContext(
     void write() throws IOException;
 
     /**
-     * Makes a log's epoch durable, with those of the other open partitions of its topic. One
-     * checkpoint for the first write to each would take quadratic time.
+     * Stores a log's epoch ahead of its next write, with those of the other open partitions of its
+     * topic. One checkpoint for the first write to each would take quadratic time.
      */
     void writeWithTopic(OpenLog log) throws IOException;
   }

@@ -83,8 +83,10 @@ public final class LogSegments {
   /**
    * Durably replaces the list of remote segments. Call within {@link LogLocks#changeSegments}.
    * After an exception, either the file is unchanged or the log is offline.
+   *
+   * @param trimmed only segments below the durable start are dropped, which recovery would repeat
    */
-  public void saveManifest(List<SealedSegment> remote) throws IOException {
+  public void saveManifest(List<SealedSegment> remote, boolean trimmed) throws IOException {
     assert log.locks().holdsSegments() : "needs the segments lock";
     var manifest =
         new RemoteManifest(
@@ -95,7 +97,9 @@ public final class LogSegments {
         .reserve()
         .runMakingRoom(() -> log.forcing(() -> manifest.write(log.disk(), log.directory())));
     try {
-      log.context().forceDirectory(log.directory(), log.id().toString());
+      if (!trimmed || !log.disk().omitsOrderingFsyncs()) {
+        log.context().forceDirectory(log.directory(), log.id().toString());
+      }
     } catch (IOException e) {
       log.goOffline(
           "restart the broker to finish a change of its remote segments: " + e.getMessage());

@@ -33,6 +33,15 @@ public final class LogTrimmer {
 
   /** See {@link io.minikafka.partition.PartitionStore#trimTo}. */
   public void trimTo(long offset) throws IOException {
+    prepare(offset);
+    if (offset > Math.max(log.state().start(), log.checkpoint().durableStart())) {
+      log.context().checkpoints().write();
+    }
+    apply();
+  }
+
+  /** See {@link io.minikafka.partition.PartitionStore#prepareTrim}. */
+  public void prepare(long offset) throws IOException {
     LogState now;
     do {
       now = log.state();
@@ -47,10 +56,6 @@ public final class LogTrimmer {
             "offset %d is above the durable offset %d".formatted(offset, now.durable()));
       }
     } while (offset > now.start() && !announceStart(now, offset));
-    if (offset > now.start()) {
-      log.context().checkpoints().write();
-    }
-    apply();
   }
 
   /**
@@ -166,7 +171,8 @@ public final class LogTrimmer {
             .saveManifest(
                 log.state().content().remote().stream()
                     .filter(s -> s.nextOffset() > start)
-                    .toList());
+                    .toList(),
+                true);
       }
     }
     log.advanceStart(start);

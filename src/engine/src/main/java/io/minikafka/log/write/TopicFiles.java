@@ -73,7 +73,7 @@ public final class TopicFiles implements Closeable {
   public void finish(Collection<CheckpointEntry> saved) throws IOException {
     finishFile();
     for (Path directory : directories) {
-      context.forceDirectory(directory, "the restore of topic " + topic);
+      context.orderNames(directory, "the restore of topic " + topic);
     }
     for (CheckpointEntry old : saved) {
       var id = new PartitionId(topic, old.id().partition());
@@ -100,13 +100,17 @@ public final class TopicFiles implements Closeable {
   private Path directory(int partition) throws IOException {
     Path directory = LogFiles.partition(context.data(), new PartitionId(topic, partition));
     if (directories.add(directory)) {
-      Disk.createDirectoriesIn(disk, context.data(), directory);
+      if (disk.omitsOrderingFsyncs()) {
+        context.createPartitionDirectory(directory, "the restore of topic " + topic);
+      } else {
+        Disk.createDirectoriesIn(disk, context.data(), directory);
+      }
     }
     return directory;
   }
 
   private void finishFile() throws IOException {
-    if (output != null) {
+    if (output != null && !disk.omitsOrderingFsyncs()) {
       output.force();
     }
     close();

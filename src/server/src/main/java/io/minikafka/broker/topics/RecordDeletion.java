@@ -4,11 +4,14 @@ import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.time.BatchQueue;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,18 +19,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Moves the log starts of partitions of one topic up: everything is checked first, then done one
- * partition after the other, on the worker.
+ * Moves the log starts of partitions of one topic up: everything is checked first, then done on the
+ * worker. The deletions that wait together share one checkpoint.
  */
 final class RecordDeletion {
-  private final Executor worker;
+  private final BatchQueue<Deletion, Result<List<LogStart>>> deletions;
 
   RecordDeletion(Executor worker) {
-    this.worker = worker;
+    this.deletions = new BatchQueue<>(worker, RecordDeletion::trimAll);
   }
 
   /** One partition, with the offset that was asked for resolved to a real one. */
   private record Step(Partition partition, long offset) {}
+
+  private record Deletion(Topic topic, List<Step> steps) {}
 
   CompletableFuture<Result<List<LogStart>>> delete(
       Topic topic,
@@ -57,7 +62,7 @@ final class RecordDeletion {
                 steps.stream().anyMatch(step -> step.offset > start(step.partition))
                     ? beforeDeletion.get()
                     : CompletableFuture.completedFuture(null))
-        .thenApplyAsync(forced -> trim(topic, steps), worker);
+        .thenCompose(_ -> deletions.submit(new Deletion(topic, steps)));
   }
 
   private static Optional<Refusal> check(Topic topic, List<LogStart> wanted, List<Step> steps) {
@@ -112,24 +117,49 @@ final class RecordDeletion {
     return Optional.empty();
   }
 
-  private static Result<List<LogStart>> trim(Topic topic, List<Step> steps) {
-    List<LogStart> done = new ArrayList<>();
+  private static List<Result<List<LogStart>>> trimAll(List<Deletion> batch) {
+    Map<Step, IOException> failures = new HashMap<>();
+    List<Step> steps = batch.stream().flatMap(deletion -> deletion.steps.stream()).toList();
     for (Step step : steps) {
       try {
         long durable = step.partition.snapshot().durable();
         if (step.offset > durable) {
           throw new IOException("only offsets below %d are durable".formatted(durable));
         }
-        step.partition.trimTo(step.offset);
-        done.add(start(step, start(step.partition)));
+        step.partition.prepareTrim(step.offset);
       } catch (IOException e) {
+        failures.put(step, e);
+      }
+    }
+    // A prepared start takes effect with any checkpoint, so a failure does not stop the others.
+    for (Step step : steps) {
+      try {
+        if (!failures.containsKey(step)) {
+          step.partition.trimTo(step.offset);
+        }
+      } catch (IOException e) {
+        failures.put(step, e);
+      }
+    }
+    return batch.stream().map(deletion -> result(deletion, failures)).toList();
+  }
+
+  private static Result<List<LogStart>> result(Deletion deletion, Map<Step, IOException> failures) {
+    List<LogStart> done =
+        deletion.steps.stream()
+            .filter(step -> !failures.containsKey(step))
+            .map(step -> start(step, start(step.partition)))
+            .toList();
+    for (Step step : deletion.steps) {
+      IOException failure = failures.get(step);
+      if (failure != null) {
         return Result.refused(
             BrokerError.STORAGE_FAILED,
             "deleting records of partition %d of topic '%s' failed (%s); completed: %s"
-                .formatted(number(step), topic.name(), e.getMessage(), done));
+                .formatted(number(step), deletion.topic.name(), failure.getMessage(), done));
       }
     }
-    return Result.done(List.copyOf(done));
+    return Result.done(done);
   }
 
   private static LogStart start(Step step, long offset) {

@@ -61,7 +61,7 @@ public final class RemoteUpload implements AutoCloseable {
       List<SealedSegment> originals, RemoteSegment uploaded, List<DamageRange> corrupt)
       throws IOException {
     SealedSegment fresh = log.segments().remote(uploaded);
-    log.segments().saveManifest(log.state().content().replacing(originals, fresh).remote());
+    log.segments().saveManifest(log.state().content().replacing(originals, fresh).remote(), false);
     log.replaceSegments(
         originals,
         fresh,

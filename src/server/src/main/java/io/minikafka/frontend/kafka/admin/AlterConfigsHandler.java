@@ -108,7 +108,6 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
       KafkaCall call,
       BiFunction<Resource, ApiError, R> result) {
     return RequestItems.eachOnce(
-        RequestItems.deletionsAtOnce(broker),
         resources,
         resource -> List.of(resource.type, resource.name),
         resource ->

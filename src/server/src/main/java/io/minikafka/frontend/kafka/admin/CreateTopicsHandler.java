@@ -14,11 +14,11 @@ import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicSettings;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
@@ -48,7 +48,7 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
           response(request.topics().stream().map(topic -> result(topic, error, call)).toList()));
       return;
     }
-    Map<TopicSettings, List<CreatableTopicConfigs>> shared = new HashMap<>();
+    Map<TopicSettings, List<CreatableTopicConfigs>> shared = new ConcurrentHashMap<>();
     call.respond(
         RequestItems.eachOnce(
                 request.topics(),

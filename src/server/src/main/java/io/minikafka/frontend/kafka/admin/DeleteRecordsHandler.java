@@ -27,10 +27,7 @@ record DeleteRecordsHandler(KafkaBroker broker) implements KafkaHandler<DeleteRe
   @Override
   public void handle(DeleteRecordsRequestData request, KafkaCall call) {
     call.respond(
-        RequestItems.inOrder(
-                RequestItems.deletionsAtOnce(broker),
-                request.topics(),
-                topic -> delete(topic, call))
+        RequestItems.inOrder(request.topics(), topic -> delete(topic, call))
             .thenApply(
                 results -> {
                   var response = new DeleteRecordsResponseData();
@@ -42,9 +39,7 @@ record DeleteRecordsHandler(KafkaBroker broker) implements KafkaHandler<DeleteRe
   private CompletableFuture<DeleteRecordsTopicResult> delete(
       DeleteRecordsTopic topic, KafkaCall call) {
     return RequestItems.inOrder(
-            RequestItems.deletionsAtOnce(broker),
-            topic.partitions(),
-            partition -> delete(topic.name(), partition, call))
+            topic.partitions(), partition -> delete(topic.name(), partition, call))
         .thenApply(
             partitions -> {
               var result = new DeleteRecordsTopicResult().setName(topic.name());

@@ -29,7 +29,6 @@ record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTop
     request.topicNames().forEach(name -> topics.add(new DeleteTopicState().setName(name)));
     call.respond(
         RequestItems.eachOnce(
-                RequestItems.deletionsAtOnce(broker),
                 topics,
                 topic -> topic,
                 topic -> delete(topic, call),

@@ -4,6 +4,7 @@ import io.minikafka.frontend.kafka.ApiTable;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
+import io.minikafka.frontend.kafka.admin.RequestItems;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
@@ -107,16 +108,14 @@ public final class ClientQuotasHandler {
         .setValues(values.filter(value -> value.value() > 0).toList());
   }
 
-  /** One entry after the other, so that a large request occupies one worker. */
   private void alter(AlterClientQuotasRequestData request, KafkaCall call) {
-    var response = new AlterClientQuotasResponseData();
-    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-    for (EntryData entry : request.entries()) {
-      done =
-          done.thenCompose(_ -> alter(entry, request.validateOnly(), call))
-              .thenAccept(result -> response.entries().add(altered(entry, result, call)));
-    }
-    call.respond(done.thenApply(_ -> response));
+    call.respond(
+        RequestItems.inOrder(
+                request.entries(),
+                entry ->
+                    alter(entry, request.validateOnly(), call)
+                        .thenApply(result -> altered(entry, result, call)))
+            .thenApply(new AlterClientQuotasResponseData()::setEntries));
   }
 
   private CompletableFuture<? extends Result<?>> alter(

@@ -5,6 +5,7 @@ import io.minikafka.frontend.kafka.ApiTable;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
+import io.minikafka.frontend.kafka.admin.RequestItems;
 import io.minikafka.protocol.Scram;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
@@ -110,21 +111,20 @@ public final class ScramCredentialsHandler {
         .forEach(
             item ->
                 changes.merge(item.name(), () -> upsert(item, call.caller()), (_, _) -> duplicate));
-    var response = new AlterUserScramCredentialsResponseData();
-    // In sequence, so that a large request occupies only one worker.
-    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
-    for (var change : changes.entrySet()) {
-      var result = new AlterUserScramCredentialsResult().setUser(change.getKey());
-      response.results().add(result);
-      done =
-          done.thenCompose(_ -> change.getValue().get())
-              .thenAccept(
-                  error ->
-                      result
-                          .setErrorCode(call.noteError(error.error()))
-                          .setErrorMessage(error.message()));
-    }
-    call.respond(done.thenApply(_ -> response));
+    call.respond(
+        RequestItems.inOrder(
+                changes.entrySet(),
+                change ->
+                    change
+                        .getValue()
+                        .get()
+                        .thenApply(
+                            error ->
+                                new AlterUserScramCredentialsResult()
+                                    .setUser(change.getKey())
+                                    .setErrorCode(call.noteError(error.error()))
+                                    .setErrorMessage(error.message())))
+            .thenApply(new AlterUserScramCredentialsResponseData()::setResults));
   }
 
   private CompletableFuture<ApiError> delete(ScramCredentialDeletion item, Caller caller) {

@@ -10,6 +10,7 @@ import io.minikafka.broker.groups.PartitionLag;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
+import io.minikafka.frontend.kafka.admin.RequestItems;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.util.ArrayList;
@@ -29,17 +30,15 @@ import org.jspecify.annotations.Nullable;
 /** DescribeShareGroupOffsets. As in Kafka, an unknown group has no offsets and is not an error. */
 record ShareOffsetReadHandler(KafkaBroker broker) {
   private static final int UNKNOWN = -1;
+  private static final int GROUPS_AT_ONCE = 32;
 
   void handle(DescribeShareGroupOffsetsRequestData request, KafkaCall call) {
-    // One group at a time, and each only once, so that a small request cannot fill the heap.
+    // A few groups at a time, and each once, so that a small request cannot fill the heap.
     Map<String, DescribeShareGroupOffsetsRequestGroup> groups = new LinkedHashMap<>();
     request.groups().forEach(group -> groups.putIfAbsent(group.groupId(), group));
-    var response = new DescribeShareGroupOffsetsResponseData();
-    CompletableFuture<?> last = CompletableFuture.completedFuture(response);
-    for (var group : groups.values()) {
-      last = last.thenCompose(_ -> describe(group, call)).thenAccept(response.groups()::add);
-    }
-    call.respond(last.thenApply(_ -> response));
+    call.respond(
+        RequestItems.inOrder(GROUPS_AT_ONCE, groups.values(), group -> describe(group, call))
+            .thenApply(new DescribeShareGroupOffsetsResponseData()::setGroups));
   }
 
   private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describe(

@@ -1,0 +1,86 @@
+package io.minikafka.topic;
+
+import io.minikafka.result.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Stores the changes of different topics with one write of the catalog. Used only by the change
+ * that has its turn in the {@link ChangeQueue}.
+ */
+final class CatalogBatch {
+  private final TopicCatalog catalog;
+  private final ChangeQueue queue;
+  private List<Edit> edits = new ArrayList<>();
+
+  private record Edit(
+      UnaryOperator<CatalogContent> change,
+      int newTopics,
+      int newPartitions,
+      CompletableFuture<Optional<Refusal>> stored) {}
+
+  CatalogBatch(TopicCatalog catalog, ChangeQueue queue) {
+    this.catalog = catalog;
+    this.queue = queue;
+  }
+
+  /** Like the other form, for a change that adds nothing and so may use a full disk's reserve. */
+  <T> CompletableFuture<T> store(
+      UnaryOperator<CatalogContent> change,
+      Function<Optional<Refusal>, CompletableFuture<T>> then) {
+    return store(change, 0, 0, then);
+  }
+
+  /**
+   * Ends the caller's turn.
+   *
+   * @param then runs in the turn of the write, with its error if it failed
+   */
+  <T> CompletableFuture<T> store(
+      UnaryOperator<CatalogContent> change,
+      int newTopics,
+      int newPartitions,
+      Function<Optional<Refusal>, CompletableFuture<T>> then) {
+    var edit = new Edit(change, newTopics, newPartitions, new CompletableFuture<>());
+    CompletableFuture<T> result = edit.stored.thenCompose(then);
+    edits.add(edit);
+    queue.defer(this::write);
+    return result;
+  }
+
+  int newTopics() {
+    return edits.stream().mapToInt(Edit::newTopics).sum();
+  }
+
+  int newPartitions() {
+    return edits.stream().mapToInt(Edit::newPartitions).sum();
+  }
+
+  private void write() {
+    List<Edit> batch = edits;
+    edits = new ArrayList<>();
+    write(batch);
+  }
+
+  private void write(List<Edit> batch) {
+    CatalogContent next = catalog.content();
+    for (Edit edit : batch) {
+      next = edit.change.apply(next);
+    }
+    Optional<Refusal> error =
+        batch.stream().anyMatch(edit -> edit.newPartitions > 0)
+            ? catalog.replace(next)
+            : catalog.replaceFromReserve(next);
+    if (error.isPresent() && batch.size() > 1 && catalog.unsure().isEmpty()) {
+      // One edit may be the cause: it needs a newer format, or space that a deletion does not need.
+      write(batch.subList(0, batch.size() / 2));
+      write(batch.subList(batch.size() / 2, batch.size()));
+    } else {
+      batch.forEach(edit -> edit.stored.complete(error));
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.minikafka.topic;
+
+import static io.minikafka.topic.Fixtures.done;
+import static io.minikafka.topic.Fixtures.refused;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.partition.FakeStores;
+import io.minikafka.partition.HandExecutor;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class CatalogBatchTest {
+  private final FakeStores stores = new FakeStores();
+  private final HandExecutor worker = new HandExecutor();
+  private final Topics topics = Fixtures.topics(stores, worker);
+
+  @BeforeEach
+  void start() {
+    var _ = topics.start();
+    worker.runAll();
+    stores.meta.replacements = 0;
+  }
+
+  private CompletableFuture<Result<TopicEntry>> create(String name) {
+    return topics.create(name, 1, List.of(), false);
+  }
+
+  @Test
+  void clientsThatCreateTheSameTopicsShareOneWrite() {
+    var results = Stream.of("a", "a", "b", "b", "c", "c").map(this::create).toList();
+    worker.runAll();
+
+    assertEquals(1, stores.meta.replacements);
+    for (int i = 0; i < results.size(); i += 2) {
+      done(results.get(i));
+      assertEquals(BrokerError.TOPIC_EXISTS, refused(results.get(i + 1)).error());
+    }
+  }
+
+  @Test
+  void theChangesOfOneTopicKeepTheirOrder() {
+    var first = create("a");
+    var deleted = topics.delete("a", false);
+    var second = create("a");
+    worker.runAll();
+
+    assertEquals(done(first), done(deleted));
+    assertEquals(done(second), topics.topic("a").orElseThrow().entry());
+  }
+
+  @Test
+  void aSnapshotSeesExactlyTheEarlierChanges() {
+    var _ = create("a");
+    var snapshot = topics.betweenChanges(names -> List.copyOf(names.values()));
+    var _ = create("b");
+    worker.runAll();
+
+    assertEquals(List.of("a"), done(snapshot));
+  }
+
+  @Test
+  void theLimitCountsTopicsThatAreNotStoredYet() {
+    stores.limit = 2;
+    var results = Stream.of("a", "b", "c").map(this::create).toList();
+    worker.runAll();
+
+    assertEquals(BrokerError.LIMIT_REACHED, refused(results.getLast()).error());
+    assertEquals(2, topics.topics().size());
+  }
+
+  @Test
+  void aWriteWithAnUnknownOutcomeFailsAllItsChanges() {
+    stores.meta.fault = Optional.of(FakeStores.FakeMeta.Fault.AFTER);
+    var results = Stream.of("a", "b").map(this::create).toList();
+    worker.runAll();
+
+    results.forEach(result -> assertEquals(BrokerError.STORAGE_FAILED, refused(result).error()));
+    assertEquals(List.of(), topics.topics());
+    assertEquals(Map.of(), stores.open);
+  }
+}
