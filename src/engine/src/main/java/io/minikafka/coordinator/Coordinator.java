@@ -36,8 +36,8 @@ import java.util.function.LongFunction;
  * often as needed. {@link #stop} once: answers those that wait and moves no partition for it.
  *
  * <p><b>Threads.</b> All methods: any, never block. The rules run on the worker, one burst of
- * events at a time: its records are one append, and the next burst begins when that was answered.
- * Answers come on whichever thread made them durable.
+ * events at a time: its records are one append, and the next burst begins when that is written, so
+ * many bursts share an fsync. Responses come on any thread.
  *
  * <p><b>Bounds.</b> Those of {@link io.minikafka.group.GroupLimits}; requests are refused while the
  * mailbox is full.
@@ -123,6 +123,11 @@ public final class Coordinator {
     return mailbox.depth();
   }
 
+  /** Whether connections should stop pipelining, so that no request has to be refused. */
+  public boolean isCongested() {
+    return mailbox.depth() >= maxQueued / 2;
+  }
+
   /**
    * Asks the rules something.
    *
@@ -150,7 +155,7 @@ public final class Coordinator {
 
   /** Topics were created, changed or deleted. */
   public void topicsChanged() {
-    post(new Mail.TopicsChanged());
+    runner.topicsChanged();
   }
 
   /**
@@ -192,9 +197,10 @@ public final class Coordinator {
         new Mail.Look(
             groups -> {
               try {
-                answer.complete(look.apply(groups));
+                T result = look.apply(groups);
+                return () -> answer.complete(result);
               } catch (RuntimeException e) {
-                answer.completeExceptionally(e);
+                return () -> answer.completeExceptionally(e);
               }
             },
             failed -> answer.completeExceptionally(new RefusedException(failed))));

@@ -8,6 +8,7 @@ import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Groups;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.Replay;
+import io.minikafka.record.Header;
 import io.minikafka.text.Listing;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -78,8 +79,16 @@ final class Loader implements Replay.Sink {
 
   @Override
   public void replay(long offset, Bytes key, Optional<Bytes> value) throws IOException {
+    replay(offset, key, value, List.of());
+  }
+
+  @Override
+  public void replay(long offset, Bytes key, Optional<Bytes> value, List<Header> headers)
+      throws IOException {
     GroupRecord record =
-        GroupRecordCodec.read(GroupProtocols.ALL, key.buffer(), value.map(Bytes::buffer));
+        GroupRecordCodec.withHeaders(
+            GroupRecordCodec.read(GroupProtocols.ALL, key.buffer(), value.map(Bytes::buffer)),
+            headers);
     if (withMembers
         || !(record.key() instanceof MemberKey member)
         || member.type() != MemberKey.NATIVE) {

@@ -5,6 +5,7 @@ import io.minikafka.group.Groups;
 import io.minikafka.partition.Partition;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** What lies in the coordinator's mailbox. */
 sealed interface Mail {
@@ -25,8 +26,22 @@ sealed interface Mail {
   /** A deadline has come. */
   record Due() implements Mail {}
 
-  /** Somebody wants to see the groups. */
-  record Look(Consumer<Groups> look, Consumer<GroupReply.Failed> refused) implements Mail {}
+  /** An append has become durable, or its fsync has failed. */
+  record Flushed() implements Mail {}
+
+  /**
+   * A query of the groups.
+   *
+   * @param look reads them, and returns what delivers the result once that state is durable
+   */
+  record Look(Function<Groups, Runnable> look, Consumer<GroupReply.Failed> refused)
+      implements Mail {
+    /** The same query with its result fixed, so that the groups can go on changing. */
+    Look evaluated(Groups groups) {
+      Runnable deliver = look.apply(groups);
+      return new Look(_ -> deliver, refused);
+    }
+  }
 
   /** The log is to be read. */
   record Load() implements Mail {}

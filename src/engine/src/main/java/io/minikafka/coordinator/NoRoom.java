@@ -69,7 +69,9 @@ final class NoRoom {
    * @return whether the event waits until the groups were read
    */
   boolean putsOff(Mail mail) {
-    return isReading && putOff.add(mail);
+    // A deferred commit could be overtaken by the next one of its connection.
+    boolean ordered = mail instanceof Mail.Ask ask && ask.event().effect() == Effect.ATOMIC_WRITE;
+    return isReading && !ordered && putOff.add(mail);
   }
 
   /** The connection is gone: nothing that it asked is carried out any more. */

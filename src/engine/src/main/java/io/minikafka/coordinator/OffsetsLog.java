@@ -10,6 +10,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.record.Header;
 import io.minikafka.result.BrokerError;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
@@ -17,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records are gathered and then appended as one batch, which a crash leaves whole or not at all.
  * Where that is large, what can stand alone follows in batches of its own: no batch may be larger
- * than the log takes. The next gathering begins when all of it was answered. One thread at a time;
+ * than the log takes. The next gathering begins when all of it is written. One thread at a time;
  * the answer of an append comes on whichever thread made it durable.
  */
 final class OffsetsLog {
@@ -62,7 +64,8 @@ final class OffsetsLog {
    * @param standsAlone whether it may be there without the others, or they without it
    * @throws IllegalArgumentException if it is larger than any record can be
    */
-  void gather(ByteBuffer key, @Nullable ByteBuffer value, boolean standsAlone) {
+  void gather(
+      ByteBuffer key, @Nullable ByteBuffer value, List<Header> headers, boolean standsAlone) {
     BatchBuilder to = batch;
     if (standsAlone && isLarge(batch)) {
       if (behind.isEmpty() || isLarge(behind.getLast())) {
@@ -70,7 +73,7 @@ final class OffsetsLog {
       }
       to = behind.getLast();
     }
-    to.append(clock.millis(), array(key), value == null ? null : array(value), List.of());
+    to.append(clock.millis(), array(key), value == null ? null : array(value), headers);
   }
 
   private static boolean isLarge(BatchBuilder builder) {
@@ -95,21 +98,26 @@ final class OffsetsLog {
   /**
    * Appends what was gathered, at least one record, and begins to gather anew.
    *
-   * @param done gets nothing once it is on stable storage, or why it is not; then the next append
-   *     may follow
+   * @param done gets nothing once it is on stable storage, or why it is not
+   * @return completes when the next gathering may begin; a refusal has been reported by then
    */
-  void append(Consumer<Optional<Failed>> done) {
-    append(
-        batch,
-        result -> {
-          // The buffer is ours again.
-          if (batch.entriesBytes() > KEPT_BUFFER_BYTES) {
-            batch = new BatchBuilder(BUFFER_BYTES);
-          } else {
-            batch.clear();
-          }
-          appendNext(result, done);
-        });
+  CompletableFuture<Void> append(Consumer<Optional<Failed>> done) {
+    var written = new CompletableFuture<Void>();
+    if (behind.isEmpty()) {
+      append(batch, result -> done.accept(failure(result)));
+      partition.afterWrites(() -> written.complete(null));
+    } else {
+      append(batch, result -> appendNext(result, done.andThen(_ -> written.complete(null))));
+    }
+    return written.thenRun(this::resetBuffer);
+  }
+
+  private void resetBuffer() {
+    if (batch.entriesBytes() > KEPT_BUFFER_BYTES) {
+      batch = new BatchBuilder(BUFFER_BYTES);
+    } else {
+      batch.clear();
+    }
   }
 
   private void appendNext(AppendResult result, Consumer<Optional<Failed>> done) {

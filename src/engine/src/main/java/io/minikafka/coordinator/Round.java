@@ -7,15 +7,32 @@ import io.minikafka.transaction.PartitionTask;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What one burst brought about and is let out at its end. */
+/** The responses and events of one burst, which are released after its fsync. */
 final class Round {
   final List<Answer> answers = new ArrayList<>();
   final List<GroupNews> news = new ArrayList<>();
   final List<PartitionTask> tasks = new ArrayList<>();
   final List<Mail.Look> looks = new ArrayList<>();
+
+  /** Responses that do not wait for the fsync; see {@link EarlyResponses}. */
+  final List<Answer> early = new ArrayList<>();
+
+  /** The groups whose early responses this round delays. */
+  final Set<String> changedGroups = new HashSet<>();
+
+  /** Completes when the records are durable, or with the reason why they are not. Any thread. */
+  final CompletableFuture<Optional<GroupReply.Failed>> flushed = new CompletableFuture<>();
+
+  /** The size of the records. */
+  int bytes;
+
+  /** Set if a stop has ended the burst. */
+  Mail.@Nullable Stop stop;
 
   /** Tickets of what was asked in this burst. */
   final Set<Long> asked = new HashSet<>();
@@ -42,4 +59,18 @@ final class Round {
 
   /** Set if the log was read in this burst, which is then its last event. */
   Status.@Nullable Loaded loaded;
+
+  boolean hasFailed() {
+    return flushed.getNow(Optional.empty()).isPresent();
+  }
+
+  /** Whether nothing in it has to wait for an fsync. */
+  boolean isEmpty() {
+    return bytes == 0
+        && loaded == null
+        && answers.isEmpty()
+        && news.isEmpty()
+        && tasks.isEmpty()
+        && looks.isEmpty();
+  }
 }

@@ -22,27 +22,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles what lies in the mailbox. A burst of events becomes one append; its answers, its news and
- * whoever wants to look wait for that append, and so does the next burst. So nothing is decided on
- * state that could still be lost, and what is answered is never lost.
+ * Handles what lies in the mailbox. A burst of events becomes one append, and the next burst begins
+ * when that is written. Responses, news, tasks and query results are released in order, once all
+ * earlier records are durable. So no client sees state that a crash could lose, except as {@link
+ * EarlyResponses} allows.
  *
  * <p>When an append fails, or the rules throw, the state is thrown away, all that wait are failed,
  * and the log is read anew.
  *
- * <p>One burst at a time, on the worker; the end of a burst on whichever thread made it durable.
+ * <p>One burst at a time, on the worker; the end of a burst on any thread.
  */
 final class Runner implements Mailbox.Handler<Mail> {
-  /** No more events are taken into a burst whose records have so many bytes. */
-  static final int BURST_BYTES = 512 << 10;
-
-  /** A burst also ends when its responses hold this many offsets. */
-  private static final int BURST_OFFSETS = 8192;
 
   /** Before the log is read once more. */
   static final long RETRY_MS = 2_000;
@@ -66,6 +64,8 @@ final class Runner implements Mailbox.Handler<Mail> {
   private final Alarm sweep;
   private final Tickets waiting = new Tickets();
   private final NoRoom noRoom = new NoRoom();
+  private final PendingRounds pending = new PendingRounds();
+  private final EarlyResponses early;
 
   /** Connections that are not read from. */
   private final Set<Long> held = new HashSet<>();
@@ -80,6 +80,7 @@ final class Runner implements Mailbox.Handler<Mail> {
   private volatile Status status = new Status.Loading();
 
   private volatile boolean hasServed;
+  private final AtomicBoolean topicsChangeQueued = new AtomicBoolean();
   private final RemovedMembers removedMembers = new RemovedMembers();
 
   /** A stop is on its way, and what closes under the log is no failure. Any thread. */
@@ -106,6 +107,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     this.around = around;
     this.outbox = outbox;
     this.toMs = toMs;
+    this.early = new EarlyResponses(around::logStart);
     this.partitions = new TransactionPartitions(around.topics());
     this.news = new NewsDesk(around.observer());
     this.deadline = new Alarm(around.timers(), () -> outbox.post(new Mail.Due()));
@@ -117,6 +119,13 @@ final class Runner implements Mailbox.Handler<Mail> {
     return status;
   }
 
+  /** Any thread. A mail that still waits will see this change too. */
+  void topicsChanged() {
+    if (!topicsChangeQueued.getAndSet(true)) {
+      outbox.post(new Mail.TopicsChanged());
+    }
+  }
+
   /** Before the stop is posted, and before anybody closes the log. */
   void stopping() {
     stopping = true;
@@ -126,30 +135,49 @@ final class Runner implements Mailbox.Handler<Mail> {
   public void handle(Mailbox.Burst<Mail> burst, Runnable ended) {
     Round round = new Round();
     try {
+      releaseFlushed();
       for (var next = burst.next(); next != null; next = isFull(round) ? null : burst.next()) {
         take(next.event(), next.atNanos(), round);
       }
     } catch (RuntimeException | Error bug) {
-      if (status instanceof Status.Serving) {
-        LOG.log(Level.ERROR, "Group coordinator failed; reloading __consumer_offsets", bug);
-        failAndReload(BUG);
-      } else {
-        LOG.log(Level.ERROR, "Group coordinator failed to load __consumer_offsets", bug);
-        // An immediate retry would fail in the same way.
-        fail(BUG);
-        unavailable(String.valueOf(bug));
-      }
-      round.looks.forEach(look -> look.refused().accept(refusal));
-      ended.run();
+      discard(round, () -> onBug(bug), ended);
       return;
     }
-    finish(round, ended);
+    Mail.Stop stop = round.stop;
+    if (stop == null) {
+      finish(round, ended);
+    } else {
+      discard(round, () -> stop(stop), ended);
+    }
+  }
+
+  /** Lets the earlier rounds complete first, because a reload reads only what is durable. */
+  private void discard(Round round, Runnable dropState, Runnable ended) {
+    afterPending(
+        () -> {
+          dropState.run();
+          refuseLooks(round);
+        },
+        ended);
+  }
+
+  private void onBug(Throwable bug) {
+    if (status instanceof Status.Serving) {
+      LOG.log(Level.ERROR, "Group coordinator failed; reloading __consumer_offsets", bug);
+      failAndReload(BUG);
+    } else {
+      LOG.log(Level.ERROR, "Group coordinator failed to load __consumer_offsets", bug);
+      // An immediate retry would fail in the same way.
+      fail(BUG);
+      unavailable(String.valueOf(bug));
+    }
   }
 
   private boolean isFull(Round round) {
     return round.loaded != null
-        || round.fetchedOffsets >= BURST_OFFSETS
-        || (log != null && log.gatheredBytes() >= BURST_BYTES);
+        || round.stop != null
+        || round.fetchedOffsets >= PendingRounds.MAX_OFFSETS
+        || (log != null && log.gatheredBytes() >= PendingRounds.MAX_BYTES);
   }
 
   private boolean isServing() {
@@ -169,8 +197,10 @@ final class Runner implements Mailbox.Handler<Mail> {
           step(event, atNanos, round);
         }
       }
-      case Mail.TopicsChanged changed ->
-          take(new Mail.Tell(new GroupEvent.TopicsChanged(around.topics().view())), atNanos, round);
+      case Mail.TopicsChanged _ -> {
+        topicsChangeQueued.set(false);
+        take(new Mail.Tell(new GroupEvent.TopicsChanged(around.topics().view())), atNanos, round);
+      }
       case Mail.Due due -> {
         if (isServing()) {
           deadline.rang();
@@ -198,10 +228,8 @@ final class Runner implements Mailbox.Handler<Mail> {
       case Mail.Load load -> open();
       case Mail.Opened(Partition offsetsLog) -> load(offsetsLog, round);
       case Mail.NotOpened(Throwable cause) -> unavailable(String.valueOf(cause.getMessage()));
-      case Mail.Stop stop -> {
-        stop();
-        stop.done().complete(null);
-      }
+      case Mail.Flushed _ -> {}
+      case Mail.Stop stop -> round.stop = stop;
     }
   }
 
@@ -236,8 +264,24 @@ final class Runner implements Mailbox.Handler<Mail> {
     lastMs = Math.max(lastMs, toMs.applyAsLong(atNanos));
     long expiryMs = around.expiryClock().millis();
     long wallMs = event instanceof GroupEvent.Sweep ? expiryMs : around.wallClock().millis();
+    Optional<String> writtenCommit = early.writtenCommit(event, groups);
     Step step = groups.on(event, lastMs, wallMs, expiryMs);
     keep(step, event.effect() == GroupEvent.Effect.ATOMIC_WRITE, round);
+    boolean isEarlyCommit = early.add(step, writtenCommit, round);
+    for (Answer answer : step.answers()) {
+      boolean isEarly =
+          waiting
+              .request(answer.ticket())
+              .filter(
+                  request ->
+                      (isEarlyCommit && request.equals(event))
+                          || early.isIndependentHeartbeat(request))
+              .isPresent();
+      (isEarly ? round.early : round.answers).add(answer);
+      if (answer.result() instanceof GroupResult.Offsets fetched) {
+        round.fetchedOffsets += fetched.offsets().size();
+      }
+    }
   }
 
   private void keep(Step step, boolean isAllOrNothing, Round round) {
@@ -251,18 +295,13 @@ final class Runner implements Mailbox.Handler<Mail> {
           .gather(
               GroupRecordCodec.key(record),
               GroupRecordCodec.value(record).orElse(null),
+              GroupRecordCodec.headers(record),
               (isOfOffset || record.key() instanceof GroupRecord.TransactionKey)
                   && !isAllOrNothing);
       round.requiredFormat = Math.max(round.requiredFormat, formatVersion(record));
       round.usesDeadLetters |= record.format() == GroupRecord.Format.DEAD_LETTERS;
       if (record instanceof GroupRecord.Commit) {
         round.commits++;
-      }
-    }
-    for (Answer answer : step.answers()) {
-      round.answers.add(answer);
-      if (answer.result() instanceof GroupResult.Offsets fetched) {
-        round.fetchedOffsets += fetched.offsets().size();
       }
     }
     round.news.addAll(step.news());
@@ -293,25 +332,67 @@ final class Runner implements Mailbox.Handler<Mail> {
       setDeadline(round.nextDeadlineMs);
     }
     if (log == null || log.gatheredRecords() == 0) {
-      try {
-        letOut(round);
-      } finally {
-        ended.run();
-      }
-      return;
+      round.flushed.complete(Optional.empty());
+      written(round, ended);
+    } else {
+      round.bytes = log.gatheredBytes();
+      var _ = append(round, round.flushed::complete).thenRun(() -> written(round, ended));
     }
-    append(
-        round,
-        failure -> {
-          try {
-            failure.ifPresentOrElse(failed -> notDurable(failed, round), () -> letOut(round));
-          } finally {
-            ended.run();
-          }
-        });
   }
 
-  private void append(Round round, Consumer<Optional<Failed>> done) {
+  private void written(Round round, Runnable ended) {
+    if (!round.hasFailed()) {
+      round.early.forEach(waiting::answer);
+    }
+    boolean isDurable = pending.isEmpty() && round.flushed.isDone();
+    if (!round.isEmpty()) {
+      pending.add(round);
+    }
+    // Nothing may be appended after a refused append, or served before the opening is durable.
+    if (isDurable || round.hasFailed() || round.loaded != null || pending.isFull()) {
+      afterPending(() -> {}, ended);
+      return;
+    }
+    try {
+      if (round.bytes > 0) {
+        var _ = round.flushed.thenRun(() -> outbox.post(new Mail.Flushed()));
+      }
+      round.looks.replaceAll(look -> look.evaluated(groups));
+    } finally {
+      ended.run();
+    }
+  }
+
+  /** Ends the burst only when every round has been released. */
+  private void afterPending(Runnable then, Runnable ended) {
+    var _ =
+        pending
+            .allFlushed()
+            .thenRun(
+                () -> {
+                  try {
+                    releaseFlushed();
+                    then.run();
+                  } catch (RuntimeException | Error bug) {
+                    onBug(bug);
+                  } finally {
+                    ended.run();
+                  }
+                });
+  }
+
+  private void releaseFlushed() {
+    for (Round round = pending.pollFlushed(); round != null; round = pending.pollFlushed()) {
+      Optional<Failed> failure = round.flushed.resultNow();
+      if (failure.isPresent()) {
+        notDurable(failure.get(), round);
+      } else {
+        letOut(round);
+      }
+    }
+  }
+
+  private CompletableFuture<Void> append(Round round, Consumer<Optional<Failed>> done) {
     if (round.requiredFormat > FormatVersion.INITIAL) {
       try {
         if (round.usesDeadLetters) {
@@ -322,13 +403,14 @@ final class Runner implements Mailbox.Handler<Mail> {
         // Handled like a full disk, its usual cause: nothing was appended, and writes back off.
         String message = "cannot upgrade the data format: " + e.getMessage();
         done.accept(Optional.of(new Failed(BrokerError.DISK_FULL, message)));
-        return;
+        return CompletableFuture.completedFuture(null);
       }
     }
-    openLog().append(done);
+    return openLog().append(done);
   }
 
   private void letOut(Round round) {
+    early.flushed(round);
     for (var task : round.tasks) {
       partitions.start(task, result -> outbox.post(new Mail.Tell(result)));
     }
@@ -341,7 +423,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     round.answers.forEach(waiting::answer);
     round.news.forEach(news::publish);
     round.news.forEach(outbox::publish);
-    round.looks.forEach(look -> look.look().accept(groups));
+    round.looks.forEach(look -> look.look().apply(groups).run());
   }
 
   private void notDurable(Failed failed, Round round) {
@@ -363,6 +445,10 @@ final class Runner implements Mailbox.Handler<Mail> {
     } else {
       failAndReload(reply);
     }
+    refuseLooks(round);
+  }
+
+  private void refuseLooks(Round round) {
     round.looks.forEach(look -> look.refused().accept(refusal));
   }
 
@@ -385,10 +471,11 @@ final class Runner implements Mailbox.Handler<Mail> {
   private void readOnly(Failed failed, Round round) {
     openLog().drop();
     log = null;
+    early.clear();
     noRoom.readOnly();
     setDeadline(Long.MAX_VALUE);
     round.answers.forEach(waiting::answer);
-    round.looks.forEach(look -> look.look().accept(groups));
+    round.looks.forEach(look -> look.look().apply(groups).run());
     unavailable(failed.message(), failed);
   }
 
@@ -409,6 +496,8 @@ final class Runner implements Mailbox.Handler<Mail> {
     status = new Status.Loading();
     setDeadline(Long.MAX_VALUE);
     waiting.failAll(failed);
+    pending.removeAll(this::refuseLooks);
+    early.clear();
   }
 
   // Reading the log.
@@ -531,10 +620,11 @@ final class Runner implements Mailbox.Handler<Mail> {
     sweep.set(now + settings.sweepIntervalMs(), now);
   }
 
-  private void stop() {
+  private void stop(Mail.Stop request) {
     fail(STOPPED);
     sweep.set(Long.MAX_VALUE, 0);
     status = new Status.Stopped();
     attempted();
+    request.done().complete(null);
   }
 }

@@ -1,12 +1,14 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.group.Answer;
+import io.minikafka.group.GroupEvent;
 import java.lang.System.Logger.Level;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -38,6 +40,11 @@ final class Tickets {
             .toList();
     taken.forEach(ask -> remove(ask.ticket()));
     return taken;
+  }
+
+  /** The request, if it still waits. */
+  Optional<GroupEvent> request(long ticket) {
+    return Optional.ofNullable(waiting.get(ticket)).map(Mail.Ask::event);
   }
 
   /** Gives an answer to the one who waits for it, if somebody still does. */

@@ -21,6 +21,7 @@ import io.minikafka.group.GroupRecord.MemberKey;
 import io.minikafka.group.GroupRecord.OpeningKey;
 import io.minikafka.group.GroupRecord.ResetKey;
 import io.minikafka.group.config.GroupConfigCodec;
+import io.minikafka.record.Header;
 import io.minikafka.transaction.TransactionCodec;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -52,7 +53,7 @@ import java.util.Optional;
  *              optional deliveries of previous
  *   6 consumer ConsumerMemberCodec
  *   8 share    ShareMemberRecord
- *  20 config   list(str name, str value)
+ *  20 config   list(str name, str value); more in headers, see GroupConfigCodec
  *  21 redriven u64 offset, optional deliveries
  * deliveries   DeliveriesCodec
  * </pre>
@@ -203,6 +204,19 @@ public final class GroupRecordCodec {
       }
       case GroupRecord.Tombstone tombstone -> Optional.empty();
     };
+  }
+
+  public static List<Header> headers(GroupRecord record) {
+    return record instanceof GroupRecord.Config config
+        ? GroupConfigCodec.headers(config.values())
+        : List.of();
+  }
+
+  /** Completes a record that {@link #read} has returned. */
+  public static GroupRecord withHeaders(GroupRecord record, List<Header> headers) {
+    return record instanceof GroupRecord.Config(var key, var values)
+        ? new GroupRecord.Config(key, GroupConfigCodec.withHeaders(values, headers))
+        : record;
   }
 
   /**

@@ -7,6 +7,7 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.partition.admin.LogCheck;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
+import io.minikafka.record.Header;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
 import java.io.IOException;
@@ -47,6 +48,12 @@ public final class Replay {
      * @throws MalformedException if this build does not know what it says
      */
     void replay(long offset, Bytes key, Optional<Bytes> value) throws IOException;
+
+    /** For a sink that needs the headers too. */
+    default void replay(long offset, Bytes key, Optional<Bytes> value, List<Header> headers)
+        throws IOException {
+      replay(offset, key, value);
+    }
 
     /** A range of offsets is missing: what the log said there is not known. */
     default void missing(Damage damage) {}
@@ -209,7 +216,7 @@ public final class Replay {
       throw new IOException(name + " holds a record without a key at offset " + record.offset());
     }
     try {
-      sink.replay(record.offset(), key.get(), record.value());
+      sink.replay(record.offset(), key.get(), record.value(), record.headers());
     } catch (MalformedException e) {
       throw new IOException(
           (name

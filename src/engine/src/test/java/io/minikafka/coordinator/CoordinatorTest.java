@@ -73,18 +73,21 @@ class CoordinatorTest {
   }
 
   @Test
-  void eventsThatWaitTogetherAreOneAppend() {
+  void commitsThatArriveOneByOneShareAnFsync() {
     Rig rig = Rig.serving();
     rig.store.forceOnFlush = false;
-    rig.commit("g", 0, 1);
-    rig.commit("g", 0, 2);
-    rig.commit("g", 1, 3);
-    rig.commit("h", 1, 4);
-    int before = rig.store.batches.size();
-    rig.store.forceOnFlush = true;
+    List<Reply> commits =
+        List.of(
+            rig.commit("g", 0, 1),
+            rig.commit("g", 0, 2),
+            rig.commit("g", 1, 3),
+            rig.commit("h", 1, 4));
+    assertTrue(commits.stream().noneMatch(Reply::isThere));
+
     rig.store.force();
     rig.worker.runAll();
-    assertEquals(before + 1, rig.store.batches.size());
+
+    assertTrue(commits.stream().allMatch(Reply::isThere));
     assertEquals(2, rig.committed("g", 0));
     assertEquals(4, rig.committed("h", 1));
   }
@@ -316,7 +319,8 @@ class CoordinatorTest {
   void aRecordOfANewerBuildStopsGroupsAndNothingElse() {
     Rig rig = Rig.serving();
     TestLog log = new TestLog(rig.store);
-    log.log.gather(java.nio.ByteBuffer.wrap(new byte[] {1, 9}), TestLog.text("?"), false);
+    log.log.gather(
+        java.nio.ByteBuffer.wrap(new byte[] {1, 9}), TestLog.text("?"), List.of(), false);
     log.log.append(outcome -> {});
     Rig next = new Rig(rig.store, rig.topics.again(rig.store));
     next.start();

@@ -130,7 +130,10 @@ class FullDiskTest {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
     rig.store.forceOnFlush = false;
-    rig.commit("g", 1, 1);
+    // Makes the next two requests wait, and then form one burst.
+    for (int i = 0; i < PendingRounds.MAX_ROUNDS; i++) {
+      rig.commit("g", 1, 1);
+    }
     Reply refused = rig.commit("g", 0, 6);
     Reply fetch = rig.fetch("g", 0);
     fill(rig);

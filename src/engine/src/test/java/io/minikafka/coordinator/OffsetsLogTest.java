@@ -26,7 +26,8 @@ class OffsetsLogTest {
   private static void gather(TestLog log, String... keysAndValues) {
     for (String pair : keysAndValues) {
       String[] both = pair.split("=", 2);
-      log.log.gather(TestLog.text(both[0]), both.length == 1 ? null : TestLog.text(both[1]), false);
+      log.log.gather(
+          TestLog.text(both[0]), both.length == 1 ? null : TestLog.text(both[1]), List.of(), false);
     }
   }
 
@@ -78,9 +79,9 @@ class OffsetsLogTest {
     TestLog log = new TestLog();
     ByteBuffer large = ByteBuffer.allocate(1 << 20);
     for (int i = 0; i < 20; i++) {
-      log.log.gather(TestLog.text("k" + i), large.duplicate(), true);
+      log.log.gather(TestLog.text("k" + i), large.duplicate(), List.of(), true);
     }
-    log.log.gather(TestLog.text("last"), large.duplicate(), false);
+    log.log.gather(TestLog.text("last"), large.duplicate(), List.of(), false);
     log.log.append(outcomes::add);
     for (int batches = 1; batches <= 3; batches++) {
       assertEquals(List.of(), outcomes);

@@ -8,6 +8,7 @@ import io.minikafka.FreePorts;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.bucket.Bucket;
+import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
@@ -58,6 +59,14 @@ public final class EmbeddedBroker implements AutoCloseable {
     broker.bench.buckets = Optional.of(clients);
     broker.settings.addAll(List.of("bucket.url", "s3://memory/test"));
     return start(broker, settings);
+  }
+
+  /** As the leader of a cluster that also keeps recovery points in a bucket. */
+  static EmbeddedBroker lead(Path directory, Disk replicated, Supplier<Bucket> clients) {
+    EmbeddedBroker broker = new EmbeddedBroker(directory);
+    broker.bench.replicated = Optional.of(replicated);
+    broker.bench.buckets = Optional.of(clients);
+    return start(broker, "bucket.url", "s3://memory/test", "cluster.peers", "127.0.0.1");
   }
 
   private static EmbeddedBroker start(EmbeddedBroker broker, String... settings) {

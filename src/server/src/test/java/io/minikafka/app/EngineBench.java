@@ -5,6 +5,8 @@ import io.minikafka.Caller;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.bucket.Bucket;
+import io.minikafka.directory.FormatGate;
+import io.minikafka.disk.Disk;
 import io.minikafka.result.Result;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -41,6 +43,9 @@ public final class EngineBench implements AutoCloseable {
   /** Creates the client of each engine. */
   Optional<Supplier<Bucket>> buckets = Optional.empty();
 
+  /** The data directory of a cluster's leader, instead of {@link #disk}. */
+  Optional<Disk> replicated = Optional.empty();
+
   volatile long clockOffsetMs;
 
   /** What the engines said was fatal. */
@@ -59,7 +64,7 @@ public final class EngineBench implements AutoCloseable {
             new Assembly.Around(
                 "test",
                 vertx,
-                disk,
+                replicated.orElse(disk),
                 registry,
                 List.of(),
                 Optional.empty(),
@@ -73,7 +78,9 @@ public final class EngineBench implements AutoCloseable {
 
   Engine started(BrokerSettings settings) {
     Engine engine = engine(settings);
-    if (!engine.start()) {
+    if (!(replicated.isPresent()
+        ? engine.start(() -> replicated, () -> true, FormatGate.OPEN)
+        : engine.start())) {
       throw new AssertionError("not started: " + engine.state());
     }
     return engine;

@@ -1,5 +1,6 @@
 package io.minikafka.group.config;
 
+import static io.minikafka.group.config.GroupConfigKey.COMMIT_DURABILITY;
 import static io.minikafka.group.config.GroupConfigKey.CONSUMER_HEARTBEAT_INTERVAL_MS;
 import static io.minikafka.group.config.GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS;
 import static io.minikafka.group.config.GroupConfigKey.DEAD_LETTER_COPY;
@@ -48,6 +49,10 @@ public record GroupConfig(
 
     /** At the first record that is at most this old. */
     record ByDuration(Duration age) implements OffsetReset {}
+  }
+
+  public boolean acknowledgesWrittenCommits() {
+    return value(COMMIT_DURABILITY).equals("written");
   }
 
   public int consumerSessionMs() {
@@ -138,7 +143,8 @@ public record GroupConfig(
   /** The property that holds the default on a Kafka broker, if it has one. */
   public static Optional<String> brokerName(GroupConfigKey key) {
     return switch (key) {
-      case SHARE_AUTO_OFFSET_RESET,
+      case COMMIT_DURABILITY,
+          SHARE_AUTO_OFFSET_RESET,
           SHARE_ISOLATION_LEVEL,
           SHARE_RENEW_ACKNOWLEDGE_ENABLE,
           SHARE_RETRY_BACKOFF_MS,

@@ -3,15 +3,21 @@ package io.minikafka.group.config;
 import static io.minikafka.codec.Codecs.STR;
 import static io.minikafka.codec.Codecs.list;
 import static io.minikafka.codec.Field.field;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
+import io.minikafka.record.Header;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The encoding of a group's configs in the offsets log. */
+/**
+ * The encoding of a group's configs in the offsets log. Release 0.5.0 rejects an unknown name in
+ * the value but ignores headers, so newer configs are stored as headers of the record.
+ */
 public final class GroupConfigCodec {
   private record Entry(String name, String value) {}
 
@@ -21,7 +27,27 @@ public final class GroupConfigCodec {
   public static final Codec<Map<GroupConfigKey, String>> VALUES =
       Messages.of(GroupConfigCodec::toMap, field("configs", list(ENTRY), GroupConfigCodec::toList));
 
+  private static final GroupConfigKey IN_HEADER = GroupConfigKey.COMMIT_DURABILITY;
+
   private GroupConfigCodec() {}
+
+  public static List<Header> headers(Map<GroupConfigKey, String> values) {
+    String value = values.get(IN_HEADER);
+    return value == null ? List.of() : List.of(Header.of(IN_HEADER.key(), value.getBytes(UTF_8)));
+  }
+
+  /** Ignores names and values that only a later release knows. */
+  public static Map<GroupConfigKey, String> withHeaders(
+      Map<GroupConfigKey, String> values, List<Header> headers) {
+    Map<GroupConfigKey, String> all = new HashMap<>(values);
+    for (Header header : headers) {
+      String value = header.value().map(bytes -> new String(bytes.toArray(), UTF_8)).orElse("");
+      if (header.key().equals(IN_HEADER.key()) && IN_HEADER.valueError(value).isEmpty()) {
+        all.put(IN_HEADER, value);
+      }
+    }
+    return all;
+  }
 
   private static Map<GroupConfigKey, String> toMap(List<Entry> entries) {
     Map<GroupConfigKey, String> values = new EnumMap<>(GroupConfigKey.class);
@@ -37,6 +63,7 @@ public final class GroupConfigCodec {
 
   private static List<Entry> toList(Map<GroupConfigKey, String> values) {
     return values.entrySet().stream()
+        .filter(entry -> entry.getKey() != IN_HEADER)
         .sorted(Map.Entry.comparingByKey())
         .map(entry -> new Entry(entry.getKey().key(), entry.getValue()))
         .toList();

@@ -14,6 +14,11 @@ import java.util.function.Predicate;
  * those of a Kafka broker with default settings, so that they need no settings of their own.
  */
 public enum GroupConfigKey {
+  COMMIT_DURABILITY(
+      "commit.durability",
+      "flushed",
+      new Values(Type.STRING, "flushed or written", List.of("flushed", "written")::contains),
+      "With written, a member's commit that advances its offsets is acknowledged before it is durable, so a crash can repeat records. Transactions and share groups always wait. Kafka does not have this config."),
   CONSUMER_SESSION_TIMEOUT_MS(
       "consumer.session.timeout.ms",
       "45000",

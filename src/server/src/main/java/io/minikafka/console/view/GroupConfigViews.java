@@ -36,7 +36,8 @@ public final class GroupConfigViews {
     String group = request.query("group");
     GroupServiceDescribeResponse described = GroupViews.describe(request);
     GroupKind kind = described.getGroup().getKind();
-    String relevant = kind == GroupKind.GROUP_KIND_SHARE ? "(share|errors)\\..*" : "consumer\\..*";
+    String relevant =
+        kind == GroupKind.GROUP_KIND_SHARE ? "(share|errors)\\..*" : "(commit|consumer)\\..*";
     List<GroupSetting> shown =
         configs(request).stream()
             .filter(config -> config.getOverridden() || config.getKey().matches(relevant))
@@ -63,7 +64,7 @@ public final class GroupConfigViews {
       page.add(
           new Alert(
               Tone.NEUTRAL,
-              "These configs apply only to members with group.protocol=consumer. This group uses the %s protocol, whose members choose their own timeouts."
+              "The consumer.* configs apply only to members with group.protocol=consumer. This group uses the %s protocol, whose members choose their own timeouts."
                   .formatted(Formats.kind(kind))));
     }
     return page.add(table.paged(request.url()));

@@ -19,11 +19,14 @@ public record KafkaApi<Q extends ApiMessage>(
     KafkaHandler<Q> handler) {
   static final short PRODUCE = 0;
   private static final short FETCH = 1;
+  private static final short OFFSET_COMMIT = 8;
   private static final short JOIN_GROUP = 11;
+  private static final short HEARTBEAT = 12;
   private static final short SYNC_GROUP = 14;
   static final short SASL_HANDSHAKE = 17;
   static final short API_VERSIONS = 18;
   static final short SASL_AUTHENTICATE = 36;
+  private static final short CONSUMER_GROUP_HEARTBEAT = 68;
   private static final short SHARE_FETCH = 78;
 
   /** Whether it is served before authentication. */
@@ -34,6 +37,11 @@ public record KafkaApi<Q extends ApiMessage>(
   /** Whether a request can wait for other clients, and so hold its memory for long. */
   boolean mayPark() {
     return key == FETCH || key == JOIN_GROUP || key == SYNC_GROUP || key == SHARE_FETCH;
+  }
+
+  /** Whether its handler passes it straight to the coordinator, which keeps the order. */
+  boolean isCommitOrHeartbeat() {
+    return key == OFFSET_COMMIT || key == HEARTBEAT || key == CONSUMER_GROUP_HEARTBEAT;
   }
 
   boolean supports(short version) {

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes and dispatches the requests of one connection, on its event loop. Produce requests are
- * pipelined; any other starts when those before it have completed. As in Kafka, a request that
- * cannot be decoded closes the connection, because the protocol has no generic error response.
+ * pipelined, and so are consecutive commits and heartbeats. Any other starts when those before it
+ * have completed. As in Kafka, a request that cannot be decoded closes the connection, because the
+ * protocol has no generic error response.
  */
 final class KafkaConnection implements Consumer<Request> {
   /** Limits what a connection retains, and what logs and connection lists show. */
@@ -31,6 +32,9 @@ final class KafkaConnection implements Consumer<Request> {
 
   /** An API key, a version, a correlation id and a null client id. */
   private static final int MIN_REQUEST_BYTES = 2 + 2 + 4 + 2;
+
+  /** Keeps one consumer from taking the heap of all requests while a write is slow. */
+  private static final int MAX_PIPELINED_COMMITS = 512;
 
   private final KafkaProtocol protocol;
   private final CompletableFuture<ApiTable> table;
@@ -44,6 +48,7 @@ final class KafkaConnection implements Consumer<Request> {
   private final Queue<Runnable> produces = new ArrayDeque<>();
 
   private int offloaded;
+  private boolean lastWasCommitOrHeartbeat;
 
   /** See {@link SaslHandler#bareToken}. */
   boolean bareSaslTokens;
@@ -141,9 +146,16 @@ final class KafkaConnection implements Consumer<Request> {
       return;
     }
     Runnable start = () -> call.guard(() -> authorizeAndHandle(api, body, call));
+    // The previous request has started, because nothing is read while one waits for its turn.
+    boolean pipelines = lastWasCommitOrHeartbeat && api.isCommitOrHeartbeat();
+    lastWasCommitOrHeartbeat = api.isCommitOrHeartbeat();
     if (api.key() == KafkaApi.PRODUCE) {
       produces.add(start);
       startProduces();
+    } else if (pipelines
+        && session.parked() < MAX_PIPELINED_COMMITS
+        && !broker().data().coordinator().isCongested()) {
+      start.run();
     } else {
       session.endOfBurst();
       request.startInTurn(start);

@@ -32,7 +32,7 @@ class SettingsTableTest {
   /** One name that starts with {@code errors.} is a topic config, which has another table. */
   private static final Pattern ROW =
       Pattern.compile(
-          "\\| `(minikafka\\.(?:[\\w-]+\\.)?|consumer\\.|errors\\.(?!deadletterqueue\\.group)|share\\.)");
+          "\\| `(minikafka\\.(?:[\\w-]+\\.)?|commit\\.|consumer\\.|errors\\.(?!deadletterqueue\\.group)|share\\.)");
 
   @Test
   void pageListsEverySettingAsDeclared() throws IOException {

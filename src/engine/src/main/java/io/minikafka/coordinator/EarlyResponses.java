@@ -1,0 +1,126 @@
+package io.minikafka.coordinator;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.CommittedOffset;
+import io.minikafka.group.Group;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.GroupRecord;
+import io.minikafka.group.Groups;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.Step;
+import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.group.consumer.ConsumerHeartbeat;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.share.ShareRequest;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides which responses need not wait for the fsync of the offsets log. One thread at a time.
+ *
+ * <ul>
+ *   <li>A heartbeat depends only on the members and configs of its group.
+ *   <li>With {@code commit.durability=written}, a member's commit may be lost if that only repeats
+ *       records. So it must advance an offset that is still in the log: without one, {@code
+ *       auto.offset.reset} could skip records. All unflushed changes of the group must be such
+ *       commits too, or a crash could undo a rewind.
+ * </ul>
+ */
+final class EarlyResponses {
+  private final GroupEvent.LogStarts starts;
+
+  // By group, the newest unflushed round that changes more than offsets, or more than advancing
+  // them.
+  private final Map<String, Round> delaysHeartbeats = new HashMap<>();
+  private final Map<String, Round> delaysCommits = new HashMap<>();
+
+  EarlyResponses(GroupEvent.LogStarts starts) {
+    this.starts = starts;
+  }
+
+  /** The group, if the event is a commit that may be lost. Call before the event is applied. */
+  Optional<String> writtenCommit(GroupEvent event, Groups groups) {
+    return switch (event) {
+      case GroupEvent.Kafka(var _, String group, KafkaCommit commit)
+          when commit.generation() >= 0
+              && groups.config(group).acknowledgesWrittenCommits()
+              && commit.offsets().stream()
+                  .allMatch(
+                      one ->
+                          advances(groups, group, one.partition(), one.offset(), one.metadata())) ->
+          Optional.of(group);
+      case NativeRequest.Commit commit
+          when !commit.member().isEmpty()
+              && groups.config(commit.group()).acknowledgesWrittenCommits()
+              && commit.parts().stream()
+                  .allMatch(
+                      one ->
+                          advances(
+                              groups,
+                              commit.group(),
+                              one.partition(),
+                              one.offset(),
+                              one.metadata())) ->
+          Optional.of(commit.group());
+      default -> Optional.empty();
+    };
+  }
+
+  /** Also true for an unchanged offset, because clients include their idle partitions. */
+  private boolean advances(
+      Groups groups, String group, PartitionId partition, long offset, String metadata) {
+    CommittedOffset old =
+        groups.find(group, Group.class).flatMap(found -> found.offsets.get(partition)).orElse(null);
+    if (old == null) {
+      return false;
+    }
+    return offset == old.offset()
+        ? metadata.equals(old.metadata())
+        : offset > old.offset() && old.offset() >= starts.start(partition).orElse(Long.MAX_VALUE);
+  }
+
+  /** Notes the records of a step, and returns whether it is a commit to acknowledge early. */
+  boolean add(Step step, Optional<String> writtenCommit, Round round) {
+    if (writtenCommit.isPresent()
+        && step.records().stream().allMatch(GroupRecord.Commit.class::isInstance)) {
+      return !delaysCommits.containsKey(writtenCommit.get());
+    }
+    for (GroupRecord record : step.records()) {
+      String group = record.key().group();
+      round.changedGroups.add(group);
+      delaysCommits.put(group, round);
+      if (!(record instanceof GroupRecord.Commit)) {
+        delaysHeartbeats.put(group, round);
+      }
+    }
+    return false;
+  }
+
+  boolean isIndependentHeartbeat(GroupEvent request) {
+    String group =
+        switch (request) {
+          case GroupEvent.Kafka(var _, String name, var body)
+              when body instanceof ClassicRequest.Heartbeat
+                  || body instanceof ConsumerHeartbeat
+                  || body instanceof ShareRequest.Heartbeat ->
+              name;
+          case NativeRequest.Heartbeat beat -> beat.group();
+          case NativeRequest.Heartbeat0 beat -> beat.group();
+          default -> null;
+        };
+    return group != null && !delaysHeartbeats.containsKey(group);
+  }
+
+  void flushed(Round round) {
+    for (String group : round.changedGroups) {
+      delaysHeartbeats.remove(group, round);
+      delaysCommits.remove(group, round);
+    }
+  }
+
+  void clear() {
+    delaysHeartbeats.clear();
+    delaysCommits.clear();
+  }
+}

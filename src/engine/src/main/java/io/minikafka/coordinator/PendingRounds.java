@@ -1,0 +1,65 @@
+package io.minikafka.coordinator;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The rounds that wait for an fsync, in the order of the log. One thread at a time. */
+final class PendingRounds {
+  // These limit the memory that waits for slow storage.
+  static final int MAX_ROUNDS = 2048;
+  static final int MAX_BYTES = 512 << 10;
+  static final int MAX_OFFSETS = 8192;
+  private static final int MAX_LOOKS = 16;
+
+  private final Queue<Round> rounds = new ArrayDeque<>();
+  private long bytes;
+  private int offsets;
+  private int looks;
+
+  void add(Round round) {
+    rounds.add(round);
+    count(round, 1);
+  }
+
+  /** Removes the oldest round if its outcome is known. */
+  @Nullable Round pollFlushed() {
+    return !rounds.isEmpty() && rounds.element().flushed.isDone() ? remove() : null;
+  }
+
+  void removeAll(Consumer<Round> removed) {
+    while (!rounds.isEmpty()) {
+      removed.accept(remove());
+    }
+  }
+
+  boolean isEmpty() {
+    return rounds.isEmpty();
+  }
+
+  boolean isFull() {
+    return rounds.size() >= MAX_ROUNDS
+        || bytes >= MAX_BYTES
+        || offsets >= MAX_OFFSETS
+        || looks >= MAX_LOOKS;
+  }
+
+  CompletableFuture<Void> allFlushed() {
+    return CompletableFuture.allOf(
+        rounds.stream().map(round -> round.flushed).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private Round remove() {
+    Round round = rounds.remove();
+    count(round, -1);
+    return round;
+  }
+
+  private void count(Round round, int sign) {
+    bytes += (long) sign * round.bytes;
+    offsets += sign * (round.fetchedOffsets + round.answers.size());
+    looks += sign * round.looks.size();
+  }
+}
