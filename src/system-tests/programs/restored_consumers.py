@@ -1,4 +1,7 @@
-"""Prints "NAME VALUE" for each record that three consumers of topic t receive, until it is killed."""
+"""Prints "NAME VALUE" for each record that three consumers of topic t receive, until it is killed.
+
+Arguments: the broker's address, and the number of partitions.
+"""
 
 import sys
 
@@ -21,12 +24,12 @@ def consumer(group, reset, commits):
 
 # The first two have the same host and client ID.
 consumers = {
-    "assigned": consumer("unused", "latest", False),
+    "assigned": consumer("assigned", "latest", True),
     "twin": consumer("unused", "latest", False),
     "group": consumer("group", "latest", True),
 }
 for name in ("assigned", "twin"):
-    consumers[name].assign([TopicPartition("t", partition, 0) for partition in (0, 1)])
+    consumers[name].assign([TopicPartition("t", partition, 0) for partition in range(int(sys.argv[2]))])
 consumers["group"].subscribe(["t"])
 
 while True:

@@ -7,6 +7,7 @@ import io.minikafka.directory.LeaderEpochs;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,6 @@ class TopicIdsTest {
     LeaderEpochs epochs = LeaderEpochs.decode(stored);
     UUID restored = TopicIds.forRestoreOf(ID).findFirst().orElseThrow();
     assertEquals(0, epochs.endOf(new PartitionId(ID, 0), 1).orElseThrow().offset());
-    assertEquals(
-        Long.MAX_VALUE, epochs.endOf(new PartitionId(restored, 0), 1).orElseThrow().offset());
+    assertEquals(Optional.empty(), epochs.endOf(new PartitionId(restored, 0), 1));
   }
 }

@@ -131,7 +131,7 @@ final class OffsetLookup {
                 .formatted(state.partition()));
       }
       if (replaced && state.isResolved()) {
-        restart(state);
+        restart(state, info);
       } else if (!state.isResolved()) {
         resolve(state, findings);
       }
@@ -163,9 +163,11 @@ final class OffsetLookup {
   }
 
   /** The position means nothing any more: go where the reset policy says. */
-  private void restart(AssignedPartition state) {
+  private void restart(AssignedPartition state, TopicInfo now) {
     long position = state.position();
-    state.seek(new StartPoint.Unsaid());
+    // A restored topic has a UUID version from 8 on. Going to its end would skip its records.
+    boolean restored = now.id().version() >= 8 && reset == ResetPolicy.LATEST;
+    state.seek(restored ? new StartPoint.Lookup(ListOffsets.START) : new StartPoint.Unsaid());
     if (reset == ResetPolicy.FAIL) {
       throw new ServerException(
           ErrorCode.UNKNOWN_TOPIC,

@@ -18,6 +18,7 @@ import io.minikafka.result.Result;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Runs the rules of consumer groups: takes events one at a time, writes down what they change, and
@@ -114,7 +116,7 @@ public final class Coordinator {
     return runner.hasServed();
   }
 
-  public RemovedMembers removedByRestore() {
+  public RemovedMembers removedMembers() {
     return runner.removedMembers();
   }
 
@@ -166,8 +168,32 @@ public final class Coordinator {
    */
   public CompletableFuture<Void> partitionCut(PartitionId partition, long end) {
     post(new Mail.Tell(new GroupEvent.PartitionTruncated(partition)));
+    // Before the commits are lowered, so that no member raises one again.
+    post(new Mail.Tell(new GroupEvent.OffsetsReused(Set.of(partition))));
     post(new Mail.Tell(new GroupEvent.PartitionOpened(partition, epoch -> end)));
     return look(groups -> groups).handle((done, notServed) -> null);
+  }
+
+  /**
+   * Fences the groups that read these partitions. Completes when that is durable, or has failed.
+   */
+  public CompletableFuture<Void> offsetsReused(Set<PartitionId> partitions) {
+    return expectRemoval(
+            partitions.stream().map(around.topics().view()::nameOf).collect(Collectors.toSet()))
+        .thenCompose(
+            _ -> {
+              post(new Mail.Tell(new GroupEvent.OffsetsReused(partitions)));
+              return look(groups -> groups).handle((_, _) -> null);
+            });
+  }
+
+  /** Adds the subscribers of these topics to {@link #removedMembers}, ahead of their removal. */
+  public CompletableFuture<Void> expectRemoval(Set<String> topics) {
+    return look(groups -> {
+          removedMembers().addSubscribers(groups, topics::contains, nowMs());
+          return groups;
+        })
+        .handle((_, _) -> null);
   }
 
   /** A connection that has asked is gone. */

@@ -19,12 +19,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where restores ended the logs. The offsets after such an end were lost and are used again, so a
- * client needs an epoch to tell which history its position belongs to.
+ * Where the logs began to use offsets again. A client needs an epoch to tell which history its
+ * position belongs to.
  *
  * <p>Each restore starts one epoch for all partitions. It is higher than every leader epoch and log
  * epoch that the lost broker can have used. Kafka clients see it as the leader epoch (KIP-320), and
- * no later batch has a lower log epoch. Immutable.
+ * no later batch has a lower log epoch. The {@link Truncations} of single partitions add epochs in
+ * between. They are stored apart, because release 0.5.0 takes this value as proof of a restore.
+ * Immutable.
  *
  * <pre>
  * list(u32 epoch), list(id topic, u32 partition, list(u64 offset at which each epoch starts))
@@ -64,19 +66,40 @@ public final class LeaderEpochs {
 
   private record Starts(PartitionId id, List<Long> offsets) {}
 
-  /** The offset at which a restore ended an epoch. */
+  /** The offset at which an epoch ended. */
   public record End(int epoch, long offset) {}
 
   private final int current;
   private final List<Integer> epochs;
 
   /** Ascending, one offset for each epoch. A partition that is absent was empty at each restore. */
-  private final Map<PartitionId, long[]> starts = new HashMap<>();
+  private final Map<PartitionId, long[]> starts;
+
+  private final Truncations truncations;
 
   private LeaderEpochs(int current, List<Integer> epochs, Map<PartitionId, long[]> starts) {
+    this(current, epochs, starts, Truncations.NONE);
+  }
+
+  private LeaderEpochs(
+      int current, List<Integer> epochs, Map<PartitionId, long[]> starts, Truncations truncations) {
     this.current = current;
     this.epochs = epochs;
-    this.starts.putAll(starts);
+    this.starts = starts;
+    this.truncations = truncations;
+  }
+
+  LeaderEpochs with(Truncations changed) {
+    return new LeaderEpochs(current, epochs, starts, changed);
+  }
+
+  Truncations truncations() {
+    return truncations;
+  }
+
+  /** Higher than every leader epoch so far. */
+  int next() {
+    return Math.addExact(Math.max(current, truncations.highestEpoch()), 1);
   }
 
   /** Empty if the data was never restored. */
@@ -145,38 +168,72 @@ public final class LeaderEpochs {
         NAME, out.toBuffer(), meta.read(NAME).map(MetaStore.Versioned::version).orElse(0L));
   }
 
-  /** The leader epoch of every partition. */
+  /** The epoch of the latest restore. */
   public int current() {
     return current;
   }
 
-  /** Whether a client that takes this for the current leader epoch has missed a restore. */
-  public boolean fences(int epoch) {
-    return epoch >= 0 && epoch < current;
+  /** The leader epoch of a partition. */
+  public int current(PartitionId id) {
+    List<Truncations.Start> own = truncations.of(id);
+    return own.isEmpty() ? current : Math.max(current, own.getLast().leaderEpoch());
+  }
+
+  /** Whether every partition is still in epoch 0. */
+  public boolean isInitial() {
+    return current == 0 && truncations.partitions().isEmpty();
   }
 
   /** The leader epoch in which an offset was written, or will be. */
   public int epochAt(PartitionId id, long offset) {
-    for (int i = epochs.size() - 1; i >= 0; i--) {
-      if (start(id, i) <= offset) {
-        return epochs.get(i);
+    int epoch = 0;
+    for (int i = epochs.size() - 1; i >= 0 && epoch == 0; i--) {
+      epoch = start(id, i) <= offset ? epochs.get(i) : 0;
+    }
+    for (Truncations.Start start : truncations.of(id)) {
+      if (start.offset() <= offset) {
+        epoch = Math.max(epoch, start.leaderEpoch());
       }
     }
-    return 0;
+    return epoch;
   }
 
   /**
-   * Where the history of a leader epoch or log epoch diverges from this log.
+   * Where the history of a leader epoch diverges from this log.
    *
-   * @return empty if there was no restore since that epoch
+   * @return empty if no offset was reused since that epoch
    */
   public Optional<End> endOf(PartitionId id, int epoch) {
-    for (int i = 0; i < epochs.size(); i++) {
-      if (epochs.get(i) > epoch) {
-        return Optional.of(new End(i == 0 ? 0 : epochs.get(i - 1), start(id, i)));
+    int found = epochs.stream().filter(one -> one <= epoch).reduce(0, Math::max);
+    long end = endByRestore(id, epoch);
+    for (Truncations.Start start : truncations.of(id)) {
+      if (start.leaderEpoch() > epoch) {
+        end = Math.min(end, start.offset());
+      } else {
+        found = Math.max(found, start.leaderEpoch());
       }
     }
-    return Optional.empty();
+    return end == Long.MAX_VALUE ? Optional.empty() : Optional.of(new End(found, end));
+  }
+
+  /** Like {@link #endOf} for a log epoch, with {@code Long.MAX_VALUE} instead of empty. */
+  public long endOfLogEpoch(PartitionId id, int logEpoch) {
+    long end = endByRestore(id, logEpoch);
+    for (Truncations.Start start : truncations.of(id)) {
+      if (start.logEpoch() > logEpoch) {
+        end = Math.min(end, start.offset());
+      }
+    }
+    return end;
+  }
+
+  private long endByRestore(PartitionId id, int epoch) {
+    for (int i = 0; i < epochs.size(); i++) {
+      if (epochs.get(i) > epoch) {
+        return start(id, i);
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   /** The log end offset at the latest restore; 0 if there was none. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -109,6 +110,9 @@ public sealed interface GroupEvent {
   /** Aborts the undecided transactions that write to a partition that is about to be repaired. */
   record PrepareRepair(long ticket, PartitionId partition) implements GroupEvent {}
 
+  /** The partitions have lost records, so their readers must resume at the committed offsets. */
+  record OffsetsReused(Set<PartitionId> partitions) implements GroupEvent {}
+
   /** A repair truncated the partition while the broker was running. */
   record PartitionTruncated(PartitionId partition) implements GroupEvent {}
 
@@ -170,7 +174,7 @@ public sealed interface GroupEvent {
       case DeleteOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;
       case DeleteGroup e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;
       case Tick _, Stalled _, Sweep _, ConnectionEvent _ -> Effect.MAY_WRITE;
-      case TopicsChanged _, PartitionOpened _ -> Effect.MAY_WRITE;
+      case TopicsChanged _, PartitionOpened _, OffsetsReused _ -> Effect.MAY_WRITE;
       case Transactional _, TransactionalCommit _, TaskFinished _ -> Effect.ATOMIC_WRITE;
       case RecoverTransactions _, Restored _, PartitionTruncated _, OpenInPartitions _ ->
           Effect.MAY_WRITE;

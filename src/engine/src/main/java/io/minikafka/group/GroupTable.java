@@ -1,15 +1,18 @@
 package io.minikafka.group;
 
+import io.minikafka.PartitionId;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -52,6 +55,9 @@ public final class GroupTable {
   long numbersMade;
 
   private final Map<Class<?>, Object> protocolStates = new HashMap<>();
+
+  /** See {@link Groups#loweredCommits}. */
+  final Set<PartitionId> loweredCommits = new HashSet<>();
 
   GroupTable(
       List<GroupProtocol> protocols, GroupLimits limits, TransactionLimits transactionLimits) {

@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.PartitionId;
 import io.minikafka.TopicIds;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.CoordinatorError;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -122,6 +124,7 @@ public final class Groups {
       }
       case GroupEvent.PartitionTruncated(var partition) ->
           new TransactionRules(turn).lifecycle().truncated(partition);
+      case GroupEvent.OffsetsReused(var partitions) -> fenceReaders(turn, partitions);
       case GroupEvent.Restored _ -> restored(turn);
       case GroupEvent.RecoverTransactions(var lostWrites) ->
           new TransactionRules(turn).lifecycle().recover(lostWrites);
@@ -140,6 +143,27 @@ public final class Groups {
       group.removeMembers(turn, "the broker was restored from a backup");
     }
     new TransactionRules(turn).lifecycle().fenceAll();
+  }
+
+  private void fenceReaders(Turn turn, Set<PartitionId> partitions) {
+    Map<String, List<PartitionId>> byTopic =
+        partitions.stream().collect(Collectors.groupingBy(table.topics::nameOf));
+    for (Group group : List.copyOf(table.groups.values())) {
+      List<PartitionId> read =
+          group.describeMembers(turn.nowMs).stream()
+              .flatMap(member -> member.topics().stream())
+              .distinct()
+              .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())
+              .toList();
+      if (!read.isEmpty()) {
+        new OffsetRules(turn).fence(turn.begin(group), read, "%s may have lost records");
+      }
+    }
+  }
+
+  /** The partitions in which a commit was beyond the end of the recovered or repaired log. */
+  public Set<PartitionId> loweredCommits() {
+    return Set.copyOf(table.loweredCommits);
   }
 
   private void tick(Turn turn) {

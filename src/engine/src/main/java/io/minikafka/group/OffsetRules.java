@@ -85,6 +85,7 @@ public final class OffsetRules {
         long end = opened.ends().endOf(was.epoch());
         group.offsets.commit(turn, partition, clamp.apply(was).recommitted(turn.wallMs));
         if (end < was.offset()) {
+          turn.table.loweredCommits.add(partition);
           String topic = turn.table.topics.nameOf(partition);
           turn.tell(new GroupNews.Clamped(group.name, topic, partition, was.offset(), end));
         }

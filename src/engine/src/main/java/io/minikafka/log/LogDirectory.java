@@ -4,8 +4,10 @@ import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.directory.Backup;
+import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.FormatGate;
 import io.minikafka.directory.FormatVersion;
+import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.NewerVersionException;
@@ -109,6 +111,7 @@ public final class LogDirectory implements PartitionStores {
   private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
   private final RestoreState restore;
+  private final CrashLosses crashLosses;
   private volatile BooleanSupplier transactionsRecovered;
   private final Flushing flushing;
   private final Optional<ActiveSegmentLimit> activeLimit;
@@ -269,6 +272,13 @@ public final class LogDirectory implements PartitionStores {
               "A restore has paused retention, so all topics keep growing; check their limits, and run 'minikafka broker resume-retention'");
     }
     this.restore = new RestoreState(disk, data, meta, loaded.entries().values());
+    var epochs =
+        new EpochStore(
+            meta,
+            restore.leaderEpochs().orElse(LeaderEpochs.INITIAL),
+            meta.readOrDiscard(EpochStore.NAME),
+            around.timers()::nanoTime);
+    this.crashLosses = new CrashLosses(meta, epochs);
     this.transactionsRecovered = () -> !restore.isRestored();
     this.cleaner = new LogCleaner(around.worker(), around.timers(), around.observer(), settings);
     this.context =
@@ -300,6 +310,7 @@ public final class LogDirectory implements PartitionStores {
                 failure),
             retentionPause,
             new RetentionHolds(around.wallClock(), around.timers()),
+            epochs,
             bucket);
     bucket.ifPresent(access -> context.freeSpace().reclaimFrom(access.store()::releaseSpace));
     this.offloader = bucket.map(_ -> new Offloader(context, meta));
@@ -392,6 +403,9 @@ public final class LogDirectory implements PartitionStores {
               flushing.scheduler(),
               flushing.unflushed(),
               () -> onClosed(open));
+      if (!cleanEnd.holdsFor(id) && !restore.hasNewLeaderEpoch() && !restore.isLossless()) {
+        crashLosses.onRecovered(open, recovered, commits);
+      }
       logs.put(id, log);
       offloader.ifPresent(running -> running.add(open));
       if (context.failure().hasOccurred()) {
@@ -470,6 +484,7 @@ public final class LogDirectory implements PartitionStores {
     }
     checkpointer.forgetTopic(topicId);
     context.producers().forgetTopics(topicId::equals);
+    context.epochs().forgetTopics(topicId::equals);
     Disk.deleteTree(disk, LogFiles.topic(data, topicId));
   }
 
@@ -511,6 +526,14 @@ public final class LogDirectory implements PartitionStores {
         .takeIncremental(openLogs(), meta, baseline, heapBytes);
   }
 
+  public EpochStore epochs() {
+    return context.epochs();
+  }
+
+  public CrashLosses crashLosses() {
+    return crashLosses;
+  }
+
   public RestoreState restoreState() {
     return restore;
   }
@@ -534,6 +557,7 @@ public final class LogDirectory implements PartitionStores {
   public void setAsideUnknown(Set<UUID> known) {
     strangers.lookThrough(known);
     context.producers().forgetTopics(topic -> !known.contains(topic));
+    context.epochs().forgetTopics(topic -> !known.contains(topic));
   }
 
   /** Call once, after the logs are open. Nothing is uploaded while the condition is false. */

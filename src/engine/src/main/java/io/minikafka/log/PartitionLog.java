@@ -142,7 +142,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
 
   @Override
   public boolean hasKafkaBatches() {
-    return kafkaBatches.isSet();
+    return kafkaBatches.isSet() || log.transactions().inUse();
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.minikafka.partition;
 
+import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.record.BatchMarker;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -25,10 +27,13 @@ public record CommittedRead(ReadResult result, Predicate<BatchMarker> aborted) {
       boolean mayBlock)
       throws IOException {
     TransactionIndex index = store.transactions();
+    boolean indexed = index.inUse();
     if (!index.hasAbortedFrom(offset)) {
-      return mayBlock
-          ? Optional.of(new CommittedRead(store.read(offset, maxBytes, atLeastOne, stable)))
-          : store.readHere(offset, maxBytes, atLeastOne, stable).map(CommittedRead::new);
+      Optional<ReadResult> read =
+          mayBlock
+              ? Optional.of(store.read(offset, maxBytes, atLeastOne, stable))
+              : store.readHere(offset, maxBytes, atLeastOne, stable);
+      return read.map(result -> indexed ? new CommittedRead(result) : withoutIndex(result, index));
     }
     if (!mayBlock) {
       return Optional.empty();
@@ -52,6 +57,20 @@ public record CommittedRead(ReadResult result, Predicate<BatchMarker> aborted) {
       // The entries may come from a segment that compaction has replaced since.
       entries.blob().release();
     }
+  }
+
+  /** The index may have lost all of its files, and then the outcome of a transaction is unknown. */
+  private static CommittedRead withoutIndex(ReadResult result, TransactionIndex index) {
+    return new CommittedRead(
+        result,
+        header -> {
+          if (TransactionFlags.of(header) != 0) {
+            index.onMissing();
+            throw new UncheckedIOException(
+                new IOException("the transaction index is being rebuilt"));
+          }
+          return false;
+        });
   }
 
   private static CommittedRead withAborted(

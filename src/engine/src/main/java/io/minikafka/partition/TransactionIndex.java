@@ -12,6 +12,9 @@ public interface TransactionIndex {
   /** Whether the log has held a transactional batch. Appending the first one may block. */
   boolean inUse();
 
+  /** Starts a rebuild: a reader has met a transactional batch, although {@link #inUse} is false. */
+  void onMissing();
+
   /** The start of the oldest transaction without a durable outcome, or {@code Long.MAX_VALUE}. */
   long firstUnstableOffset();
 

@@ -8,6 +8,9 @@ import java.util.function.Predicate;
 /** The index of a log that has never held a transaction. */
 public record NoTransactions() implements TransactionIndex {
   @Override
+  public void onMissing() {}
+
+  @Override
   public boolean inUse() {
     return false;
   }

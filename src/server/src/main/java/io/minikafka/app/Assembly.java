@@ -24,7 +24,6 @@ import io.minikafka.bucket.Bucket;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.Surroundings;
-import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.NewerVersionException;
@@ -303,9 +302,7 @@ final class Assembly {
             core.security,
             resources.observers(),
             new StalePositions(
-                logs.restoreState().leaderEpochs().orElse(LeaderEpochs.INITIAL),
-                logs.restoreState().hasNewLeaderEpoch(),
-                threads.timers()),
+                logs.epochs(), logs.restoreState().hasNewLeaderEpoch(), threads.timers()),
             storage.writeSchedule(settings.cluster().writeIntervalMs()));
     RequestDispatcher dispatcher =
         new RequestDispatcher(data, core.administration, resources.identity(port));

@@ -23,6 +23,7 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Status;
 import io.minikafka.directory.FormatGate;
 import io.minikafka.disk.Disk;
+import io.minikafka.group.Groups;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.RestoreState;
 import io.minikafka.log.backup.DirectorySnapshot;
@@ -42,6 +43,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -189,6 +191,9 @@ final class Engine {
     if (!enter(Phase.RECOVERING) || !recover(assembly, madeTopics)) {
       return false;
     }
+    openedLogs
+        .crashLosses()
+        .startEpoch(storage.lease().isPresent() ? Optional.empty() : BootId.read());
     if (bucket != null) {
       bucket.checkPrefix(openedLogs, resources.threads().timers(), this::deposed);
     }
@@ -313,6 +318,12 @@ final class Engine {
     }
     try {
       madeCoordinator.start().join();
+      opened
+          .crashLosses()
+          .finish(
+              () ->
+                  madeCoordinator.look(Groups::loweredCommits).exceptionally(_ -> Set.of()).join(),
+              lost -> madeCoordinator.offsetsReused(lost).join());
       if (madeCoordinator.hasServed()) {
         clearRestoredFlag(opened);
       }

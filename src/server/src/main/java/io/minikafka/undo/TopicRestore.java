@@ -171,12 +171,13 @@ final class TopicRestore {
                           .toList()));
       var entry = new TopicEntry(request.target(), ready.entry().id(), saved.partitions(), own);
       live = choice.replaced(request, point);
-      Result<List<Topic>> result = publish(staging, entry, origin, ready.groups(), live);
+      var epochs = new RestoredEpochs(engine, point, points);
+      Result<List<Topic>> result = publish(staging, entry, origin, ready, epochs, live);
       if (live.isEmpty()
           && result instanceof Result.Refused<?>(Refusal why)
           && why.error() == BrokerError.STATE_MOVED) {
         // A client has auto-created it just now.
-        result = publish(staging, entry, origin, ready.groups(), choice.replaced(request, point));
+        result = publish(staging, entry, origin, ready, epochs, choice.replaced(request, point));
       }
       orThrow(result);
       return new Outcome(
@@ -244,12 +245,13 @@ final class TopicRestore {
       Staging staging,
       TopicEntry entry,
       TopicOrigin origin,
-      List<RestoreOffsets.Saved> groups,
+      Staging.Ready ready,
+      RestoredEpochs epochs,
       Optional<Topic> live)
       throws IOException {
     List<TopicEntry> entries = new ArrayList<>(List.of(entry));
     List<TopicOrigin> newOrigins = new ArrayList<>(List.of(origin.withId(entry.id())));
-    List<RestoreOffsets.Saved> offsets = new ArrayList<>(groups);
+    List<RestoreOffsets.Saved> offsets = new ArrayList<>(ready.groups());
     live.ifPresent(topic -> topic.pauseAppends().join());
     try {
       if (live.isPresent() && live.get().endOffsets() > 0) {
@@ -262,6 +264,7 @@ final class TopicRestore {
         offsets.addAll(aside.groups());
       }
       feed.requireOpen();
+      epochs.start(entry.name(), ready.partitions(), live);
       Result<List<Topic>> result =
           topics
               .staged()

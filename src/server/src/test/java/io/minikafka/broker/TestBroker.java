@@ -16,6 +16,7 @@ import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.TestCoordinators;
+import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.frontend.nativeprotocol.RequestDispatcher;
@@ -128,7 +129,11 @@ public final class TestBroker implements AutoCloseable {
             clients,
             TestSecurity.disabled(timers),
             observer,
-            new StalePositions(LeaderEpochs.INITIAL, false, timers),
+            new StalePositions(
+                new EpochStore(
+                    stores.meta(), LeaderEpochs.INITIAL, Optional.empty(), timers::nanoTime),
+                false,
+                timers),
             Optional.empty());
     dispatcher =
         new RequestDispatcher(

@@ -34,7 +34,7 @@ record MetadataFiles(LogContext context, LocalMeta meta, DirectorySnapshot.Colle
   private static final String PRODUCER_IDS = "producer-ids";
 
   /** Safe to lose, and they change on an idle broker. */
-  static final Set<String> CACHES = Set.of("scrub", "oauth-keys");
+  static final Set<String> CACHES = Set.of("scrub", "oauth-keys", "boot-id");
 
   private static final System.Logger LOG = System.getLogger(MetadataFiles.class.getName());
 

@@ -40,6 +40,10 @@ final class TransactionCleaning {
     if (TransactionFlags.of(header) != TransactionFlags.DATA) {
       return false;
     }
+    if (!index.inUse()) {
+      index.onMissing();
+      throw new IOException("the transaction index is being rebuilt");
+    }
     if (header.baseOffset() < from || header.baseOffset() >= to) {
       from = header.baseOffset();
       to = from + LOOKUP_OFFSETS;

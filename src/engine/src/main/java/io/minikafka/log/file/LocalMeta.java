@@ -112,6 +112,22 @@ public final class LocalMeta implements MetaStore {
     return Optional.of(value);
   }
 
+  /**
+   * Reads a value that a broker can start without. Deletes a corrupt file, so it can be replaced.
+   */
+  public synchronized Optional<ByteBuffer> readOrDiscard(String name) throws IOException {
+    try {
+      return read(name).map(Versioned::value);
+    } catch (IOException e) {
+      if (!(e.getCause() instanceof MalformedException)) {
+        throw e;
+      }
+      LOG.log(Level.WARNING, "{0}; continuing without it", e.getMessage());
+      disk.delete(file(name));
+      return Optional.empty();
+    }
+  }
+
   /** What the files that this process has read or written should hold, by name. */
   public Map<String, Stamp> stamps() {
     return Map.copyOf(stamps);

@@ -8,6 +8,7 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.partition.OpenTransaction;
 import io.minikafka.partition.TransactionIndex.InDoubt;
 import java.io.IOException;
@@ -117,9 +118,28 @@ public record TransactionFiles(Disk disk, Path directory) {
     return disk.exists(directory.resolve(SNAPSHOT));
   }
 
-  /** Whether the log has had a transaction. Either file proves that, so one may be lost. */
+  /** Whether the log has had a transaction. Each of three files proves that, so two may be lost. */
   public boolean exist() throws IOException {
-    return hasFlag() || hasSnapshot();
+    return hasFlag() || hasSnapshot() || isKafkaFlagMarked();
+  }
+
+  private boolean isKafkaFlagMarked() throws IOException {
+    Path file = LogFiles.kafkaBatches(directory);
+    return disk.isRegularFile(file) && disk.size(file) > 0;
+  }
+
+  /** Writes the third proof. It needs no fsync, because each start repeats this. */
+  public void markKafkaFlag() {
+    try {
+      if (disk.replication().isEmpty() && !isKafkaFlagMarked()) {
+        try (DiskFile file = disk.open(LogFiles.kafkaBatches(directory), Disk.Mode.WRITE)) {
+          file.write(ByteBuffer.wrap(new byte[] {1}), 0);
+        }
+      }
+    } catch (IOException e) {
+      System.getLogger(TransactionFiles.class.getName())
+          .log(System.Logger.Level.DEBUG, "The other two files suffice", e);
+    }
   }
 
   /** Durable with the next {@link #write}. */

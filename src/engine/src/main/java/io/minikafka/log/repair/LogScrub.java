@@ -1,7 +1,9 @@
 package io.minikafka.log.repair;
 
 import io.minikafka.disk.DiskFile;
+import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.segment.Found;
 import io.minikafka.log.segment.LogSegment;
 import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SegmentFile;
@@ -50,6 +52,7 @@ public final class LogScrub implements LogCheck {
   private @Nullable SegmentFile finished;
 
   private Optional<Part> part = Optional.empty();
+  private boolean rebuildsIndex;
   private boolean begun;
   private boolean done;
 
@@ -241,7 +244,13 @@ public final class LogScrub implements LogCheck {
     SegmentScan check = current.check;
     int before = check.position();
     try {
-      check.step();
+      if (check.step() instanceof Found.Batch batch
+          && TransactionFlags.of(batch.marker()) != 0
+          && !log.transactions().inUse()
+          && !rebuildsIndex) {
+        rebuildsIndex = true;
+        log.transactions().onMissing();
+      }
     } catch (IOException e) {
       if (closed) {
         throw e;

@@ -1,5 +1,6 @@
 package io.minikafka.log.repair;
 
+import io.minikafka.directory.EpochStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -59,6 +61,7 @@ final class NewEnd {
       last = plan.rewrites() ? Optional.of(write()) : Optional.empty();
       if (plan.cuts()) {
         announce(last);
+        startLeaderEpoch();
       }
       LogState before = log.state();
       LogState after = publish(last);
@@ -140,6 +143,11 @@ final class NewEnd {
       }
       throw e;
     }
+  }
+
+  private void startLeaderEpoch() {
+    var reuse = new EpochStore.Reuse(plan.end(), plan.end(), log.state().epoch().number() + 1);
+    log.context().epochs().startAfterLoss(Map.of(log.id(), reuse));
   }
 
   private void save(DamageRanges ranges) throws IOException {

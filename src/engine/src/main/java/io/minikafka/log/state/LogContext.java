@@ -2,6 +2,7 @@ package io.minikafka.log.state;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
+import io.minikafka.directory.EpochStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.file.DirectorySettings;
@@ -53,6 +54,7 @@ public record LogContext(
     ProducerRegistry producers,
     RetentionPause retentionPause,
     RetentionHolds holds,
+    EpochStore epochs,
     Optional<BucketAccess> bucket) {
 
   /**

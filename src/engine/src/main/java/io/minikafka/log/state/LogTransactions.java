@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -83,7 +84,7 @@ public final class LogTransactions implements TransactionIndex {
 
   private void recover(boolean useSnapshot) {
     try {
-      if (state == null && !files().exist()) {
+      if (useSnapshot && state == null && !files().exist()) {
         return;
       }
       LogState now = log.state();
@@ -99,6 +100,7 @@ public final class LogTransactions implements TransactionIndex {
         log.context().orderNames(log.directory(), log.id().toString());
         files().retainChunks(List.of());
       }
+      files().markKafkaFlag();
       var recovered = new TransactionTracker(saved.orElse(Snapshot.empty(now.start())));
       replay.run(
           recovered,
@@ -135,6 +137,7 @@ public final class LogTransactions implements TransactionIndex {
                           files().createFlag();
                           files().write(Snapshot.empty(now.durable()));
                         }));
+        files().markKafkaFlag();
         state =
             new TransactionTracker(
                 new Snapshot(now.durable(), now.end(), List.of(), List.of(), List.of()));
@@ -306,23 +309,32 @@ public final class LogTransactions implements TransactionIndex {
   private List<Aborted> read(TransactionTracker owner, Chunk chunk) throws IOException {
     Optional<List<Aborted>> found = files().loadChunk(chunk);
     if (found.isEmpty() && chunk.lastOffset() >= log.state().start() && owner.hasChunk(chunk)) {
-      log.context()
-          .schedule(
-              0,
-              () -> {
-                whileOpen(() -> rebuild(owner));
-                log.listener().onDurable(log.state().durable());
-              });
+      rebuildSoon(owner);
       throw new IOException("the index of aborted transactions is being rebuilt");
     }
     return found.orElse(List.of());
   }
 
-  private void rebuild(TransactionTracker corrupt) {
-    if (corrupt.equals(state) && !log.state().isOffline()) {
+  @Override
+  public void onMissing() {
+    rebuildSoon(null);
+  }
+
+  private void rebuildSoon(@Nullable TransactionTracker corrupt) {
+    log.context()
+        .schedule(
+            0,
+            () -> {
+              whileOpen(() -> rebuild(corrupt));
+              log.listener().onDurable(log.state().durable());
+            });
+  }
+
+  private void rebuild(@Nullable TransactionTracker corrupt) {
+    if (Objects.equals(corrupt, state) && !log.state().isOffline()) {
       LOG.log(
           Level.WARNING,
-          "The transaction index of {0} is corrupt; rebuilding it from the log",
+          "The transaction index of {0} is corrupt or missing; rebuilding it from the log",
           log.id());
       try (var _ = log.locks().changeEnd()) {
         recover(false);

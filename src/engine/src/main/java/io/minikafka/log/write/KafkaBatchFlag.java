@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * An empty file that marks a log as having held Kafka batches. Native fetches from other logs need
- * no conversion, so they can use sendfile. Set by the appender; read by any thread.
+ * A file that marks a log as having held Kafka batches. Native fetches from other logs need no
+ * conversion, so they can use sendfile. Set by the appender; read by any thread.
  */
 public final class KafkaBatchFlag {
   private final OpenLog log;

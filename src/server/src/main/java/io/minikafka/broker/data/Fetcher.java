@@ -9,7 +9,6 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
-import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.kafkabatch.BatchExpansion;
 import io.minikafka.kafkabatch.OutputBuffer;
 import io.minikafka.kafkabatch.ScratchMemory;
@@ -24,6 +23,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -358,11 +359,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     if (now.readable() && Integer.compareUnsigned(at.lastEpoch, now.epoch()) > 0) {
       return result(partition, BrokerError.LOG_TRUNCATED, now.epoch(), now.end(), Bytes.EMPTY);
     }
-    Optional<LeaderEpochs.End> lost =
-        data.positions().divergence(session, partition, at.offset, at.lastEpoch);
+    OptionalLong lost = data.positions().divergence(session, partition, at.offset, at.lastEpoch);
     if (lost.isPresent()) {
       return result(
-          partition, BrokerError.LOG_TRUNCATED, at.lastEpoch, lost.get().offset(), Bytes.EMPTY);
+          partition, BrokerError.LOG_TRUNCATED, at.lastEpoch, lost.getAsLong(), Bytes.EMPTY);
     }
     if (full && now.readable() && at.offset >= now.start() && at.offset < at.seenEnd) {
       // Saves an index lookup and a file read for each of the remaining partitions.
@@ -382,11 +382,13 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     } catch (BucketException e) {
       at.awaitsBucket = true;
       return failed(partition, BrokerError.BUCKET_UNAVAILABLE);
-    } catch (IOException | CorruptEntryException e) {
+    } catch (IOException | UncheckedIOException | CorruptEntryException e) {
       data.locator().warn(LOG, "Reading", partition.id(), e);
       return failed(
           partition,
-          e instanceof IOException ? BrokerError.STORAGE_FAILED : BrokerError.CORRUPT_MESSAGE);
+          e instanceof CorruptEntryException
+              ? BrokerError.CORRUPT_MESSAGE
+              : BrokerError.STORAGE_FAILED);
     }
   }
 

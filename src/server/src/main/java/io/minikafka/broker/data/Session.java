@@ -1,7 +1,6 @@
 package io.minikafka.broker.data;
 
 import io.minikafka.Caller;
-import io.minikafka.PartitionId;
 import io.minikafka.Pressure;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.broker.api.Endpoint;
@@ -71,8 +70,7 @@ public final class Session {
   final FetchTurn fetchTurn = new FetchTurn();
   final NonBlockingReader coldReader = new NonBlockingReader();
 
-  /** Belongs to {@link StalePositions}; empty unless the data was restored from a bucket. */
-  final Map<PartitionId, Long> validPositions = new ConcurrentHashMap<>();
+  private final ConnectionPositions positions = new ConnectionPositions();
 
   private int rotation;
   private boolean held;
@@ -136,6 +134,11 @@ public final class Session {
     return caller;
   }
 
+  /** Any thread. */
+  public ConnectionPositions positions() {
+    return positions;
+  }
+
   public Access access() {
     return data.security().access(caller);
   }
@@ -189,6 +192,7 @@ public final class Session {
   public void close() {
     authentication.close();
     coldReader.close();
+    data.positions().onClosed(positions);
     burst.drain();
     List.copyOf(waiting).forEach(FetchRun::abandon);
     FetchSession.of(this).ifPresent(FetchSession::close);

@@ -2,76 +2,101 @@ package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.broker.data.ConnectionPositions.Client;
+import io.minikafka.directory.EpochStore;
+import io.minikafka.directory.EpochStore.Loss;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.PartitionStore;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Detects consumers whose position is in the history that a restore lost. They would skip the
- * records that now have those offsets. Any thread.
+ * Detects consumers whose position is in a history that was lost. They would skip the records that
+ * now have those offsets. Any thread.
  *
- * <p>Kafka clients that know leader epochs validate their own positions, and native clients send
- * the log epoch of their last batch. An older Kafka client sends nothing, but one that outlived the
- * restore reconnects soon. For {@link #WATCH_TIME} its fetch beyond the restored end is therefore
- * accepted only if this broker gave it that position.
+ * <p>Native clients send the log epoch of their last batch. A Kafka fetch proves nothing: its epoch
+ * comes from the metadata, and sarama, for one, sends it without validating its position. But a
+ * running consumer fetches soon. For {@link #WATCH_TIME} after a loss, a fetch or commit among the
+ * reused offsets is therefore accepted only if this broker gave the client that position.
  */
 public final class StalePositions {
   static final Duration WATCH_TIME = Duration.ofMinutes(10);
 
-  /** About 2 MiB. With more positions than this, all fetches are accepted. */
+  /** By then, a heartbeat has told a member that it was removed. */
+  private static final Duration REJOIN_TIME = Duration.ofSeconds(10);
+
+  /** About 2 MiB. With more positions than this, the watch ends early. */
   private static final int MAX_KNOWN = 20_000;
 
-  private static final long REFUSED = -1;
+  private static final long ANY_OFFSET = -1;
+
+  /** How to respond to a Kafka fetch. */
+  public enum Verdict {
+    VALID,
+    /** The client must refresh its metadata. */
+    FENCED,
+    /** The client must retry; it is about to join again and resume at its commit. */
+    REJOINING,
+    /** The client must reset its position. */
+    STALE
+  }
 
   /** A position that a client may use on any of its connections. */
-  private record Known(String host, int clientIdHash, PartitionId partition, long offset) {}
+  private record Known(Client client, PartitionId partition, int epoch, long offset) {}
 
-  private final LeaderEpochs epochs;
+  private final EpochStore store;
+  private final boolean justRestored;
   private final Timers timers;
   private final long startNanos;
   private final Set<Known> known = ConcurrentHashMap.newKeySet();
 
-  /** How many consumers are about to apply auto.offset.reset; they can share a client ID. */
-  private final Map<Known, Integer> resetting = new ConcurrentHashMap<>();
+  /** How many members are about to apply auto.offset.reset; they can share a client ID. */
+  private final Map<Known, Integer> uncommitted = new ConcurrentHashMap<>();
 
-  private volatile boolean watching;
+  /** Clients commit on another connection than they fetch on. */
+  private final Map<Client, Set<ConnectionPositions>> fetching = new ConcurrentHashMap<>();
+
+  /** Losses up to this time are no longer watched. */
+  private volatile long endedNanos;
 
   /**
    * @param justRestored whether this is the first start since the latest restore
    */
-  public StalePositions(LeaderEpochs epochs, boolean justRestored, Timers timers) {
-    this.epochs = epochs;
+  public StalePositions(EpochStore store, boolean justRestored, Timers timers) {
+    this.store = store;
+    this.justRestored = justRestored;
     this.timers = timers;
     this.startNanos = timers.nanoTime();
-    this.watching = justRestored;
+    this.endedNanos = startNanos - WATCH_TIME.toNanos();
   }
 
   public LeaderEpochs epochs() {
-    return epochs;
+    return store.epochs();
   }
 
   /** For a native fetch: where the history that it has read diverges, if that is before it. */
-  Optional<LeaderEpochs.End> divergence(
-      Session session, Partition partition, long offset, int lastEpoch) {
-    if (epochs.current() <= 0 || lastEpoch >= epochs.current()) {
-      return Optional.empty();
+  OptionalLong divergence(Session session, Partition partition, long offset, int lastEpoch) {
+    LeaderEpochs epochs = epochs();
+    if (epochs.isInitial()) {
+      return OptionalLong.empty();
     }
     PartitionId id = partition.id();
-    // Gaps have no epoch, so a reader can pass the restored end and still send an older one.
-    Optional<LeaderEpochs.End> divergence =
-        epochs
-            .endOf(id, lastEpoch)
-            .filter(end -> lastEpoch > 0 && offset > end.offset())
-            .filter(_ -> !session.validPositions.containsKey(id))
-            .filter(end -> !hasOnlyGaps(partition, end.offset(), offset));
-    if (divergence.isEmpty() && offset <= epochs.restoredEnd(id)) {
-      session.validPositions.putIfAbsent(id, offset);
+    long end = epochs.endOfLogEpoch(id, lastEpoch);
+    // Gaps have no epoch, so a reader can pass the end and still send an older one.
+    if (end == Long.MAX_VALUE || session.positions().verified(id, epochs.current(id)).isPresent()) {
+      return OptionalLong.empty();
     }
-    return divergence;
+    if (lastEpoch > 0 && offset > end && !hasOnlyGaps(partition, end, offset)) {
+      return OptionalLong.of(end);
+    }
+    session.positions().onFetch(id, epochs.current(id), offset, offset);
+    return OptionalLong.empty();
   }
 
   private static boolean hasOnlyGaps(Partition partition, long from, long to) {
@@ -79,72 +104,237 @@ public final class StalePositions {
         && partition.transactionIndex().committedRecordsEnd() <= from;
   }
 
-  /** Whether {@link #accepts} can return false. */
+  /** Whether any partition has had a loss lately. */
   public boolean isWatching() {
-    if (watching
-        && (timers.nanoTime() - startNanos > WATCH_TIME.toNanos()
-            || known.size() + resetting.size() > MAX_KNOWN)) {
-      watching = false;
-      known.clear();
-      resetting.clear();
-    }
-    return watching;
-  }
-
-  /** For a Kafka fetch without a leader epoch. A refused client gets OFFSET_OUT_OF_RANGE. */
-  public boolean accepts(Session session, String clientId, PartitionId id, long offset) {
-    if (!isWatching()) {
-      return true;
-    }
-    long previous = session.validPositions.getOrDefault(id, REFUSED);
-    Known position = position(session, clientId, id, offset);
-    if (previous == REFUSED && offset > epochs.restoredEnd(id) && !known.contains(position)) {
-      session.validPositions.put(id, REFUSED);
+    OptionalLong last = store.lastLossNanos();
+    long since = last.orElse(startNanos);
+    if ((last.isEmpty() && !justRestored) || since - endedNanos <= 0) {
       return false;
     }
-    // If the connection breaks, the client repeats this fetch on the next one.
-    known.remove(position(session, clientId, id, previous));
-    known.add(position);
-    session.validPositions.put(id, offset);
-    return true;
+    if (isWithin(WATCH_TIME, since) && known.size() + uncommitted.size() <= MAX_KNOWN) {
+      return true;
+    }
+    endedNanos = since;
+    known.clear();
+    uncommitted.clear();
+    return false;
   }
 
-  /** Notes that a member that the restore removed has found no commit to resume from. */
-  public void onMissingCommit(Session session, String clientId, PartitionId id) {
-    if (isWatching()) {
-      resetting.merge(position(session, clientId, id, REFUSED), 1, Integer::sum);
+  private Optional<Loss> watched(PartitionId id) {
+    return isWatching()
+        ? store
+            .lastLoss(id)
+            .or(() -> lossByRestore(id))
+            .filter(loss -> loss.atNanos() - endedNanos > 0 && isWithin(WATCH_TIME, loss.atNanos()))
+        : Optional.empty();
+  }
+
+  private Optional<Loss> lossByRestore(PartitionId id) {
+    long end = epochs().restoredEnd(id);
+    return justRestored && end < Long.MAX_VALUE
+        ? Optional.of(new Loss(epochs().current(), end, end, startNanos))
+        : Optional.empty();
+  }
+
+  private boolean isWithin(Duration time, long sinceNanos) {
+    return timers.nanoTime() - sinceNanos <= time.toNanos();
+  }
+
+  /**
+   * Begins a Kafka fetch, and returns the epochs that apply to it. If they have changed, it closes
+   * the fetch session, so that the client sends all of its positions again.
+   */
+  public LeaderEpochs beginFetch(Session session, String clientId) {
+    ConnectionPositions connection = session.positions();
+    if (connection.client == null) {
+      Client client = client(session, clientId);
+      connection.client = client;
+      connection.firstFetchNanos = timers.nanoTime();
+      fetching.compute(
+          client,
+          (_, others) -> {
+            Set<ConnectionPositions> all = others == null ? ConcurrentHashMap.newKeySet(1) : others;
+            all.add(connection);
+            return all;
+          });
     }
+    LeaderEpochs epochs = epochs();
+    if (!epochs.equals(connection.epochs)) {
+      connection.epochs = epochs;
+      FetchSession.of(session).ifPresent(FetchSession::close);
+    }
+    return epochs;
+  }
+
+  /**
+   * Checks one partition of a Kafka fetch. The epoch is the one that the client takes for current.
+   */
+  public Verdict checkFetch(
+      Session session, String clientId, Partition partition, long offset, int epoch) {
+    ConnectionPositions connection = session.positions();
+    PartitionId id = partition.id();
+    if (epoch < epochs().current(id)) {
+      connection.lackedEpoch = true;
+      if (epoch >= 0) {
+        return Verdict.FENCED;
+      }
+    }
+    Loss loss = watched(id).orElse(null);
+    if (loss == null) {
+      return Verdict.VALID;
+    }
+    PartitionStore.Snapshot log = partition.snapshot();
+    boolean outOfRange = offset > log.end() || (offset < log.start() && loss.from() < loss.end());
+    boolean unexplained =
+        connection.mayBeStale(loss) && !isExplained(session, clientId, partition, loss, offset);
+    if (connection.verified(id, loss.epoch()).isPresent() || !(outOfRange || unexplained)) {
+      connection.resetting.remove(id);
+      connection.onFetch(id, loss.epoch(), offset, offset);
+      return Verdict.VALID;
+    }
+    if (isRejoining(session, clientId, loss)) {
+      return Verdict.REJOINING;
+    }
+    connection.resetting.add(id);
+    return Verdict.STALE;
+  }
+
+  /** Notes the records that a Kafka fetch has returned. */
+  public void onFetched(Session session, PartitionId id, long offset, long next) {
+    ConnectionPositions connection = session.positions();
+    watched(id)
+        .flatMap(loss -> connection.verified(id, loss.epoch()))
+        .ifPresent(last -> connection.onFetch(id, last.epoch(), offset, next));
+  }
+
+  /** The client continues on its next connection, with or without the last response. */
+  void onClosed(ConnectionPositions connection) {
+    Client client = connection.client;
+    if (client == null) {
+      return;
+    }
+    connection.verified.forEach(
+        (id, last) -> {
+          remember(client, id, last.epoch(), last.offset());
+          remember(client, id, last.epoch(), last.next());
+        });
+    fetching.computeIfPresent(
+        client, (_, all) -> all.remove(connection) && all.isEmpty() ? null : all);
+  }
+
+  /**
+   * Whether a validation would make a removed member read restored records that it has committed.
+   */
+  public boolean delaysValidation(Session session, String clientId, PartitionId id, int epoch) {
+    return watched(id)
+        .filter(loss -> epoch < loss.epoch() && loss.from() < loss.end())
+        .filter(loss -> isRejoining(session, clientId, loss))
+        .isPresent();
+  }
+
+  private boolean isRejoining(Session session, String clientId, Loss loss) {
+    return isWithin(REJOIN_TIME, loss.atNanos())
+        && session.data().coordinator().removedMembers().containsClient(clientId);
+  }
+
+  /** Checks a Kafka commit from outside a group. Members are fenced by their removal instead. */
+  public boolean acceptsCommit(
+      Session session, String clientId, Partition partition, long offset, int epoch) {
+    Map<PartitionId, Long> refused = session.positions().refusedCommits;
+    // A paused consumer repeats its commit for longer than the watch lasts.
+    boolean stale =
+        watched(partition.id())
+            .map(loss -> isStaleCommit(session, clientId, partition, loss, offset, epoch))
+            .orElseGet(() -> Objects.equals(refused.get(partition.id()), offset));
+    if (stale) {
+      refused.put(partition.id(), offset);
+    } else {
+      refused.remove(partition.id());
+    }
+    return !stale;
+  }
+
+  private boolean isStaleCommit(
+      Session session, String clientId, Partition partition, Loss loss, long offset, int epoch) {
+    if (isExplained(session, clientId, partition, loss, offset)) {
+      return false;
+    }
+    // sarama commits every offset with the epoch of the commit that it started from.
+    if (epoch >= 0 && session.positions().validatingLibrary) {
+      return epoch < loss.epoch();
+    }
+    // An admin client does not fetch, and may set any offset.
+    Set<ConnectionPositions> readers = fetching.getOrDefault(client(session, clientId), Set.of());
+    return readers.stream().anyMatch(reader -> reader.mayBeStale(loss))
+        && readers.stream()
+            .flatMap(reader -> reader.verified(partition.id(), loss.epoch()).stream())
+            .noneMatch(position -> offset <= position.highest());
+  }
+
+  private boolean isExplained(
+      Session session, String clientId, Partition partition, Loss loss, long offset) {
+    return offset <= Math.max(loss.from(), partition.snapshot().start())
+        || known.contains(
+            new Known(client(session, clientId), partition.id(), loss.epoch(), offset));
+  }
+
+  /** Notes that a removed member has found no commit to resume from. */
+  public void onMissingCommit(Session session, String clientId, PartitionId id) {
+    watched(id)
+        .ifPresent(
+            loss -> uncommitted.merge(anyOffset(session, clientId, id, loss), 1, Integer::sum));
   }
 
   /**
    * The end offset to report to a client. One that was just refused, or has found no commit, is
-   * applying {@code auto.offset.reset=latest}, and must continue at the restored end instead.
+   * applying {@code auto.offset.reset=latest}, and must not skip what was written since the loss.
    */
   public long latest(Session session, String clientId, Partition partition, long end) {
-    return isWatching()
-            && (session.validPositions.remove(partition.id(), REFUSED)
-                || resetting.containsKey(position(session, clientId, partition.id(), REFUSED)))
-        ? Math.min(end, Math.max(epochs.restoredEnd(partition.id()), partition.snapshot().start()))
-        : end;
+    PartitionId id = partition.id();
+    Loss loss = watched(id).orElse(null);
+    if (loss == null) {
+      return end;
+    }
+    long resume = end;
+    if (session.positions().resetting.contains(id)) {
+      resume = loss.from();
+    } else if (uncommitted.containsKey(anyOffset(session, clientId, id, loss))) {
+      resume = loss.end();
+    }
+    return Math.min(end, Math.max(resume, partition.snapshot().start()));
   }
 
   /** Notes a result of ListOffsets, which ends a reset. */
   public void onListed(Session session, String clientId, PartitionId id, long offset) {
-    if (isWatching()) {
-      resetting.computeIfPresent(
-          position(session, clientId, id, REFUSED), (_, count) -> count > 1 ? count - 1 : null);
-      onLookup(session, clientId, id, offset);
-    }
+    watched(id)
+        .ifPresent(
+            loss ->
+                uncommitted.computeIfPresent(
+                    anyOffset(session, clientId, id, loss),
+                    (_, count) -> count > 1 ? count - 1 : null));
+    onLookup(session, clientId, id, offset);
   }
 
   /** Notes an offset that a Kafka client has looked up, and may fetch from. */
   public void onLookup(Session session, String clientId, PartitionId id, long offset) {
-    if (isWatching() && offset > epochs.restoredEnd(id)) {
-      known.add(position(session, clientId, id, offset));
+    if (isWatching()) {
+      // sarama rejects a commit that is above the end offset that it looks up next.
+      session.positions().resetting.remove(id);
+      remember(client(session, clientId), id, epochs().current(id), offset);
     }
   }
 
-  private static Known position(Session session, String clientId, PartitionId id, long offset) {
-    return new Known(session.caller().host(), clientId.hashCode(), id, offset);
+  private void remember(Client client, PartitionId id, int epoch, long offset) {
+    if (watched(id).filter(loss -> offset > loss.from()).isPresent()) {
+      known.add(new Known(client, id, epoch, offset));
+    }
+  }
+
+  private static Known anyOffset(Session session, String clientId, PartitionId id, Loss loss) {
+    return new Known(client(session, clientId), id, loss.epoch(), ANY_OFFSET);
+  }
+
+  private static Client client(Session session, String clientId) {
+    return new Client(session.caller().host(), clientId.hashCode());
   }
 }

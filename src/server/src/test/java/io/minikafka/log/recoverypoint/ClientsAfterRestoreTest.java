@@ -220,7 +220,11 @@ class ClientsAfterRestoreTest {
     commitLogStart("group");
     Process python =
         new ProcessBuilder(
-                PYTHON, "-Bu", "src/system-tests/programs/restored_consumers.py", broker.address())
+                PYTHON,
+                "-Bu",
+                "src/system-tests/programs/restored_consumers.py",
+                broker.address(),
+                "2")
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     clients.push(python::destroyForcibly);

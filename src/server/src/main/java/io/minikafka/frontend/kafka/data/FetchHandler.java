@@ -17,6 +17,7 @@ import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.StalePositions;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
+import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.frontend.kafka.BlobRecords;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
@@ -64,11 +65,12 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
 
   @Override
   public void handle(FetchRequestData request, KafkaCall call) {
+    LeaderEpochs epochs = broker.data().positions().beginFetch(call.session(), call.clientId());
     Optional<FetchSession> known =
         FetchSession.of(call.session()).filter(session -> session.id() == request.sessionId());
     int epoch = request.sessionEpoch();
     boolean full = epoch == NEW_SESSION_EPOCH || epoch == NO_SESSION_EPOCH;
-    Map<PartitionKey, Errors> stale = stalePositions(request, call);
+    Map<PartitionKey, Errors> stale = epochs.isInitial() ? Map.of() : stalePositions(request, call);
     if (!stale.isEmpty()) {
       known.ifPresent(FetchSession::close);
       if (full) {
@@ -80,40 +82,44 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
       known.ifPresent(FetchSession::close);
       if (epoch == NO_SESSION_EPOCH
           || request.topics().isEmpty()
-          || !fetchInSession(FetchSession.open(call.session()), request, call)) {
-        fetchWithoutSession(request, call);
+          || !fetchInSession(FetchSession.open(call.session()), request, call, epochs)) {
+        fetchWithoutSession(request, call, epochs);
       }
     } else if (known.isPresent() && !known.get().expects(epoch)) {
       refuse(call, Errors.INVALID_FETCH_SESSION_EPOCH);
     } else if (known.isPresent()
         && known.get().usesNames() == (call.version() >= TOPIC_IDS_SINCE)) {
       refuse(call, Errors.FETCH_SESSION_TOPIC_ID_ERROR);
-    } else if (known.isEmpty() || !fetchInSession(known.get(), request, call)) {
+    } else if (known.isEmpty() || !fetchInSession(known.get(), request, call, epochs)) {
       refuse(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
   }
 
-  /** The partitions whose fetch offset may be in the history that a restore lost. */
+  /** The partitions whose fetch offset may be in a history that was lost. */
   private Map<PartitionKey, Errors> stalePositions(FetchRequestData request, KafkaCall call) {
     StalePositions positions = broker.data().positions();
-    if (positions.epochs().current() <= 0) {
-      return Map.of();
-    }
     Map<PartitionKey, Errors> stale = new HashMap<>();
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition one : topic.partitions()) {
         var key = new PartitionKey(uuid(topic.topicId()), topic.topic(), one.partition());
-        if (positions.epochs().fences(one.currentLeaderEpoch())) {
-          stale.put(key, Errors.FENCED_LEADER_EPOCH);
-        } else if (one.currentLeaderEpoch() < 0
-            && positions.isWatching()
-            && locate(key, call) instanceof Result.Done<Locator.Target>(var target)
-            && !positions.accepts(
-                call.session(), call.clientId(), target.partition().id(), one.fetchOffset())) {
-          call.warn(
-              "offset %d of %s-%d may be from before the restore, so the consumer must reset it"
-                  .formatted(one.fetchOffset(), target.topic().name(), one.partition()));
-          stale.put(key, Errors.OFFSET_OUT_OF_RANGE);
+        if (!(locate(key, call) instanceof Result.Done<Locator.Target>(var target))) {
+          continue;
+        }
+        switch (positions.checkFetch(
+            call.session(),
+            call.clientId(),
+            target.partition(),
+            one.fetchOffset(),
+            one.currentLeaderEpoch())) {
+          case VALID -> {}
+          case FENCED -> stale.put(key, Errors.FENCED_LEADER_EPOCH);
+          case REJOINING -> stale.put(key, Errors.NOT_LEADER_OR_FOLLOWER);
+          case STALE -> {
+            call.warn(
+                "offset %d of %s-%d may be from before a restore or truncation, so the consumer must reset it"
+                    .formatted(one.fetchOffset(), target.topic().name(), one.partition()));
+            stale.put(key, Errors.OFFSET_OUT_OF_RANGE);
+          }
         }
       }
     }
@@ -149,7 +155,8 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
   }
 
   /** Returns false, without responding, if the session does not fit in memory. */
-  private boolean fetchInSession(FetchSession session, FetchRequestData request, KafkaCall call) {
+  private boolean fetchInSession(
+      FetchSession session, FetchRequestData request, KafkaCall call, LeaderEpochs epochs) {
     boolean full = request.sessionEpoch() == NEW_SESSION_EPOCH;
     List<Update> updates = new ArrayList<>();
     for (FetchTopic topic : request.topics()) {
@@ -186,7 +193,9 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         reply -> {
           switch (reply) {
             case Reply.Answer<List<Change>>(var changes) ->
-                call.respond(response(request, call, changes).setSessionId(session.id()));
+                call.respond(
+                    response(request, call, checked(changes, call, epochs))
+                        .setSessionId(session.id()));
             case Reply.Failure<?>(var why) -> {
               // Session id 0 makes the client send a full fetch next.
               session.close();
@@ -222,7 +231,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         Isolation.ofKafka(request.isolationLevel()));
   }
 
-  private void fetchWithoutSession(FetchRequestData request, KafkaCall call) {
+  private void fetchWithoutSession(FetchRequestData request, KafkaCall call, LeaderEpochs epochs) {
     List<Position> positions = new ArrayList<>();
     long overhead = ELEMENT_BYTES;
     for (FetchTopic asked : request.topics()) {
@@ -250,7 +259,11 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         reply -> {
           switch (reply) {
             case Reply.Answer<List<Fetcher.PartitionData>>(var read) ->
-                respond(request, call, read.iterator()::next);
+                call.respond(
+                    response(
+                        request,
+                        call,
+                        checked(changes(request, read.iterator()::next), call, epochs)));
             case Reply.Failure<?>(var why) -> fail(request, call, why.error());
             case Reply.Abandoned<?> _ -> call.abandon();
           }
@@ -260,11 +273,15 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
   private void fail(FetchRequestData request, KafkaCall call, BrokerError code) {
     // Consumers throw on errors that they do not expect; after this one they retry.
     BrokerError error = code == BrokerError.LIMIT_REACHED ? BrokerError.NOT_LEADER : code;
-    respond(request, call, () -> new Fetcher.PartitionData(error, 0, 0, 0, 0, 0, 0, Bytes.EMPTY));
+    call.respond(response(request, call, changes(request, () -> failed(error))));
   }
 
-  private void respond(
-      FetchRequestData request, KafkaCall call, Supplier<Fetcher.PartitionData> results) {
+  private static Fetcher.PartitionData failed(BrokerError error) {
+    return new Fetcher.PartitionData(error, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
+  }
+
+  private static List<Change> changes(
+      FetchRequestData request, Supplier<Fetcher.PartitionData> results) {
     List<Change> all = new ArrayList<>();
     for (FetchTopic topic : request.topics()) {
       UUID id = uuid(topic.topicId());
@@ -276,7 +293,29 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
                 results.get()));
       }
     }
-    call.respond(response(request, call, all));
+    return all;
+  }
+
+  /** Discards what was read from partitions that have started an epoch since the fetch began. */
+  private List<Change> checked(List<Change> changes, KafkaCall call, LeaderEpochs began) {
+    StalePositions positions = broker.data().positions();
+    if (!positions.isWatching()) {
+      return changes;
+    }
+    List<Change> checked = new ArrayList<>(changes.size());
+    for (Change change : changes) {
+      PartitionId id = partitionId(change.key());
+      if (positions.epochs().current(id) > began.current(id)) {
+        change.data().records().release();
+        checked.add(new Change(change.key(), change.offset(), failed(BrokerError.NOT_LEADER)));
+        continue;
+      }
+      if (change.data().error() == BrokerError.NONE) {
+        positions.onFetched(call.session(), id, change.offset(), change.data().to());
+      }
+      checked.add(change);
+    }
+    return checked;
   }
 
   private FetchResponseData response(
@@ -353,11 +392,11 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
   }
 
   private int leaderEpoch(PartitionKey key, long offset) {
-    UUID topicId = broker.topic(key.topic()).map(Topic::id).orElse(key.topicId());
-    return broker
-        .data()
-        .positions()
-        .epochs()
-        .epochAt(new PartitionId(topicId, key.partition()), offset);
+    return broker.data().positions().epochs().epochAt(partitionId(key), offset);
+  }
+
+  private PartitionId partitionId(PartitionKey key) {
+    return new PartitionId(
+        broker.topic(key.topic()).map(Topic::id).orElse(key.topicId()), key.partition());
   }
 }

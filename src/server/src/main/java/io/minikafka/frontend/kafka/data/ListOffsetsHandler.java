@@ -96,7 +96,7 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
         });
   }
 
-  /** Relates a result to the restores from a bucket. */
+  /** Relates a result to the reused offsets. */
   private void addEpoch(ListOffsetsPartitionResponse result, Query query, KafkaCall call) {
     StalePositions positions = broker.data().positions();
     if (query.located() instanceof Result.Done<Target>(var target)) {

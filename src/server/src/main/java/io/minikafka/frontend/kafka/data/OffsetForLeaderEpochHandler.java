@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEnd
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetForLeaderEpoch, with which a consumer validates its position after a restore. */
+/** OffsetForLeaderEpoch, with which a consumer validates its position in a new epoch. */
 record OffsetForLeaderEpochHandler(KafkaBroker broker)
     implements KafkaHandler<OffsetForLeaderEpochRequestData> {
   @Override
@@ -28,7 +28,7 @@ record OffsetForLeaderEpochHandler(KafkaBroker broker)
       for (OffsetForLeaderPartition asked : topic.partitions()) {
         var result = new EpochEndOffset().setPartition(asked.partition());
         Errors error =
-            denied ? Errors.TOPIC_AUTHORIZATION_FAILED : lookUp(topic.topic(), asked, result);
+            denied ? Errors.TOPIC_AUTHORIZATION_FAILED : lookUp(topic.topic(), asked, result, call);
         results.partitions().add(result.setErrorCode(call.noteError(error)));
       }
       response.topics().add(results);
@@ -36,25 +36,36 @@ record OffsetForLeaderEpochHandler(KafkaBroker broker)
     call.respond(response);
   }
 
-  private Errors lookUp(String topic, OffsetForLeaderPartition asked, EpochEndOffset result) {
+  private Errors lookUp(
+      String topic, OffsetForLeaderPartition asked, EpochEndOffset result, KafkaCall call) {
     LeaderEpochs epochs = broker.data().positions().epochs();
     Optional<Partition> found =
         broker.topic(topic).flatMap(one -> one.partition(asked.partition()));
     if (found.isEmpty()) {
       return Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
-    if (epochs.fences(asked.currentLeaderEpoch())) {
+    Partition partition = found.get();
+    int current = epochs.current(partition.id());
+    if (asked.currentLeaderEpoch() >= 0 && asked.currentLeaderEpoch() < current) {
       return Errors.FENCED_LEADER_EPOCH;
     }
-    Partition partition = found.get();
+    if (broker
+        .data()
+        .positions()
+        .delaysValidation(call.session(), call.clientId(), partition.id(), asked.leaderEpoch())) {
+      return Errors.NOT_LEADER_OR_FOLLOWER;
+    }
     if (!partition.snapshot().readable()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
     LeaderEpochs.End end =
         epochs
             .endOf(partition.id(), asked.leaderEpoch())
-            .orElseGet(() -> new LeaderEpochs.End(epochs.current(), partition.snapshot().end()));
-    result.setLeaderEpoch(end.epoch()).setEndOffset(end.offset());
+            .orElseGet(() -> new LeaderEpochs.End(current, partition.snapshot().end()));
+    // Below the log start, the consumer would reset, by default to the end.
+    result
+        .setLeaderEpoch(end.epoch())
+        .setEndOffset(Math.max(end.offset(), partition.snapshot().start()));
     return Errors.NONE;
   }
 }

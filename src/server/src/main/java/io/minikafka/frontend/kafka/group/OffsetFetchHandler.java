@@ -129,7 +129,7 @@ final class OffsetFetchHandler {
   private void noteMissingCommits(String group, List<FetchedOffset> offsets, KafkaCall call) {
     StalePositions positions = broker.data().positions();
     if (positions.isWatching()
-        && broker.data().coordinator().removedByRestore().contains(group, call.clientId())) {
+        && broker.data().coordinator().removedMembers().contains(group, call.clientId())) {
       offsets.stream()
           .filter(one -> one.commit().isEmpty())
           .forEach(
@@ -223,7 +223,7 @@ final class OffsetFetchHandler {
       StalePositions positions = broker.data().positions();
       positions.onLookup(call.session(), call.clientId(), offset.partition(), commit.offset());
       // After an epoch from another cluster, a client would ignore this broker's metadata.
-      int current = positions.epochs().current();
+      int current = positions.epochs().current(offset.partition());
       boolean foreign = commit.leaderEpoch() > current;
       result
           .setCommittedOffset(commit.offset())

@@ -7,6 +7,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.broker.data.pacing.ClientPacing;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
+import io.minikafka.frontend.kafka.StaleCommits;
 import io.minikafka.group.KafkaCommit;
 import io.minikafka.group.KafkaOffsetDelete;
 import io.minikafka.topic.Topic;
@@ -61,6 +62,15 @@ final class OffsetWriteHandler {
         Optional<PartitionId> id = resolve(topic, partition.partitionIndex());
         if (denied) {
           result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
+        } else if (id.isPresent()
+            && request.generationIdOrMemberEpoch() < 0
+            && StaleCommits.refuses(
+                call,
+                topic.orElseThrow(),
+                partition.partitionIndex(),
+                partition.committedOffset(),
+                partition.committedLeaderEpoch())) {
+          result.setErrorCode(call.noteError(StaleCommits.ERROR));
         } else if (id.isPresent()) {
           offsets.add(
               new PartitionOffset(

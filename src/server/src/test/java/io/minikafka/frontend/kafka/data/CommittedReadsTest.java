@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.app.EngineBench;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.logs.Tail;
 import io.minikafka.broker.logs.TailStart;
@@ -30,12 +31,15 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -196,6 +200,37 @@ class CommittedReadsTest {
         .run(new ByteArrayInputStream(archive.toByteArray()), new ArchiveReader.Listener() {});
     broker = EmbeddedBroker.start(restored);
     assertEquals(COMMITTED, consume("read_committed", 0, 1 << 20, 12));
+  }
+
+  @Test
+  void abortedRecordsStayHiddenWithoutTheTransactionFiles() throws Exception {
+    restartWithout("transactional", "transactions");
+    assertEquals(COMMITTED, NativeReader.read(broker.address(), "t", 0, 1 << 20));
+    assertEquals(COMMITTED, consume("read_committed", 0, 1 << 20, 9));
+  }
+
+  @Test
+  void aFetchRebuildsAnIndexThatHasLeftNoTrace() throws Exception {
+    restartWithout("transactional", "transactions", "kafka-batches");
+    assertEquals(COMMITTED, consume("read_committed", 0, 1 << 20, 9));
+  }
+
+  @Test
+  void aVerificationRebuildsAnIndexThatHasLeftNoTrace() throws Exception {
+    Path partition = restartWithout("transactional", "transactions", "kafka-batches");
+    drain(broker.controls().logs().verify("t", OptionalInt.empty()));
+    EngineBench.await(() -> Files.exists(partition.resolve("transactional")));
+  }
+
+  private Path restartWithout(String... files) throws IOException {
+    broker.stop();
+    var id = new UUID(topic.id().getMostSignificantBits(), topic.id().getLeastSignificantBits());
+    Path partition = directory.resolve(id + "/0");
+    for (String name : files) {
+      Files.delete(partition.resolve(name));
+    }
+    broker.restart();
+    return partition;
   }
 
   private void begin(String value) {

@@ -1,0 +1,134 @@
+package io.minikafka.log;
+
+import io.minikafka.Counted;
+import io.minikafka.PartitionId;
+import io.minikafka.directory.EpochStore;
+import io.minikafka.directory.MetaStore;
+import io.minikafka.log.file.LocalMeta;
+import io.minikafka.log.recovery.RecoveredLog;
+import io.minikafka.log.state.OpenLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The logs that may have lost visible records in a crash. Recovery cannot tell, because a write
+ * that was never fsynced leaves no trace.
+ *
+ * <ol>
+ *   <li>Each of them starts a leader epoch. After a mere kill, every position passes its
+ *       validation.
+ *   <li>Consumers that do not validate must be reset, which a mere kill must not cause. That needs
+ *       evidence: the machine has booted since, or a group has committed beyond a log end.
+ * </ol>
+ *
+ * <p>Any thread; blocks.
+ */
+public final class CrashLosses {
+  private static final String BOOT_ID = "boot-id";
+  private static final System.Logger LOG = System.getLogger(CrashLosses.class.getName());
+
+  private final LocalMeta meta;
+  private final EpochStore epochs;
+
+  // Guarded by this.
+  private final Map<PartitionId, EpochStore.Reuse> reused = new HashMap<>();
+  private final Set<PartitionId> unflushed = new HashSet<>();
+  private final Set<PartitionId> transactional = new HashSet<>();
+  private boolean recovered;
+  private boolean sameBoot;
+  private Optional<ByteBuffer> bootId = Optional.empty();
+
+  CrashLosses(LocalMeta meta, EpochStore epochs) {
+    this.meta = meta;
+    this.epochs = epochs;
+  }
+
+  /** Takes a log that was not closed cleanly. {@code flushes}: it shows only fsynced records. */
+  synchronized void onRecovered(OpenLog log, RecoveredLog found, boolean flushes) {
+    // What looks like a torn tail can be a corrupt last batch, or an interrupted repair.
+    boolean truncated = found.cutBytes() > 0 && log.context().mode().mayTearWrites();
+    boolean everWritten = found.epoch() > 1;
+    if (recovered
+        || log.settings().internal()
+        || !found.readable()
+        || !everWritten
+        || (flushes && !truncated)) {
+      return;
+    }
+    reused.put(log.id(), new EpochStore.Reuse(found.end(), found.end(), found.epoch()));
+    if (!flushes) {
+      unflushed.add(log.id());
+    }
+    if (log.transactions().inUse()) {
+      transactional.add(log.id());
+    }
+  }
+
+  /**
+   * Step 1. Call it after recovery and before the first append.
+   *
+   * @param boot identifies this boot of the machine; empty if that is unknown
+   */
+  public synchronized void startEpoch(Optional<String> boot) {
+    recovered = true;
+    bootId = boot.map(StandardCharsets.UTF_8::encode);
+    try {
+      sameBoot = bootId.isPresent() && bootId.equals(meta.readOrDiscard(BOOT_ID));
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Assuming that the machine has booted", e);
+    }
+    if (sameBoot) {
+      // A native consumer passes abort markers without learning their epoch, and would look stale.
+      transactional.forEach(
+          id ->
+              reused.computeIfPresent(
+                  id, (_, one) -> new EpochStore.Reuse(one.from(), one.end(), 0)));
+    }
+    if (!reused.isEmpty()) {
+      epochs.startAfterCrash(reused);
+    }
+  }
+
+  /**
+   * Step 2. Call it before clients are served.
+   *
+   * @param loweredCommits the partitions in which a commit was beyond the log end
+   * @param fenceGroups durably fences the groups that read these partitions
+   */
+  public synchronized void finish(
+      Supplier<Set<PartitionId>> loweredCommits, Consumer<Set<PartitionId>> fenceGroups) {
+    Set<PartitionId> lost = new HashSet<>(reused.isEmpty() ? Set.of() : loweredCommits.get());
+    if (!sameBoot || !Collections.disjoint(lost, unflushed)) {
+      lost.addAll(unflushed);
+    }
+    reused.keySet().retainAll(lost);
+    if (!reused.isEmpty()) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0} may have lost records in a power failure; their consumers return to the first reused offset",
+          Counted.of(reused.size(), "partition"));
+      epochs.confirmLoss(reused);
+      fenceGroups.accept(Set.copyOf(reused.keySet()));
+    }
+    List.of(reused.keySet(), unflushed, transactional).forEach(Set::clear);
+    bootId.filter(_ -> !sameBoot).ifPresent(this::store);
+  }
+
+  private void store(ByteBuffer id) {
+    try {
+      meta.replace(BOOT_ID, id, meta.read(BOOT_ID).map(MetaStore.Versioned::version).orElse(0L));
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.DEBUG, "The next crash counts as a power failure", e);
+    }
+  }
+}

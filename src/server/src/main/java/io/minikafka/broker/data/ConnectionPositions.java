@@ -1,0 +1,73 @@
+package io.minikafka.broker.data;
+
+import io.minikafka.PartitionId;
+import io.minikafka.directory.EpochStore;
+import io.minikafka.directory.LeaderEpochs;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link StalePositions} knows about one connection. Any thread. */
+public final class ConnectionPositions {
+  /** The libraries that validate leader epochs, by their names in ApiVersions. */
+  private static final Pattern VALIDATING =
+      Pattern.compile("apache-kafka-java|kgo|confluent-kafka.*|.*rdkafka.*");
+
+  /** A process, as far as its requests tell. Several consumers can share a client ID. */
+  record Client(String host, int clientIdHash) {}
+
+  /**
+   * A position that is valid in a leader epoch.
+   *
+   * @param offset of the last fetch
+   * @param next the offset after that fetch's records
+   * @param highest the highest {@code next} so far
+   */
+  record Verified(int epoch, long offset, long next, long highest) {}
+
+  final Map<PartitionId, Verified> verified = new ConcurrentHashMap<>();
+
+  /** The partitions that were refused, and whose reset has not arrived yet. */
+  final Set<PartitionId> resetting = ConcurrentHashMap.newKeySet();
+
+  final Map<PartitionId, Long> refusedCommits = new ConcurrentHashMap<>();
+
+  /** Null until the first Kafka fetch. */
+  volatile @Nullable Client client;
+
+  volatile long firstFetchNanos;
+
+  /** The epochs at the last Kafka fetch. */
+  volatile @Nullable LeaderEpochs epochs;
+
+  volatile boolean validatingLibrary;
+
+  /** It has fetched without a leader epoch, or with an outdated one. */
+  volatile boolean lackedEpoch;
+
+  ConnectionPositions() {}
+
+  public void setSoftwareName(String name) {
+    validatingLibrary = VALIDATING.matcher(name).matches();
+  }
+
+  /**
+   * False if an unexplained offset is probably a new consumer's seek. Even a validating library
+   * validates only a position that follows a record.
+   */
+  boolean mayBeStale(EpochStore.Loss loss) {
+    return !validatingLibrary || lackedEpoch || firstFetchNanos - loss.atNanos() < 0;
+  }
+
+  Optional<Verified> verified(PartitionId id, int epoch) {
+    return Optional.ofNullable(verified.get(id)).filter(found -> found.epoch == epoch);
+  }
+
+  void onFetch(PartitionId id, int epoch, long offset, long next) {
+    long highest = Math.max(next, verified(id, epoch).map(Verified::highest).orElse(0L));
+    verified.put(id, new Verified(epoch, offset, next, highest));
+  }
+}

@@ -1,0 +1,407 @@
+package io.minikafka.undo;
+
+import static io.minikafka.app.EngineBench.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.minikafka.Caller;
+import io.minikafka.broker.topics.TopicHistory;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.Consumer;
+import io.minikafka.client.ConsumerSettings;
+import io.minikafka.client.LogTruncatedException;
+import io.minikafka.client.RebalanceListener;
+import io.minikafka.client.ResetPolicy;
+import io.minikafka.client.ServerAddress;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.frontend.kafka.DataRequests;
+import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.suite.Interop;
+import io.minikafka.suite.Slow;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Consumers that run through each event that reuses offsets. The log keeps 3 records, loses at
+ * least 4 that the consumers have read, and grows past their positions before they poll again.
+ */
+class ReusedOffsetsTest extends UndoRig {
+  private final Map<String, Callable<List<String>>> readers = new LinkedHashMap<>();
+  private final Map<String, List<String>> seen = new TreeMap<>();
+  private final List<Process> programs = new ArrayList<>();
+  private Path data;
+  private Path segment;
+  private long keptBytes;
+  private List<String> kept;
+
+  enum Event {
+    POWER_LOSS,
+    /** The volume loses its unflushed writes, but the machine keeps running. */
+    DETACHED_VOLUME,
+    CUT,
+    RESTORE,
+    UNDELETE,
+    REPLACE
+  }
+
+  @BeforeEach
+  void writeTheKeptRecords() throws Exception {
+    data = root.resolve("data");
+    UUID id = broker.createTopic("t", 1, "flush.policy", "none");
+    kept = produce("t", "kept", 3);
+    segment = LogFiles.log(data.resolve(id + "/0"), 0);
+    keptBytes = Files.size(segment);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DETACHED_VOLUME", "CUT"})
+  void noConsumerSkips(Event event) throws Exception {
+    addJava("assigned").assign(List.of(T0));
+    addJava("classic", "heartbeat.interval.ms", "100").subscribe(List.of("t"));
+    addJava("consumer", "group.protocol", "consumer").subscribe(List.of("t"));
+    addUnvalidating();
+    addNative("native").assign(List.of(new io.minikafka.TopicPartition("t", 0)));
+    addNative("native-member").subscribe(List.of("t"), "native", new RebalanceListener() {});
+    runThrough(event);
+  }
+
+  @Slow
+  @ParameterizedTest
+  @EnumSource(names = {"POWER_LOSS", "RESTORE", "UNDELETE", "REPLACE"})
+  void noConsumerSkipsInTheOtherEvents(Event event) throws Exception {
+    noConsumerSkips(event);
+  }
+
+  @Interop
+  @ParameterizedTest
+  @EnumSource
+  void librdkafkaAndKafkaJsSkipNothing(Event event) throws Exception {
+    String python = System.getProperty("interop.python", "/usr/bin/python3");
+    assumeTrue(succeeds(python, "-c", "import confluent_kafka"), "needs confluent_kafka");
+    assumeTrue(succeeds("node", "-e", "require('kafkajs')"), "needs kafkajs");
+    commit("group", 0);
+    commit("kafkajs", 0);
+    addProgram(List.of("assigned", "twin", "group"), python, "restored_consumers.py");
+    addProgram(List.of("kafkajs"), "node", "node/kafkajs-member.js");
+    runThrough(event);
+  }
+
+  @Test
+  void aNewBootIsEnoughEvidenceOfALoss() throws Exception {
+    addUnvalidating();
+    runThrough(Event.POWER_LOSS);
+  }
+
+  @Test
+  void aKillDisturbsNobody() throws Exception {
+    var member = addJava("classic", "metadata.recovery.strategy", "none");
+    member.subscribe(List.of("t"));
+    addUnvalidating();
+    addNative("native").assign(List.of(new io.minikafka.TopicPartition("t", 0)));
+    readAll(kept);
+    var membership = member.groupMetadata();
+
+    kill();
+    broker.restart();
+    List<String> all = concat(kept, produce("t", "new", 3));
+    readAll(all);
+
+    member.commitSync();
+    assertEquals(membership, member.groupMetadata());
+    assertEquals(Set.of(all), Set.copyOf(seen.values()));
+    var seeker = addUnvalidating();
+    seeker.position = 5;
+    assertEquals(List.of("new2"), seeker.poll());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStaleCommitDoesNotReplaceTheRestoredOffset(boolean withEpoch) throws Exception {
+    List<String> old = produce("t", "old", 7);
+    var consumer = addJava("g", "enable.auto.commit", "false");
+    commit("g", 3);
+    delete("t");
+    consumer.assign(List.of(T0));
+    consumer.seek(T0, 0);
+    readAll(produce("t", "between", 6));
+    if (!withEpoch) {
+      consumer.seek(T0, 6);
+    }
+
+    restore(UNDELETE);
+
+    assertThrows(CommitFailedException.class, consumer::commitSync);
+    assertEquals(Map.of("t-0", 3L), committed(admin, "g"));
+    // An operator can still set offsets, and the consumer can commit once it has read the records.
+    commit("other", 8);
+    readAll(old);
+    consumer.commitSync();
+    assertEquals(Map.of("t-0", 10L), committed(admin, "g"));
+  }
+
+  @Test
+  void aParkedFetchIsNotResetToTheEndByACut() throws Exception {
+    produce("t", "lost", 4);
+    try (var wire = new KafkaWire(broker.port())) {
+      var topic = new DataRequests("t", Uuid.ZERO_UUID);
+      wire.send(topic.fetch(7).setMinBytes(1).setMaxWaitMs(60_000), 11);
+      broker.awaitGauge("minikafka.parked.fetches", 1);
+      cut();
+      assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, DataRequests.error(wire.receive()));
+    }
+  }
+
+  @Test
+  void aNewConsumerMaySeekAndAnOldOneFindsTheCutAfterARestart() throws Exception {
+    addJava("old", "enable.auto.commit", "false").assign(List.of(T0));
+    readAll(produce("t", "lost", 4));
+    cut();
+    List<String> added = produce("t", "new", 6);
+    try (var fresh = broker.consumer("auto.offset.reset", "none", "fetch.max.wait.ms", "20")) {
+      fresh.assign(List.of(T0));
+      fresh.seek(T0, 8);
+      await(() -> fresh.poll(POLL).count() == 1);
+    }
+
+    broker.restart();
+    readAll(added);
+  }
+
+  @Test
+  @Slow
+  void corruptFilesDoNotPreventAStartOrTheNextEpoch() throws Exception {
+    broker.stop();
+    Files.writeString(data.resolve("meta/truncations"), "corrupt");
+    Files.writeString(data.resolve("meta/boot-id"), "");
+    broker.restart();
+    aNewConsumerMaySeekAndAnOldOneFindsTheCutAfterARestart();
+  }
+
+  @Test
+  void aNativeConsumerThatResetsToTheEndReadsARestoredTopic() throws Exception {
+    var partition = new io.minikafka.TopicPartition("t", 0);
+    Consumer consumer = addNative("native", ResetPolicy.LATEST);
+    consumer.assign(List.of(partition));
+    consumer.seek(partition, 0);
+    runThrough(Event.REPLACE);
+  }
+
+  private void runThrough(Event event) throws Exception {
+    readAll(kept);
+    if (event == Event.RESTORE || event == Event.REPLACE) {
+      // Causes a recovery point.
+      produce("other", "", 1);
+      delete("other");
+    } else if (event == Event.UNDELETE) {
+      delete("t");
+    }
+    TopicHistory.Request replace = event == Event.REPLACE ? as("t", true) : UNDELETE;
+    if (event == Event.RESTORE) {
+      bucketIs(MemoryBucket.Fault.UNAVAILABLE);
+    }
+    readAll(event == Event.UNDELETE ? followTheSuccessor() : produce("t", "lost", 4));
+    if (event == Event.DETACHED_VOLUME) {
+      commit("any", 7);
+    }
+    signalPrograms("-STOP");
+    switch (event) {
+      case POWER_LOSS, DETACHED_VOLUME -> {
+        kill();
+        try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
+          file.setLength(keptBytes);
+        }
+        if (event == Event.POWER_LOSS) {
+          Files.deleteIfExists(data.resolve("meta/boot-id"));
+        }
+        broker.restart();
+      }
+      case CUT -> cut();
+      case RESTORE -> {
+        broker.stopWithoutRecoveryPoint();
+        Disk.deleteTree(new LocalDisk(), data);
+        bucketIs(MemoryBucket.Fault.NONE);
+        broker.restart("bucket.restore", "true");
+      }
+      case UNDELETE, REPLACE -> restore(replace);
+    }
+    List<String> added = produce("t", "new", 30);
+    signalPrograms("-CONT");
+    readAll(added);
+  }
+
+  /** A consumer that resets to the end of the re-created topic receives only later records. */
+  private List<String> followTheSuccessor() throws Exception {
+    produce("t", "between", 4);
+    List<String> marker = List.of("marker0");
+    do {
+      produce("t", "marker", 1);
+    } while (!read(marker, Duration.ofSeconds(1)).isEmpty());
+    return marker;
+  }
+
+  /** Leaves the files as kill -9 would. */
+  private void kill() throws Exception {
+    Path copy = root.resolve("copy");
+    // The copy fails if the broker renames a file meanwhile.
+    do {
+      Disk.deleteTree(new LocalDisk(), copy);
+    } while (!succeeds("cp", "-a", data.toString(), copy.toString()));
+    broker.stopWithoutRecoveryPoint();
+    Disk.deleteTree(new LocalDisk(), data);
+    Files.move(copy, data);
+  }
+
+  private void cut() throws Exception {
+    try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
+      file.seek(keptBytes + 20);
+      file.writeLong(0x5555_5555_5555_5555L);
+    }
+    var logs = broker.controls().logs();
+    var reports = RefusedException.orThrow(logs.verify("t", OptionalInt.empty()));
+    while (RefusedException.orThrow(reports.next().join()).isPresent()) {
+      // The check records the corrupt range.
+    }
+    RefusedException.orThrow(logs.repair(Caller.BROKER, "t", 0, RepairAction.CUT, 3, false).join());
+  }
+
+  private void readAll(List<String> values) throws Exception {
+    assertEquals(Set.of(), read(values, Duration.ofSeconds(45)), seen::toString);
+  }
+
+  /** Returns the readers that lack some of the values. */
+  private Set<String> read(List<String> values, Duration timeout) throws Exception {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Set<String> lacking = new TreeSet<>(readers.keySet());
+    while (!lacking.isEmpty() && System.nanoTime() < deadline) {
+      for (String name : List.copyOf(lacking)) {
+        seen.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(readers.get(name).call());
+        if (seen.get(name).containsAll(values)) {
+          lacking.remove(name);
+        }
+      }
+      Thread.sleep(5);
+    }
+    return lacking;
+  }
+
+  private KafkaConsumer<byte[], byte[]> addJava(String group, String... configs) throws Exception {
+    commit(group, 0);
+    List<String> common = List.of("group.id", group, "fetch.max.wait.ms", "20");
+    var consumer = broker.consumer(concat(common, List.of(configs)).toArray(String[]::new));
+    clients.push(() -> consumer.close(CloseOptions.timeout(Duration.ZERO)));
+    readers.put(
+        group,
+        () ->
+            consumer.poll(POLL).records(T0).stream()
+                .map(one -> new String(one.value(), UTF_8))
+                .toList());
+    return consumer;
+  }
+
+  private UnvalidatingConsumer addUnvalidating() throws IOException {
+    var consumer = new UnvalidatingConsumer(broker.port());
+    clients.push(consumer);
+    readers.put("unvalidating", consumer::poll);
+    return consumer;
+  }
+
+  private Consumer addNative(String name) {
+    return addNative(name, ResetPolicy.EARLIEST);
+  }
+
+  private Consumer addNative(String name, ResetPolicy reset) {
+    var address = new ServerAddress("127.0.0.1", broker.port());
+    Consumer consumer =
+        Consumer.open(ConsumerSettings.builder(ClientSettings.of(address)).reset(reset).build());
+    clients.push(consumer);
+    readers.put(
+        name,
+        () -> {
+          List<String> values = new ArrayList<>();
+          try {
+            consumer
+                .poll(POLL)
+                .forEach(
+                    one -> values.add(UTF_8.decode(one.value().orElseThrow().buffer()).toString()));
+          } catch (LogTruncatedException e) {
+            values.add("truncated");
+          }
+          return values;
+        });
+    return consumer;
+  }
+
+  /** The program prints a consumer's name and a value on each line. */
+  private void addProgram(List<String> names, String interpreter, String script)
+      throws IOException {
+    var command =
+        new ProcessBuilder(
+            interpreter, "src/system-tests/programs/" + script, broker.address(), "1");
+    command.environment().put("PYTHONUNBUFFERED", "1");
+    Process program = command.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    programs.add(program);
+    clients.push(program::destroyForcibly);
+    Map<String, Queue<String>> output = new HashMap<>();
+    for (String name : names) {
+      output.put(name, new ConcurrentLinkedQueue<>());
+      readers.put(name, () -> Stream.ofNullable(output.get(name).poll()).toList());
+    }
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () ->
+                program
+                    .inputReader()
+                    .lines()
+                    .map(line -> line.split(" ", 2))
+                    .forEach(words -> output.get(words[0]).add(words[1])));
+  }
+
+  private void signalPrograms(String signal) throws InterruptedException {
+    for (Process program : programs) {
+      assertTrue(succeeds("kill", signal, "" + program.pid()));
+    }
+  }
+
+  private static boolean succeeds(String... command) throws InterruptedException {
+    try {
+      return new ProcessBuilder(command).start().waitFor() == 0;
+    } catch (IOException notInstalled) {
+      return false;
+    }
+  }
+}
