@@ -45,7 +45,7 @@ final class Deployment implements AutoCloseable {
     this.root = root;
     cluster = new TestCluster(root);
     ca = TestCertificate.ca(root, "ca", TestCertificate.EC);
-    certificate = ca.issue("node", 7);
+    certificate = ca.issue("node", 90);
   }
 
   Access install() throws Exception {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 /** The operator's procedures, as the manual gives them. Clients run unless it says to stop them. */
@@ -65,7 +66,7 @@ final class Steps implements AutoCloseable {
       case RESTART -> restart();
       case CRASH, FAILOVER -> killLeader();
       case STORAGE_CRASH -> killStorageNode();
-      case STALL -> stallDuringRebalances();
+      case STALL -> stallDuringRebalance();
       case ADD_PARTITION -> addPartition(pick(KEYED_TOPICS));
       case CHANGE_CONFIG -> changeConfigs();
       case APPLY -> apply();
@@ -110,21 +111,33 @@ final class Steps implements AutoCloseable {
     node.start().awaitOutput(" serves: ");
   }
 
-  /** Heartbeats time out while one member leaves, and again while it joins. */
-  private void stallDuringRebalances() throws Exception {
-    Node leader = deployment.leader().node();
-    clients.stop(Client.RDKAFKA_CONSUMER_3::equals);
-    stall(leader);
+  /** The heartbeat that brings a new member its partitions times out. */
+  private void stallDuringRebalance() throws Exception {
+    Client member = Client.RDKAFKA_CONSUMER_3;
+    clients.stop(member::equals);
     progress.awaitAll();
-    clients.startAll();
-    Thread.sleep(random.nextInt(1000));
-    stall(deployment.leader().node());
+    Node leader = deployment.leader().node();
+    try (Admin admin = Admin.create(access.kafkaConfig(member.user))) {
+      clients.startAll();
+      Node.await(
+          "partitions for a third member", () -> hasReleasedPartitions(admin, member.group()));
+    }
+    leader.suspend();
+    Thread.sleep(STALL);
+    leader.resume();
   }
 
-  private static void stall(Node node) throws Exception {
-    node.suspend();
-    Thread.sleep(STALL);
-    node.resume();
+  private static boolean hasReleasedPartitions(Admin admin, String group) throws Exception {
+    var members = admin.describeConsumerGroups(List.of(group)).all().get().get(group).members();
+    return members.size() == 3
+        && members.stream()
+            .allMatch(
+                member ->
+                    member
+                        .targetAssignment()
+                        .orElseThrow()
+                        .topicPartitions()
+                        .containsAll(member.assignment().topicPartitions()));
   }
 
   private void addPartition(String topic) throws Exception {
