@@ -15,8 +15,8 @@ public interface NetSettings {
   int eventLoops();
 
   /**
-   * Largest request. A larger Produce gets MESSAGE_TOO_LARGE; others close the connection. Capped
-   * by memory.
+   * Largest request. A larger Kafka Produce is stored in parts, and a native one gets
+   * MESSAGE_TOO_LARGE; others close the connection. Capped by memory.
    */
   @Local
   @WithDefault("67108864")
