@@ -6,6 +6,7 @@ import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.Retention;
 import io.minikafka.result.Futures;
 import io.minikafka.text.Listing;
+import io.minikafka.time.BatchQueue;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -43,9 +44,11 @@ final class Captures {
   private final UncapturedDeletions uncaptured;
   private final DeletedTopics deleted;
   private final Timers timers;
-  private final Executor worker;
+  private final BatchQueue<Deletion, Deletion> deletions;
   private final Map<UUID, Recent> recent = new ConcurrentHashMap<>();
   private volatile boolean overdue;
+
+  private record Deletion(Topic topic, boolean captured) {}
 
   private record Recent(long endOffsets, CompletableFuture<Optional<String>> failure) {}
 
@@ -61,7 +64,7 @@ final class Captures {
     this.uncaptured = uncaptured;
     this.deleted = deleted;
     this.timers = timers;
-    this.worker = worker;
+    this.deletions = new BatchQueue<>(worker, this::remember);
   }
 
   /** Completes with the reason if no point was stored in time. */
@@ -102,26 +105,31 @@ final class Captures {
               }
               return attempt();
             })
-        .thenAcceptAsync(
-            failure ->
-                failure.ifPresent(
-                    why -> {
-                      warn("topic '%s' was deleted".formatted(topic.name()), why, warnings);
-                      remember(topic);
-                    }),
-            worker)
-        .thenRunAsync(deleted::store, worker)
+        .thenCompose(
+            failure -> {
+              failure.ifPresent(
+                  why -> warn("topic '%s' was deleted".formatted(topic.name()), why, warnings));
+              return deletions.submit(new Deletion(topic, failure.isEmpty()));
+            })
         .thenCompose(_ -> deletion.get())
         .whenComplete((_, _) -> topic.resumeAppends());
   }
 
-  private void remember(Topic topic) {
+  private List<Deletion> remember(List<Deletion> batch) {
+    List<Topic> missed = batch.stream().filter(one -> !one.captured).map(Deletion::topic).toList();
     try {
-      uncaptured.add(topic.id(), topic.endOffsets());
+      if (!missed.isEmpty()) {
+        uncaptured.add(missed);
+      }
     } catch (IOException e) {
       LOG.log(
-          Level.WARNING, "Cannot record where topic {0} ended: {1}", topic.name(), e.getMessage());
+          Level.WARNING,
+          "Cannot record where topic {0} ended: {1}",
+          Listing.of(missed.stream().map(Topic::name).toList(), 5),
+          e.getMessage());
     }
+    deleted.store();
+    return batch;
   }
 
   CompletableFuture<Void> beforeSettings(

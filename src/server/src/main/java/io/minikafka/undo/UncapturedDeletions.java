@@ -7,6 +7,7 @@ import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +40,12 @@ final class UncapturedDeletions {
     this.meta = meta;
   }
 
-  synchronized void add(UUID topic, long endOffsets) throws IOException {
+  synchronized void add(List<Topic> topics) throws IOException {
     Optional<MetaStore.Versioned> stored = meta.read(NAME);
     List<Deletion> all =
-        Stream.concat(Stream.of(new Deletion(topic, endOffsets)), decode(stored))
+        Stream.concat(
+                topics.stream().map(topic -> new Deletion(topic.id(), topic.endOffsets())),
+                decode(stored))
             .limit(MAX_ENTRIES)
             .toList();
     meta.replaceFromReserve(

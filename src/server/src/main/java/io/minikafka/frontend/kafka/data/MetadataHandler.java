@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * sees a topic that it cannot write to yet.
  */
 final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
-  /** Each creation takes several fsyncs. The client's next request creates the remaining topics. */
+  /** Limits the work of one request. The client's next request creates the remaining topics. */
   private static final int MAX_CREATIONS = 100;
 
   private final KafkaBroker broker;
