@@ -4,10 +4,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.ConditionalBucket;
+import io.minikafka.cluster.ledger.CorruptEntryException;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.cluster.ledger.StorageProfile;
-import io.minikafka.record.CorruptEntryException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;

@@ -1,17 +1,22 @@
 package io.minikafka.cluster.bucket;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.LedgersContract;
 import io.minikafka.cluster.ledger.RootStore;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,5 +57,17 @@ class BucketLedgersTest extends LedgersContract {
         new ObjectStore(
             bucket.newClient().hook(hook), threads, new TimedHedging(threads, System::nanoTime), 0);
     return new BucketStorage(store, 0, ids);
+  }
+
+  @Test
+  void aMissingOrCorruptRootIsNoticed() throws IOException {
+    BucketStorage storage = connect("lost");
+    MemoryBucket bucket = buckets.get("lost");
+    assertTrue(storage.rootStore().compareAndSet(RootStore.ABSENT, new byte[1]));
+    assertFalse(storage.hasLostRoot(bucket, ""));
+    bucket.objects().get(ObjectKeys.ROOT)[Envelope.OVERHEAD_BYTES] ^= 1;
+    assertTrue(storage.hasLostRoot(bucket, ""));
+    bucket.objects().remove(ObjectKeys.ROOT);
+    assertTrue(storage.hasLostRoot(bucket, ""));
   }
 }
