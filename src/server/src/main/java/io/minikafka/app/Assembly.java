@@ -303,7 +303,7 @@ final class Assembly {
             resources.observers(),
             new StalePositions(
                 logs.epochs(), logs.restoreState().hasNewLeaderEpoch(), threads.timers()),
-            storage.writeSchedule(settings.cluster().writeIntervalMs()));
+            storage.writeSchedule(settings.cluster()));
     RequestDispatcher dispatcher =
         new RequestDispatcher(data, core.administration, resources.identity(port));
     UnaryOperator<WireProtocol> guard =

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.minikafka.StoredCopies;
 import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.settings.ClusterSettings;
 import io.minikafka.broker.data.pacing.WriteSchedule;
 import io.minikafka.directory.FormatGate;
 import io.minikafka.disk.Disk;
@@ -31,9 +32,14 @@ record Storage(Disk disk, FormatGate formats, Optional<BooleanSupplier> lease) {
     return disk.replication().isPresent() ? threads.reader() : threads.worker();
   }
 
-  Optional<WriteSchedule> writeSchedule(long intervalMs) {
+  Optional<WriteSchedule> writeSchedule(ClusterSettings settings) {
     return disk.replication()
         .filter(Replication::limitsFsyncRate)
-        .map(log -> new WriteSchedule(MILLISECONDS.toNanos(intervalMs), log::nanosUntilFsync));
+        .map(
+            log ->
+                new WriteSchedule(
+                    MILLISECONDS.toNanos(settings.writeIntervalMs()),
+                    log::nanosUntilFsync,
+                    settings.paceProducers()));
   }
 }

@@ -3,6 +3,7 @@ package io.minikafka.app.settings;
 import static io.minikafka.app.settings.Range.DAY_MS;
 import static io.minikafka.app.settings.Range.MIB;
 
+import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 import java.util.Optional;
 
@@ -30,6 +31,15 @@ public interface ClusterSettings {
   @WithDefault("250")
   @Range(min = 10, max = 2_000)
   long writeIntervalMs();
+
+  /**
+   * On a bucket, whether a busy Java producer gets a throttle time that ends just before the next
+   * write. That lowers its latency, but the client may log a warning each time.
+   */
+  @Local
+  @WithDefault("true")
+  @WithConverter(TrueOrFalse.class)
+  boolean paceProducers();
 
   /**
    * Time after which a silent leader is replaced. The lease is two thirds of it, and a storage node

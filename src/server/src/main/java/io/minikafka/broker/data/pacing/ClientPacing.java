@@ -52,7 +52,7 @@ public final class ClientPacing {
       long now = nanoClock.getAsLong();
       produces.onResponse(now);
       int pauseMs = pacer.onResponse(nanosUntilWrite, now);
-      return isJava ? pauseMs : 0;
+      return isJava && schedule.pacesProducers() ? pauseMs : 0;
     }
   }
 

@@ -19,7 +19,7 @@ final class ProducerPacer {
   private static final long LEAD_NANOS = MILLISECONDS.toNanos(30);
 
   /** A paused producer may not fill its window, although it would again without the pause. */
-  private static final long KEEP_PACING_NANOS = SECONDS.toNanos(60);
+  private static final long KEEP_PACING_NANOS = SECONDS.toNanos(20);
 
   /** Five larger requests may need the whole interval for their transfer. */
   private static final long MAX_REQUEST_BYTES = 200 << 10;
@@ -64,6 +64,10 @@ final class ProducerPacer {
   int onResponse(long nanosUntilWrite, long nowNanos) {
     inFlight--;
     if (hasLargerWindow || nowNanos - pacedUntilNanos >= 0 || averageBytes > MAX_REQUEST_BYTES) {
+      return 0;
+    }
+    if (paused && nowNanos - resumeNanos < 0) {
+      // The client may log a warning for each response that has a throttle time.
       return 0;
     }
     long pauseMs = NANOSECONDS.toMillis(Math.max(0, nanosUntilWrite - LEAD_NANOS - latenessNanos));

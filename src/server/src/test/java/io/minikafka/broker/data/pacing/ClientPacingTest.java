@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,12 +27,7 @@ class ClientPacingTest {
   private record Sent(long firstRecordMs, long sentMs) {}
 
   private long nowMs;
-  private final ClientPacing pacing =
-      new ClientPacing(
-          new WriteSchedule(
-              MILLISECONDS.toNanos(INTERVAL_MS),
-              () -> MILLISECONDS.toNanos(INTERVAL_MS - nowMs % INTERVAL_MS)),
-          () -> MILLISECONDS.toNanos(nowMs));
+  private ClientPacing pacing = newPacing(true);
   private final List<Long> latenciesMs = new ArrayList<>();
   private int window = 5;
   private int lingerMs = 5;
@@ -49,12 +43,15 @@ class ClientPacingTest {
     produce(JAVA);
     assertTrue(
         percentile(50) <= 200 && percentile(99) <= 330, percentile(50) + " and " + percentile(99));
+    assertEquals(25_000 / INTERVAL_MS, pauses, "one for each write");
     assertEquals(Optional.empty(), pacing.warning());
   }
 
-  @Test
-  void withoutPausesItWaitsForTwo() {
-    produce("another-client");
+  @ParameterizedTest
+  @CsvSource({"another-client,true", JAVA + ",false"})
+  void withoutPausesItWaitsForTwo(String software, boolean enabled) {
+    pacing = newPacing(enabled);
+    produce(software);
     assertEquals(0, pauses);
     assertTrue(percentile(50) > 340);
   }
@@ -112,7 +109,7 @@ class ClientPacingTest {
             .forEach(at -> latenciesMs.add(nowMs - at));
         int pauseMs = pacing.onProduceResponse();
         pauses += Integer.signum(pauseMs);
-        resumeMs = nowMs + pauseMs + roundTripMs;
+        resumeMs = Math.max(resumeMs, nowMs + pauseMs + roundTripMs);
       }
       if (inFlight.size() < window && nowMs >= Math.max(resumeMs, unsentMs + lingerMs)) {
         pacing.onProduce(partition(requests++), (nowMs - unsentMs) * bytesPerMs);
@@ -121,6 +118,15 @@ class ClientPacingTest {
       }
     }
     Collections.sort(latenciesMs);
+  }
+
+  private ClientPacing newPacing(boolean pacesProducers) {
+    return new ClientPacing(
+        new WriteSchedule(
+            MILLISECONDS.toNanos(INTERVAL_MS),
+            () -> MILLISECONDS.toNanos(INTERVAL_MS - nowMs % INTERVAL_MS),
+            pacesProducers),
+        () -> MILLISECONDS.toNanos(nowMs));
   }
 
   private List<PartitionId> partition(int request) {
