@@ -77,6 +77,7 @@ public final class BuiltInRegistry {
   private final boolean firstRun;
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private volatile @Nullable Parts parts;
+  private volatile Runnable onRegistered = () -> {};
 
   /**
    * Begins to load the log, if there is one.
@@ -96,6 +97,11 @@ public final class BuiltInRegistry {
   /** Whether anything was ever stored. */
   public boolean isUsed() {
     return around.topics.topic(TOPIC).isPresent();
+  }
+
+  /** The action runs once a new version is durable, and must not block. */
+  public void whenRegistered(Runnable action) {
+    onRegistered = action;
   }
 
   public Topics topics() {
@@ -123,7 +129,9 @@ public final class BuiltInRegistry {
         parts().writes,
         requestBytes,
         who,
-        reads -> call.apply(new RegistryWrites(matcher(reads), parts().ids, around.clock)));
+        reads ->
+            call.apply(
+                new RegistryWrites(matcher(reads), parts().ids, around.clock, onRegistered)));
   }
 
   /** Turns a {@link RegistryException} into a refusal. Cancelling the result cancels the call. */

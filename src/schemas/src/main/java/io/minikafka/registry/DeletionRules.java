@@ -38,7 +38,7 @@ final class DeletionRules {
         .filter(schema -> removed.containsAll(schema.uses))
         .forEach(schema -> records.add(new Retired(schema.meaning())));
     if (versions.size() == index.versions(subject).size()) {
-      records.add(Settings.none(subject));
+      records.addAll(index.recordsOf(Settings.none(subject)));
     }
     return records;
   }

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
  * Any start may be from an older copy of the data, and only the clock survives that.
  *
  * <ol>
- *   <li>The run that creates the log, in data that was never restored, counts from 1.
+ *   <li>The run that creates the log, in data that was never restored, counts from 1 until an
+ *       import.
  *   <li>Each ID from {@link #FIRST_TIMED} on belongs to one tick of the clock. Every other run
  *       counts from the first tick after its start, and assigns no ID before that ID's tick. Runs
  *       that do not overlap in time therefore share no ID.
@@ -29,22 +30,31 @@ final class IdAllocator {
   static final long EPOCH_MS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
   static final int TICKS = Integer.MAX_VALUE - FIRST_TIMED;
 
-  private final boolean firstRun;
   private final InstantSource clock;
   private final Timers timers;
+  private boolean counting;
   private int lastCounted;
   private long lastTick;
 
   IdAllocator(boolean firstRun, long startMs, InstantSource clock, Timers timers) {
-    this.firstRun = firstRun;
+    this.counting = firstRun;
     this.clock = clock;
     this.timers = timers;
     this.lastTick = Math.floorDiv(startMs - EPOCH_MS, TICK_MS);
   }
 
+  /**
+   * The source of an import does not show the IDs that it has deleted permanently, but records may
+   * have them. They follow its highest ID, or belong to past ticks.
+   */
+  void skipIdsOfSource() {
+    counting = false;
+    lastTick = Math.max(lastTick, Math.floorDiv(clock.millis() - EPOCH_MS, TICK_MS));
+  }
+
   int next(RegistryIndex index) {
     lastCounted = Math.max(lastCounted, index.highestId());
-    if (firstRun && lastCounted < FIRST_TIMED - 1) {
+    if (counting && lastCounted < FIRST_TIMED - 1) {
       return ++lastCounted;
     }
     for (long tick = lastTick + 1; tick <= lastTick + TICKS; tick++) {

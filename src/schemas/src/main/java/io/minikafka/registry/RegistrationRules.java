@@ -50,7 +50,7 @@ final class RegistrationRules {
       throw SchemaMatcher.invalid(
           "the subject's next version is %d, not %d".formatted(number, version));
     }
-    matcher.requireValidAsNew(candidate);
+    matcher.requireValidAsNew(subject, candidate);
     requireCompatible(candidate);
     Meaning meaning =
         index
@@ -58,7 +58,7 @@ final class RegistrationRules {
             .filter(entry -> entry.fingerprint == candidate.fingerprint() && !entry.isRetired())
             .findFirst()
             .map(SchemaEntry::meaning)
-            .orElseGet(() -> newMeaning(dryRun ? 0 : ids.next(index), candidate));
+            .orElseGet(() -> newMeaning(dryRun ? 0 : ids.next(index), candidate.guid(), candidate));
     // As in Confluent's registry, a soft-deleted schema moves to its new version.
     List<VersionRemoved> replaced =
         index.versions(subject, Scope.DELETED).stream()
@@ -74,8 +74,7 @@ final class RegistrationRules {
   /**
    * @param version 0 for the next
    */
-  Registration importAs(Candidate candidate, int id, int version) {
-
+  Registration importAs(Candidate candidate, int id, int version, Optional<UUID> guid) {
     SchemaEntry known = index.schema(id);
     requireIdFits(candidate, id);
     Optional<VersionEntry> existing =
@@ -95,7 +94,9 @@ final class RegistrationRules {
     requireMode(Mode.IMPORT, "takes no ID");
     return store(
         version != 0 ? version : nextVersion(),
-        known != null ? known.meaning() : newMeaning(id, candidate),
+        known != null
+            ? known.meaning()
+            : newMeaning(id, guid.orElseGet(candidate::guid), candidate),
         candidate,
         List.of());
   }
@@ -151,11 +152,10 @@ final class RegistrationRules {
     return next;
   }
 
-  private Meaning newMeaning(int id, Candidate candidate) {
-    UUID guid = candidate.guid();
+  private Meaning newMeaning(int id, UUID guid, Candidate candidate) {
     if (index.schemas(guid).anyMatch(other -> other.fingerprint != candidate.fingerprint())) {
       throw SchemaMatcher.invalid(
-          "a schema of another type has the same text, and so the same GUID; change the text");
+          "another schema has the same GUID, as one of another type with the same text does; change the text");
     }
     return new Meaning(id, guid, candidate.fingerprint());
   }

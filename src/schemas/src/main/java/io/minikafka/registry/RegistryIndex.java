@@ -6,6 +6,7 @@ import io.minikafka.registry.RegistryRecord.Meaning;
 import io.minikafka.registry.RegistryRecord.Retired;
 import io.minikafka.registry.RegistryRecord.Settings;
 import io.minikafka.registry.RegistryRecord.Text;
+import io.minikafka.registry.RegistryRecord.Validation;
 import io.minikafka.registry.RegistryRecord.VersionRemoved;
 import io.minikafka.registry.RegistryRecord.VersionSet;
 import java.util.ArrayList;
@@ -127,15 +128,18 @@ final class RegistryIndex {
           (byId.containsKey(meaning.id()) ? 0 : SCHEMA_BYTES) + bytes(schema.references());
       case VersionSet set when version(set.subject(), set.number()).isEmpty() ->
           subjects.containsKey(set.subject()) ? VERSION_BYTES : bytes(set.subject(), 1);
-      case Settings changed -> bytes(changed) - bytes(settings(changed.subject()));
+      case Settings changed -> settingsGrowth(merged(changed));
+      case Validation changed -> settingsGrowth(merged(changed));
       default -> 0;
     };
   }
 
   void apply(long offset, RegistryRecord record) {
     switch (record) {
-      case Text(Meaning meaning, Schema schema) ->
-          setText(entry(meaning), offset, schema.text().length(), schema.references());
+      case Text(Meaning meaning, Schema schema) -> {
+        entry(meaning).type = schema.type();
+        setText(entry(meaning), offset, schema.text().length(), schema.references());
+      }
       case Retired(Meaning meaning) -> setText(entry(meaning), SchemaEntry.NO_TEXT, 0, List.of());
       case IdRemoved(int id) -> removeId(id);
       case ForgottenIds(IdRanges ids) -> forgotten = ids;
@@ -150,11 +154,34 @@ final class RegistryIndex {
                 subject, set.number(), entry(set.meaning()), set.deleted(), set.timestampMs()));
       }
       case VersionRemoved(String subject, int number) -> replaceVersion(subject, number, null);
-      case Settings changed -> {
-        heapBytes.addAndGet(growth(changed));
-        settings.compute(changed.subject(), (_, _) -> changed.isEmpty() ? null : changed);
-      }
+      case Settings changed -> replaceSettings(merged(changed));
+      case Validation changed -> replaceSettings(merged(changed));
     }
+  }
+
+  /** The records that store these settings. */
+  List<RegistryRecord> recordsOf(Settings wanted) {
+    Settings others = wanted.withValidation(Optional.empty());
+    return merged(others).equals(wanted)
+        ? List.of(others)
+        : List.of(others, new Validation(wanted.subject(), wanted.config().validateNewSchemas()));
+  }
+
+  private Settings merged(Settings record) {
+    return record.withValidation(settings(record.subject()).config().validateNewSchemas());
+  }
+
+  private Settings merged(Validation record) {
+    return settings(record.subject()).withValidation(record.enabled());
+  }
+
+  private long settingsGrowth(Settings changed) {
+    return bytes(changed) - bytes(settings(changed.subject()));
+  }
+
+  private void replaceSettings(Settings changed) {
+    heapBytes.addAndGet(settingsGrowth(changed));
+    settings.compute(changed.subject(), (_, _) -> changed.isEmpty() ? null : changed);
   }
 
   private SchemaEntry entry(Meaning meaning) {

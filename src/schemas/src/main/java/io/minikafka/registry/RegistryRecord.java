@@ -35,8 +35,19 @@ sealed interface RegistryRecord {
       return new Settings(subject, Config.EMPTY, Optional.empty());
     }
 
+    Settings withValidation(Optional<Boolean> enabled) {
+      return new Settings(
+          subject, new Config(config.compatibility(), config.normalize(), enabled), mode);
+    }
+
     boolean isEmpty() {
       return equals(none(subject));
     }
   }
+
+  /**
+   * A config's validateNewSchemas. It is stored apart from the {@link Settings}, in which release
+   * 0.5.0 accepts no further field. A tombstone if it is unset.
+   */
+  record Validation(String subject, Optional<Boolean> enabled) implements RegistryRecord {}
 }

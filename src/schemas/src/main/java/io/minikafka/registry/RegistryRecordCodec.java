@@ -22,6 +22,7 @@ import io.minikafka.registry.RegistryRecord.Meaning;
 import io.minikafka.registry.RegistryRecord.Retired;
 import io.minikafka.registry.RegistryRecord.Settings;
 import io.minikafka.registry.RegistryRecord.Text;
+import io.minikafka.registry.RegistryRecord.Validation;
 import io.minikafka.registry.RegistryRecord.VersionRemoved;
 import io.minikafka.registry.RegistryRecord.VersionSet;
 import io.minikafka.registry.format.SchemaType;
@@ -37,6 +38,9 @@ final class RegistryRecordCodec {
   private static final int VERSION = 2;
   private static final int SETTINGS = 3;
   private static final int FORGOTTEN = 4;
+
+  /** Release 0.5.0 reads a {@link Validation} as the settings of a subject that cannot exist. */
+  private static final String VALIDATION_PREFIX = "\0";
 
   private record Key(int type, String subject, int number) {}
 
@@ -72,6 +76,7 @@ final class RegistryRecordCodec {
           case VersionSet set -> new Key(VERSION, set.subject(), set.number());
           case VersionRemoved(String subject, int number) -> new Key(VERSION, subject, number);
           case Settings settings -> new Key(SETTINGS, settings.subject(), 0);
+          case Validation one -> new Key(SETTINGS, VALIDATION_PREFIX + one.subject(), 0);
           case ForgottenIds _ -> new Key(FORGOTTEN, "", 0);
         };
     return Bytes.of(BufferSink.encode(KEY, key)).toArray();
@@ -98,8 +103,10 @@ final class RegistryRecordCodec {
         STR.write(settings.config().normalize().map(Object::toString).orElse(""), out);
         STR.write(settings.mode().map(Enum::name).orElse(""), out);
       }
+      case Validation one when one.enabled().isPresent() ->
+          List.of("", one.enabled().get().toString(), "").forEach(text -> STR.write(text, out));
       case ForgottenIds(IdRanges ids) -> BOUNDS.write(ids.bounds(), out);
-      case IdRemoved _, VersionRemoved _, Settings _ -> {
+      case IdRemoved _, VersionRemoved _, Settings _, Validation _ -> {
         return null;
       }
     }
@@ -110,7 +117,7 @@ final class RegistryRecordCodec {
   static RegistryRecord read(Bytes keyBytes, Optional<Bytes> value) {
     Key key = KEY.readAll(keyBytes.buffer());
     if (value.isEmpty()) {
-      return tombstone(key);
+      return asValidation(tombstone(key));
     }
     ByteBuffer in = value.get().buffer().order(ByteOrder.LITTLE_ENDIAN);
     try {
@@ -118,7 +125,7 @@ final class RegistryRecordCodec {
       if (in.hasRemaining()) {
         throw new MalformedException("unknown fields in a record of type " + key.type);
       }
-      return record;
+      return asValidation(record);
     } catch (IllegalArgumentException unknownName) {
       throw new MalformedException(String.valueOf(unknownName.getMessage()));
     }
@@ -135,11 +142,21 @@ final class RegistryRecordCodec {
       case SETTINGS ->
           new Settings(
               key.subject,
-              new Config(name(in).map(CompatibilityLevel::valueOf), name(in).map(Boolean::valueOf)),
+              new Config(
+                  name(in).map(CompatibilityLevel::valueOf),
+                  name(in).map(Boolean::valueOf),
+                  Optional.empty()),
               name(in).map(Mode::valueOf));
       case FORGOTTEN -> new ForgottenIds(new IdRanges(BOUNDS.read(in)));
       default -> throw new MalformedException("unknown record type " + key.type);
     };
+  }
+
+  private static RegistryRecord asValidation(RegistryRecord record) {
+    return record instanceof Settings settings && settings.subject().startsWith(VALIDATION_PREFIX)
+        ? new Validation(
+            settings.subject().substring(VALIDATION_PREFIX.length()), settings.config().normalize())
+        : record;
   }
 
   private static RegistryRecord tombstone(Key key) {

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,14 +27,17 @@ public final class RegistryWrites {
   private final RegistryIndex index;
   private final IdAllocator ids;
   private final InstantSource clock;
+  private final Runnable onRegistered;
   private boolean dryRun;
 
-  RegistryWrites(SchemaMatcher matcher, IdAllocator ids, InstantSource clock) {
+  RegistryWrites(
+      SchemaMatcher matcher, IdAllocator ids, InstantSource clock, Runnable onRegistered) {
     this.matcher = matcher;
     this.reads = matcher.reads();
     this.index = reads.index;
     this.ids = ids;
     this.clock = clock;
+    this.onRegistered = onRegistered;
   }
 
   public RegistryReads reads() {
@@ -57,15 +61,16 @@ public final class RegistryWrites {
   }
 
   public Registration register(String subject, Schema schema, boolean normalize) {
-    return register(subject, schema, normalize, 0, 0);
+    return register(subject, schema, normalize, 0, 0, "");
   }
 
   /**
    * @param id 0, except in IMPORT mode
    * @param version 0 for the next
+   * @param guid empty, or in IMPORT mode the source's, which also covers metadata that is not kept
    */
   public Registration register(
-      String subject, Schema schema, boolean normalize, int id, int version) {
+      String subject, Schema schema, boolean normalize, int id, int version, String guid) {
     if (id == 0 && version == 0) {
       matcher.authorize(Action.REGISTER, subject, schema, normalize);
     } else {
@@ -88,12 +93,25 @@ public final class RegistryWrites {
     // The source's text keeps the source's GUID, even if our canonical text differs.
     boolean verbatim = !normalize && !BASE64.matcher(schema.text()).matches();
     return logged(
-        rules.importAs(verbatim ? candidate.withText(schema.text()) : candidate, id, version));
+        rules.importAs(
+            verbatim ? candidate.withText(schema.text()) : candidate,
+            id,
+            version,
+            parseGuid(guid)));
+  }
+
+  private static Optional<UUID> parseGuid(String guid) {
+    try {
+      return Optional.of(guid).filter(text -> !text.isEmpty()).map(UUID::fromString);
+    } catch (IllegalArgumentException _) {
+      throw SchemaMatcher.invalid("its GUID '%s' is not a UUID".formatted(Echo.of(guid)));
+    }
   }
 
   private Registration logged(Registration done) {
     StoredSchema stored = done.stored();
-    if (done.created()) {
+    if (done.created() && !dryRun) {
+      onRegistered.run();
       log(
           "Registered schema %d as version %d".formatted(stored.id(), stored.version()),
           stored.subject());
@@ -139,7 +157,7 @@ public final class RegistryWrites {
 
   private Candidate newCandidate(String subject, Schema schema, boolean normalize) {
     Candidate candidate = matcher.candidate(subject, schema, normalize);
-    matcher.requireValidAsNew(candidate);
+    matcher.requireValidAsNew(subject, candidate);
     return candidate;
   }
 
@@ -273,14 +291,19 @@ public final class RegistryWrites {
 
   private void store(Settings settings) {
     if (!settings.equals(index.settings(settings.subject()))) {
-      commit(List.of(settings));
       String subject = settings.subject();
+      boolean wasImporting = index.mode(subject) == Mode.IMPORT;
+      commit(index.recordsOf(settings));
+      if (wasImporting || index.mode(subject) == Mode.IMPORT) {
+        ids.skipIdsOfSource();
+      }
       log(
-          "Changed the settings (now %s, %s, normalize=%b)"
+          "Changed the settings (now %s, %s, normalize=%b, validateNewSchemas=%b)"
               .formatted(
                   matcher.level(subject),
                   index.mode(subject),
-                  index.config(subject).normalize().orElse(false)),
+                  index.config(subject).normalize().orElse(false),
+                  index.config(subject).validateNewSchemas().orElse(true)),
           subject);
     }
   }

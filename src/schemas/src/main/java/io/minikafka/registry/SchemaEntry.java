@@ -1,8 +1,10 @@
 package io.minikafka.registry;
 
 import io.minikafka.registry.RegistryRecord.Meaning;
+import io.minikafka.registry.format.SchemaType;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** What the heap holds of one ID. Only {@link RegistryIndex} changes it; any thread reads it. */
 final class SchemaEntry {
@@ -16,6 +18,9 @@ final class SchemaEntry {
 
   /** Of its text in the log. Compaction keeps offsets. */
   volatile long offset = NO_TEXT;
+
+  /** Null if its text was lost. */
+  volatile @Nullable SchemaType type;
 
   volatile List<Reference> references = List.of();
   volatile List<VersionEntry> uses = List.of();

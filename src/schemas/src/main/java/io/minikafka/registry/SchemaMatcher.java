@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -260,17 +261,35 @@ public final class SchemaMatcher {
   }
 
   /** The rules for a new version, which do not apply to an imported one. */
-  void requireValidAsNew(Candidate candidate) {
+  void requireValidAsNew(String subject, Candidate candidate) {
+    if (!index.config(subject).validateNewSchemas().orElse(true)) {
+      return;
+    }
     for (Reference reference : candidate.schema().references()) {
       if (target(reference).deleted()) {
         throw missing(reference);
       }
     }
     try {
-      candidate.parsed().checkNew();
+      candidate.parsed().checkNew(() -> precedents(subject, candidate));
     } catch (InvalidSchemaException e) {
-      throw invalid(String.valueOf(e.getMessage()));
+      throw invalid(e.getMessage() + "; the config validateNewSchemas=false accepts that");
     }
+  }
+
+  /** The subject's latest version, the schema's references, and itself under another subject. */
+  private Stream<ParsedSchema> precedents(String subject, Candidate candidate) {
+    long startNanos = timers.nanoTime();
+    return Stream.of(
+            reads.findEntry(subject, RegistryReads.LATEST, Scope.LIVE).stream(),
+            candidate.schema().references().stream().map(this::target),
+            index
+                .schemas()
+                .filter(entry -> entry.fingerprint == candidate.fingerprint())
+                .flatMap(entry -> entry.uses.stream())
+                .limit(1))
+        .flatMap(Function.identity())
+        .map(version -> parse(version, startNanos));
   }
 
   /** Against the versions that the subject's level selects. */

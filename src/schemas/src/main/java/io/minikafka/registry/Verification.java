@@ -50,7 +50,7 @@ public record Verification(
     Optional<StoredSchema> registered =
         matcher.match(subject, candidate, Scope.LIVE).map(reads::stored);
     if (id == 0 && registered.isEmpty()) {
-      matcher.requireValidAsNew(candidate);
+      matcher.requireValidAsNew(subject, candidate);
     }
     return new Outcome(
         registered.isPresent() ? List.of() : matcher.incompatibilities(subject, candidate),

@@ -1,9 +1,11 @@
 package io.minikafka.registry;
 
 import io.minikafka.registry.SubjectAccess.Action;
+import io.minikafka.registry.format.SchemaType;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -16,6 +18,9 @@ import java.util.stream.Stream;
 public final class Visibility {
   private final RegistryIndex index;
   private final SubjectAccess who;
+
+  /** What the index knows of a subject and its latest version. */
+  public record Summary(int version, Optional<SchemaType> type, CompatibilityLevel level) {}
 
   Visibility(RegistryIndex index, SubjectAccess who) {
     this.index = index;
@@ -63,6 +68,19 @@ public final class Visibility {
 
   public boolean hasSubject(String subject) {
     return !index.versions(subject).isEmpty() && allows(Action.READ, subject);
+  }
+
+  /** Empty if the subject is hidden, or has no live version. */
+  public Optional<Summary> summary(String subject) {
+    return index.versions(subject, Scope.LIVE).reversed().stream()
+        .findFirst()
+        .filter(_ -> allows(Action.READ, subject))
+        .map(
+            latest ->
+                new Summary(
+                    latest.number(),
+                    Optional.ofNullable(latest.schema().type),
+                    index.config(subject).compatibility().orElseThrow()));
   }
 
   public boolean hasId(int id) {

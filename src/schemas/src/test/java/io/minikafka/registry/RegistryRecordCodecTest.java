@@ -10,6 +10,7 @@ import io.minikafka.registry.RegistryRecord.Meaning;
 import io.minikafka.registry.RegistryRecord.Retired;
 import io.minikafka.registry.RegistryRecord.Settings;
 import io.minikafka.registry.RegistryRecord.Text;
+import io.minikafka.registry.RegistryRecord.Validation;
 import io.minikafka.registry.RegistryRecord.VersionRemoved;
 import io.minikafka.registry.RegistryRecord.VersionSet;
 import io.minikafka.registry.format.SchemaType;
@@ -28,7 +29,8 @@ class RegistryRecordCodecTest {
   @Test
   void recordsHaveTheDocumentedBytes() {
     var schema = new Schema(SchemaType.JSON, "{}", List.of(new Reference("n", "s", 2)));
-    var config = new Config(Optional.of(CompatibilityLevel.FULL), Optional.of(true));
+    var config =
+        new Config(Optional.of(CompatibilityLevel.FULL), Optional.of(true), Optional.empty());
     assertBytes(
         new Text(MEANING, schema),
         "01 00000000 07000000",
@@ -44,6 +46,11 @@ class RegistryRecordCodecTest {
         new Settings("s", config, Optional.of(Mode.IMPORT)),
         "03 0100000073 00000000",
         "0400000046554c4c 0400000074727565 06000000494d504f5254");
+    assertBytes(
+        new Validation("s", Optional.of(false)),
+        "03 020000000073 00000000",
+        "00000000 0500000066616c7365 00000000");
+    assertBytes(new Validation("", Optional.empty()), "03 0100000000 00000000", null);
     assertBytes(Settings.none(""), "03 00000000 00000000", null);
     assertBytes(
         new ForgottenIds(new IdRanges(List.of(1, 5))),

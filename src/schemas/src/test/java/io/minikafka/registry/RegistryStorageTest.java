@@ -76,7 +76,7 @@ class RegistryStorageTest {
   @Test
   void theHighestImportedIdDoesNotUseUpTheIds() {
     sim.importAs(100, "a", schema(1));
-    assertEquals(101, sim.register("b", schema(2)));
+    assertTrue(sim.register("b", schema(2)) >= IdAllocator.FIRST_TIMED);
     sim.importAs(Integer.MAX_VALUE, "a", schema(3));
     assertTrue(sim.register("b", schema(4)) >= IdAllocator.FIRST_TIMED);
   }

@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Each line of a script is a request, then an error code or what the response contains. A body is
@@ -146,7 +149,8 @@ class RestApiTest {
     run(
         """
         PUT /config {'compatibility':'FULL','validateNewSchemas':null,'validateFields':false} -> FULL
-        PUT /config {'validateNewSchemas':false} -> 422
+        PUT /config {'compatibility':'FULL','validateFields':true} -> 422
+        PUT /config {'compatability':'FULL'} -> 422
         DELETE /mode?recursive=false -> READWRITE
         DELETE /mode?recursive=true -> 422
         """);
@@ -307,7 +311,7 @@ class RestApiTest {
         DELETE /subjects/b -> 42205
         POST /subjects/b/versions {$EMPTY} -> 'id':9
         PUT /mode/b {'mode':'READWRITE'} -> READWRITE
-        POST /subjects/b/versions {$OPTIONAL} -> 'id':10
+        POST /subjects/b/versions {$OPTIONAL} -> 'version':2
         PUT /mode {'mode':'READONLY_OVERRIDE'} -> READONLY_OVERRIDE
         DELETE /subjects/b -> 42205
         PUT /mode {'mode':'IMPORT'} -> 42205
@@ -385,5 +389,102 @@ class RestApiTest {
     assertEquals(
         List.of("99", "100"),
         JSON.readTree(call("GET", "/schemas?latestOnly=true", "")).findValuesAsText("id"));
+  }
+
+  @Test
+  void anImportLeavesTheIdsThatItsSourceHasDeletedUnused() {
+    sim.clock.setWall(sim.clock.millis() + 60_000);
+    long ticks = (sim.clock.millis() - IdAllocator.EPOCH_MS) / IdAllocator.TICK_MS;
+    sim.importAs(7, "a", SimRegistry.schema("imported"));
+
+    // The source may count on from 7, or take its IDs from the same clock.
+    assertTrue(sim.register("b", SimRegistry.schema("new")) > IdAllocator.FIRST_TIMED + ticks);
+  }
+
+  private static String hyphenated(String fields) {
+    return field(
+        "{'type':'record','name':'V','namespace':'my-db.public.orders','fields':[" + fields + "]}");
+  }
+
+  @Test
+  void anImportedAvroSchemaEvolvesWithTheFaultsThatItHas() {
+    run(
+        """
+        POST /subjects/a/versions {%1$s} -> 42201
+        PUT /mode {'mode':'IMPORT'} -> IMPORT
+        POST /subjects/a/versions {%1$s,'id':7} -> 'id':7
+        POST /subjects/d/versions {$BAD_DEFAULT,'id':8} -> 'id':8
+        PUT /mode {'mode':'READWRITE'} -> READWRITE
+        POST /compatibility/subjects/a/versions {%2$s} -> true
+        POST /subjects/a/versions {%3$s} -> 42201
+        POST /subjects/a/versions {%2$s} -> 'version':2
+        POST /subjects/a.DLT/versions {%1$s} -> 'id':7
+        POST /subjects/b/versions {%4$s,'references':[{'name':'V','subject':'a','version':1}]} -> 'version':1
+        POST /subjects/d/versions {%5$s} -> 'version':2
+        """
+            .formatted(
+                hyphenated(""),
+                hyphenated("{'name':'x','type':['null','int'],'default':null}"),
+                hyphenated("{'name':'x','type':'int','default':null}"),
+                field(B.formatted("'my-db.public.orders.V'")),
+                field(A.formatted("{'name':'x','type':'long','default':null}"))));
+  }
+
+  @Test
+  void theValidationOfNewSchemasCanBeTurnedOff() throws IOException {
+    run(
+        """
+        PUT /config {'validateNewSchemas':false} -> 'validateNewSchemas':false
+        PUT /config {'compatibility':'FULL'} -> FULL
+        PUT /config/b {'validateNewSchemas':true} -> 'validateNewSchemas':true
+        PUT /config {'validateNewSchemas':'no'} -> 400
+        """);
+    sim.cutPower();
+    run(
+        """
+        GET /config -> {'validateNewSchemas':false,'compatibilityLevel':'FULL'}
+        POST /subjects/a/versions {%s} -> 'version':1
+        POST /subjects/b/versions {$BAD_DEFAULT} -> 42201
+        POST /subjects/b/versions {$EMPTY} -> 'version':1
+        DELETE /subjects/b -> [1]
+        DELETE /subjects/b?permanent=true -> [1]
+        GET /config/b -> 40408
+        DELETE /config -> FULL
+        POST /subjects/c/versions {$BAD_DEFAULT} -> 42201
+        """
+            .formatted(hyphenated("")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "HEAD /subjects -> []",
+        "POST /contexts/./subjects/a/versions {$EMPTY} -> 'id':1",
+        "GET /contexts/:.:/config -> BACKWARD",
+        "GET /contexts/subjects -> []",
+        "GET /contexts/.crm/subjects -> 42208",
+        "POST /subjects/a/versions {$EMPTY,'owner':'shop'} -> 'id':1",
+        "PUT /config {'compatibility':'FULL','subject':'a'} -> FULL",
+        "PUT /mode {'mode':'READONLY','why':'a move'} -> READONLY",
+        "POST /subjects/a/versions {$EMPTY,'metadata':{'properties':{'confluent:version':'1'}}} -> 'id':1",
+        "POST /subjects/a/versions {'schemaType':'PROTOBUF','schema':'import \\'confluent/type/variant.proto\\'; message M { optional confluent.type.Variant v = 1; }'} -> 'id':1"
+      })
+  void understandsWhatConfluentsRegistryAccepts(String line) {
+    run(line);
+  }
+
+  @Test
+  void anImportKeepsTheGuidThatMetadataGaveASchema() {
+    run(
+        """
+        PUT /mode {'mode':'IMPORT'} -> IMPORT
+        POST /subjects/a/versions {$EMPTY,'id':1} -> 'id':1
+        POST /subjects/a/versions {$EMPTY,'id':2,'guid':'%1$s'} -> 'version':2
+        GET /schemas/guids/%1$s/ids -> 'id':2
+        POST /subjects/a/versions {$OPTIONAL,'id':3,'guid':'%1$s'} -> 42201
+        POST /subjects/a/versions {$OPTIONAL,'id':3,'guid':'other'} -> 42201
+        POST /subjects/a/versions {$OPTIONAL,'id':3,'metadata':{'properties':{'a':'b'}}} -> 422
+        """
+            .formatted(new UUID(1, 2)));
   }
 }

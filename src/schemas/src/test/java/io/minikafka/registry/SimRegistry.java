@@ -115,7 +115,7 @@ final class SimRegistry {
     return write(
         writes -> {
           writes.setMode(subject, Mode.IMPORT, true);
-          return writes.register(subject, schema, false, id, 0).stored().id();
+          return writes.register(subject, schema, false, id, 0, "").stored().id();
         });
   }
 

@@ -203,6 +203,10 @@ final class Engine {
     TopicAdministration administration = assembly.makeAdministration(madeTopics);
     // Before the startup topics, which may enable schema validation.
     var registry = SchemaRegistrySetup.builtIn(resources, openedLogs, madeTopics);
+    if (bucket != null && registry.isPresent()) {
+      // Producers keep writing an ID even if a lost disk takes its schema.
+      registry.get().whenRegistered(bucket::requestPoint);
+    }
     if (!readGroups(madeCoordinator, openedLogs) || !createTopics(madeTopics, administration)) {
       return false;
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.broker.BucketAdministration;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -101,6 +103,25 @@ class RegistryRestoreTest {
           broker.stopWithoutRecoveryPoint();
         }
       }
+    }
+  }
+
+  @Test
+  void aRegistrationDoesNotWaitForTheNextRecoveryPoint() throws Exception {
+    var bucket = new MemoryBucket();
+    try (var broker = EmbeddedBroker.start(dir.resolve("lost"), bucket::newClient)) {
+      BucketAdministration backups = broker.controls().bucket().orElseThrow();
+      EngineBench.await(() -> backups.status().recoveryPoint().timeMs().isPresent());
+      OptionalLong first = backups.status().recoveryPoint().timeMs();
+      register(broker);
+      EngineBench.await(() -> !backups.status().recoveryPoint().timeMs().equals(first));
+      var point = backups.status().recoveryPoint();
+      assertTrue(point.timeMs().orElseThrow() - first.orElseThrow() < point.intervalMs() / 2);
+      broker.stopWithoutRecoveryPoint();
+    }
+    try (var broker =
+        EmbeddedBroker.start(dir.resolve("new"), bucket::newClient, "bucket.restore", "true")) {
+      assertHas(broker, 1);
     }
   }
 

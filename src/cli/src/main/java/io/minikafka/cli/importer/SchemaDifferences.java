@@ -134,11 +134,18 @@ final class SchemaDifferences {
   private void compareConfig(String subject, SchemaConfig wanted) throws IOException {
     var current = target.config(subject);
     SchemaConfig effective = current.getEffective();
+    var own = current.getOwn().toBuilder();
+    if (!wanted.hasValidateNewSchemas()) {
+      // Older sources lack this config, and their users are the ones who set it on the target.
+      own.clearValidateNewSchemas();
+    }
     boolean same =
         subject.isEmpty()
             ? List.of("", effective.getCompatibility()).contains(wanted.getCompatibility())
                 && effective.getNormalize() == wanted.getNormalize()
-            : current.getOwn().equals(wanted);
+                && own.hasValidateNewSchemas() == wanted.hasValidateNewSchemas()
+                && own.getValidateNewSchemas() == wanted.getValidateNewSchemas()
+            : own.build().equals(wanted);
     if (!same) {
       toConfigure.put(subject, wanted);
     }

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Copies a schema registry with its IDs and versions. A pass compares both sides, and changes
@@ -31,6 +32,7 @@ import java.util.TreeSet;
  */
 final class SchemaImport implements Closeable {
   private static final String IMPORT = "IMPORT";
+  private static final Pattern GUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
   private static final int NAMES_SHOWN = 10;
   private static final Duration MIN_PAUSE = Duration.ofSeconds(2);
 
@@ -63,7 +65,11 @@ final class SchemaImport implements Closeable {
       var differences = new SchemaDifferences(schemas, target);
       boolean blocked = reportProblems(schemas, differences);
       if (mode == Mode.COPY && !blocked) {
-        if (following || !differences.isEmpty() || targetMode.equals(IMPORT)) {
+        // The mode also makes the target skip deleted IDs, which even an empty source may have.
+        if (following
+            || schemas.versions().isEmpty()
+            || !differences.isEmpty()
+            || targetMode.equals(IMPORT)) {
           enterImportMode(targetMode);
         }
         if (!differences.isEmpty()) {
@@ -170,6 +176,7 @@ final class SchemaImport implements Closeable {
                 .setSubject(one.getSubject())
                 .setVersion(one.getVersion())
                 .setId(one.getId())
+                .setGuid(GUID.matcher(one.getGuid()).matches() ? one.getGuid() : "")
                 .setSchema(one.getSchema()));
       } catch (CallFailedException e) {
         throw e.withPrefix(

@@ -3,6 +3,7 @@ package io.minikafka.cli.importer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.minikafka.admin.v1.SchemaConfig;
 import io.minikafka.admin.v1.SchemaDefinition;
 import io.minikafka.admin.v1.SchemaVersion;
@@ -34,7 +35,8 @@ final class SourceSchemas {
   /** A list of this length may have been cut at the registry's page size. */
   private static final int MIN_PAGE_SIZE = 100;
 
-  private static final Set<String> COPIED_CONFIGS = Set.of("compatibilityLevel", "normalize");
+  private static final Set<String> COPIED_CONFIGS =
+      Set.of("compatibilityLevel", "normalize", "validateNewSchemas");
 
   private final RegistryEndpoint registry;
   private final Queue<SchemaVersion> versions = new ConcurrentLinkedQueue<>();
@@ -59,6 +61,20 @@ final class SourceSchemas {
     registry.get("/contexts").forEach(name -> contexts.add(name.asText()));
     contexts.remove(".");
     readAll(subjects);
+    dropInheritedValidation();
+  }
+
+  /** A subject's config includes what it inherits, which must go on following the default. */
+  private void dropInheritedValidation() {
+    SchemaConfig defaults = configs.getOrDefault("", SchemaConfig.getDefaultInstance());
+    if (defaults.hasValidateNewSchemas()) {
+      configs.replaceAll(
+          (subject, config) ->
+              !subject.isEmpty()
+                      && config.getValidateNewSchemas() == defaults.getValidateNewSchemas()
+                  ? config.toBuilder().clearValidateNewSchemas().build()
+                  : config);
+    }
   }
 
   List<SchemaVersion> versions() {
@@ -121,6 +137,9 @@ final class SourceSchemas {
     if (found.hasNonNull("normalize")) {
       config.setNormalize(found.path("normalize").asBoolean());
     }
+    if (found.hasNonNull("validateNewSchemas")) {
+      config.setValidateNewSchemas(found.path("validateNewSchemas").asBoolean());
+    }
     // The whole source is often read-only just for the move, so only a subject's mode is copied.
     if (!subject.isEmpty()
         && registry.get("/mode" + segment).path("mode").asText().equals("READONLY")) {
@@ -156,6 +175,10 @@ final class SourceSchemas {
     JsonNode found = registry.get(path);
     if (!found.path("schema").isTextual() || found.path("id").asInt() <= 0) {
       throw registry.unexpected(path);
+    }
+    // Confluent's registry adds this property itself, and it only repeats the version.
+    if (found.at("/metadata/properties") instanceof ObjectNode properties) {
+      properties.remove("confluent:version");
     }
     Stream.of("ruleSet", "metadata")
         .filter(name -> hasEffect(found.path(name)))

@@ -50,10 +50,17 @@ final class SchemaAlterCommand extends ChangeCommand {
   @Nullable Boolean normalize;
 
   @Option(
+      names = "--validate-new-schemas",
+      arity = "1",
+      paramLabel = "true|false",
+      description = "Whether new Avro schemas need valid names and defaults.")
+  @Nullable Boolean validateNewSchemas;
+
+  @Option(
       names = "--reset",
       split = ",",
       paramLabel = "CONFIG",
-      description = "Return compatibility, mode or normalize to its default.")
+      description = "Return compatibility, mode, normalize or validate-new-schemas to its default.")
   List<String> reset = List.of();
 
   @Option(names = "--force", description = "Enter import mode although there are schemas.")
@@ -69,18 +76,21 @@ final class SchemaAlterCommand extends ChangeCommand {
             .setCompatibility(SchemaInput.constant(level))
             .setMode(SchemaInput.constant(mode));
     Optional.ofNullable(normalize).ifPresent(set::setNormalize);
+    Optional.ofNullable(validateNewSchemas).ifPresent(set::setValidateNewSchemas);
     List<String> changes = new ArrayList<>();
-    set.getAllFields().forEach((field, value) -> changes.add(field.getName() + " " + value));
+    set.getAllFields()
+        .forEach((field, value) -> changes.add(field.getName().replace('_', '-') + " " + value));
     reset.forEach(name -> changes.add(name + " (default)"));
     if (changes.isEmpty()) {
-      throw usageError("give --compatibility, --mode, --normalize or --reset");
+      throw usageError(
+          "give --compatibility, --mode, --normalize, --validate-new-schemas or --reset");
     }
     new SchemaClient(admin)
         .update(
             SchemaServiceUpdateConfigRequest.newBuilder()
                 .setSubject(subject)
                 .setSet(set)
-                .addAllReset(reset)
+                .addAllReset(reset.stream().map(name -> name.replace('-', '_')).toList())
                 .setForce(force)
                 .setValidateOnly(dryRun));
     printResult(

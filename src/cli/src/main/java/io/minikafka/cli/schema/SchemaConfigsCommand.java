@@ -43,6 +43,10 @@ final class SchemaConfigsCommand extends AdminCommand {
               source(!own.getCompatibility().isEmpty()))
           .row("mode", effective.getMode(), source(!own.getMode().isEmpty()))
           .row("normalize", effective.getNormalize(), source(own.hasNormalize()))
+          .row(
+              "validate-new-schemas",
+              !effective.hasValidateNewSchemas() || effective.getValidateNewSchemas(),
+              source(own.hasValidateNewSchemas()))
           .print(out());
     }
     return 0;
@@ -56,6 +60,8 @@ final class SchemaConfigsCommand extends AdminCommand {
     return new JsonObject()
         .putNonEmpty("compatibility", config.getCompatibility())
         .putNonEmpty("mode", config.getMode())
-        .putIf(config.hasNormalize(), "normalize", config.getNormalize());
+        .putIf(config.hasNormalize(), "normalize", config.getNormalize())
+        .putIf(
+            config.hasValidateNewSchemas(), "validateNewSchemas", config.getValidateNewSchemas());
   }
 }

@@ -47,12 +47,17 @@ final class ProtobufFormat implements PayloadFormat {
         > (long) HEAP_FACTOR * out.maxBytes()) {
       throw out.tooLarge();
     }
+    var unknown = new UnknownAny(schema);
     // The printer escapes characters such as < and =, which a search would then not find.
     JsonOutput escaped = new JsonOutput(out.maxBytes());
     try (Writer writer = new OutputStreamWriter(escaped, UTF_8)) {
-      printer.appendTo(DynamicMessage.parseFrom(type, bytes), writer);
+      printer.appendTo(unknown.beforePrinting(DynamicMessage.parseFrom(type, bytes)), writer);
     }
-    out.copy(escaped.toByteArray());
+    byte[] json = escaped.toByteArray();
+    out.copy(
+        unknown.isPossible()
+            ? UnknownAny.afterPrinting(new String(json, UTF_8)).getBytes(UTF_8)
+            : json);
     return "Protobuf " + type.getFullName();
   }
 

@@ -25,10 +25,12 @@ record ProtobufInput(ProtobufSchema schema, Deadline deadline) {
       DecimalNode.valueOf(new BigDecimal("-1e-400"));
   private static final Pattern DURATION = Pattern.compile("-?\\d+(\\.\\d{1,9}0*)?s");
 
-  /** Returns the text to parse. */
+  /** Returns the text to parse. Changes each {@link UnknownAny} of the JSON in place. */
   String prepare(Descriptor type, String text, JsonNode json) throws MismatchException {
     check(type, json, false);
-    return hasNegativeZero(json) ? replaceNegativeZero(json.deepCopy()).toString() : text;
+    return hasNegativeZero(json) || json.findValue(UnknownAny.BYTES) != null
+        ? replaceNegativeZero(json.deepCopy()).toString()
+        : text;
   }
 
   /** It is the only number that {@link JsonInput} reads as a double. */
@@ -84,6 +86,9 @@ record ProtobufInput(ProtobufSchema schema, Deadline deadline) {
   }
 
   private void checkAny(JsonNode json) throws MismatchException {
+    if (UnknownAny.beforeParsing(json)) {
+      return;
+    }
     JsonNode url = json.path("@type");
     Descriptor type = schema.typeOfUrl(url.asText());
     if (type != null) {

@@ -40,7 +40,7 @@ final class ProtobufSchema {
    */
   ProtobufSchema(List<SchemaText> texts, Parser parser) throws IOException {
     Map<String, FileDescriptor> files = new HashMap<>();
-    var all = JsonFormat.TypeRegistry.newBuilder();
+    var all = JsonFormat.TypeRegistry.newBuilder().add(UnknownAny.PLACEHOLDER);
     for (SchemaText text : texts) {
       FileDescriptor file =
           link(parser.parse(text.text()).toBuilder().setName(text.name()).build(), files);

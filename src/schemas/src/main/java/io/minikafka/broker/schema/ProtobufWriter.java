@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.UninitializedMessageException;
 import com.google.protobuf.util.JsonFormat;
 import io.minikafka.result.Echo;
@@ -85,19 +86,19 @@ final class ProtobufWriter implements PayloadWriter {
   }
 
   /** What remains of a payload after it was decoded to JSON. */
-  private DynamicMessage shown(byte[] payload, int maxBytes) throws IOException {
+  private Message shown(byte[] payload, int maxBytes) throws IOException {
     var json = new JsonOutput(maxBytes);
     new ProtobufFormat(schema).decode(ByteBuffer.wrap(indexes()), ByteBuffer.wrap(payload), json);
     String text = new String(json.toByteArray(), UTF_8);
     return parse(text, JsonInput.parse(text, maxBytes / JsonInput.BYTES_PER_VALUE));
   }
 
-  private DynamicMessage parse(String text, JsonNode json) throws MismatchException {
+  private Message parse(String text, JsonNode json) throws MismatchException {
     String input = new ProtobufInput(schema, deadline).prepare(type, text, json);
     DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
     try {
       parser.merge(input, message);
-      return message.build();
+      return new UnknownAny(schema).afterParsing(message.build());
     } catch (InvalidProtocolBufferException | UninitializedMessageException e) {
       throw locate(type, json).orElseGet(() -> new MismatchException(RecordDecoder.describe(e)));
     }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.minikafka.result.Echo;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 
@@ -13,6 +15,10 @@ final class AvroSchema implements ParsedSchema {
   private final List<SchemaText> references;
   private final Schema schema;
   private final String canonical;
+
+  private interface Rule {
+    void check(AvroSchema schema) throws InvalidSchemaException;
+  }
 
   /** Any string may be a name, in the longest namespace. */
   private static final class NameLimit implements JsonText.TokenVisitor {
@@ -60,13 +66,39 @@ final class AvroSchema implements ParsedSchema {
   }
 
   @Override
-  public void checkNew() throws InvalidSchemaException {
+  public void checkNew(Supplier<Stream<ParsedSchema>> precedents) throws InvalidSchemaException {
+    for (Rule rule : List.<Rule>of(AvroSchema::checkNames, AvroSchema::checkDefaults)) {
+      try {
+        rule.check(this);
+      } catch (InvalidSchemaException e) {
+        if (precedents
+            .get()
+            .noneMatch(one -> one instanceof AvroSchema avro && avro.breaks(rule))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private boolean breaks(Rule rule) {
+    try {
+      rule.check(this);
+      return false;
+    } catch (InvalidSchemaException _) {
+      return true;
+    }
+  }
+
+  private void checkNames() throws InvalidSchemaException {
     InvalidSchemaException.guard(
         () -> {
           Schema.Parser strict = new Schema.Parser().setValidateDefaults(false);
           references.forEach(one -> strict.parse(one.text()));
           return strict.parse(canonical);
         });
+  }
+
+  private void checkDefaults() throws InvalidSchemaException {
     InvalidSchemaException.guard(() -> AvroNormalizer.normalize(schema, canonical, true));
   }
 

@@ -85,6 +85,14 @@ final class JsonCompatibility {
   private void compareCombinations(String path, Subschema reader, Subschema writer) {
     List<Subschema> read = reader.parts();
     List<Subschema> written = writer.parts();
+    if (reader.isRecent()
+        && reader.kind() == Kind.ANY_OF
+        && writer.kind() == Kind.ALL_OF
+        && read.stream().anyMatch(part -> attempt(path, part, writer).isEmpty())) {
+      // One alternative reads all that the writer allows, so only Confluent's count can object.
+      compareParts(path, reader, writer, reader.flatParts(), writer.flatParts());
+      return;
+    }
     List<Incompatibility> problems =
         comparison.attempt(() -> compareParts(path, reader, writer, read, written));
     problems.forEach(comparison::report);

@@ -66,6 +66,15 @@ public final class KnownProtos {
           message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }
           """);
 
+  private static final FileDescriptor VARIANT =
+      build(
+          "confluent/type/variant.proto",
+          """
+          syntax = "proto3";
+          package confluent.type;
+          message Variant { bytes metadata = 1; bytes value = 2; }
+          """);
+
   private static final List<FileDescriptor> FILES =
       List.of(
           AnyProto.getDescriptor(),
@@ -96,7 +105,8 @@ public final class KnownProtos {
           QuaternionProto.getDescriptor(),
           TimeOfDayProto.getDescriptor(),
           META,
-          DECIMAL);
+          DECIMAL,
+          VARIANT);
 
   private KnownProtos() {}
 

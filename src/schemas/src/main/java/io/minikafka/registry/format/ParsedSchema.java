@@ -1,6 +1,8 @@
 package io.minikafka.registry.format;
 
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A valid schema. It is many times as large as its text, so do not keep it. One thread. */
 public interface ParsedSchema {
@@ -8,9 +10,11 @@ public interface ParsedSchema {
 
   /**
    * Applies the rules for a new version: valid names and defaults in Avro. Other registries hold
-   * schemas that break them, and those must be imported and found all the same.
+   * schemas that break them, and those must be imported, found and evolved all the same.
+   *
+   * @param precedents the stored schemas that it builds on; a rule that one breaks does not apply
    */
-  default void checkNew() throws InvalidSchemaException {}
+  default void checkNew(Supplier<Stream<ParsedSchema>> precedents) throws InvalidSchemaException {}
 
   /** The text to store and return. With the type and the references, it identifies the schema. */
   String canonical();

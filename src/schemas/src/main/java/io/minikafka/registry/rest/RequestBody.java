@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.minikafka.registry.CompatibilityLevel;
 import io.minikafka.registry.Config;
 import io.minikafka.registry.Mode;
@@ -19,9 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The JSON of a request. A field that asks for something unsupported is refused. */
+/** The JSON of a request. As in Confluent's registry, unknown fields are ignored. */
 final class RequestBody {
   /** A tree is far larger than its text, and the largest valid request has under 1,000 tokens. */
   private static final ObjectMapper JSON =
@@ -36,18 +38,26 @@ final class RequestBody {
                   .build())
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  /** Tools post what a lookup has returned, so its fields are accepted too. */
-  private static final Set<String> SCHEMA_FIELDS =
+  /**
+   * These have an effect in Confluent's registry, such as encrypting a field, so they are refused.
+   */
+  private static final Set<String> UNSUPPORTED_FIELDS =
       Set.of(
-          "schema",
-          "schemaType",
-          "references",
-          "id",
-          "version",
-          "subject",
-          "guid",
-          "ts",
-          "deleted");
+          "metadata",
+          "ruleSet",
+          "schemaTagsToAdd",
+          "schemaTagsToRemove",
+          "propagateSchemaTags",
+          "alias",
+          "aliasForDeks",
+          "compatibilityGroup",
+          "compatibilityPolicy",
+          "defaultMetadata",
+          "defaultRuleSet",
+          "overrideMetadata",
+          "overrideRuleSet",
+          "validateFields",
+          "validateRules");
 
   private final JsonNode json;
 
@@ -65,7 +75,11 @@ final class RequestBody {
   }
 
   Schema schema() {
-    refuseOthers(SCHEMA_FIELDS);
+    // Confluent's registry adds this property itself, and it only repeats the version.
+    if (json.at("/metadata/properties") instanceof ObjectNode properties) {
+      properties.remove("confluent:version");
+    }
+    refuse(UNSUPPORTED_FIELDS::contains);
     JsonNode references = json.path("references");
     if (!references.isArray() && !isUnset(references)) {
       throw wrongType("references", "an array");
@@ -94,34 +108,40 @@ final class RequestBody {
     return Math.max(0, number(json, "version"));
   }
 
+  String guid() {
+    return text(json, "guid");
+  }
+
   Config config() {
-    refuseOthers(Set.of("compatibility", "compatibilityLevel", "normalize"));
-    // Unlike the other options, this one is on by default.
-    if (json.path("validateNewSchemas").isBoolean()) {
-      throw RegistryError.UNSUPPORTED.exception(
-          "This registry always validates new schemas; only IMPORT mode takes others");
+    var config =
+        new Config(
+            constant(
+                json.hasNonNull("compatibility") ? "compatibility" : "compatibilityLevel",
+                CompatibilityLevel.values(),
+                RegistryError.INVALID_COMPATIBILITY),
+            flag("normalize"),
+            flag("validateNewSchemas"));
+    // A request with only unknown fields is a typing error, and must not look like a change.
+    refuse(name -> UNSUPPORTED_FIELDS.contains(name) || config.equals(Config.EMPTY));
+    return config;
+  }
+
+  private Optional<Boolean> flag(String field) {
+    JsonNode value = json.path(field);
+    if (!value.isBoolean() && !isUnset(value)) {
+      throw wrongType(field, "true or false");
     }
-    JsonNode normalize = json.path("normalize");
-    if (!normalize.isBoolean() && !isUnset(normalize)) {
-      throw wrongType("normalize", "true or false");
-    }
-    return new Config(
-        constant(
-            json.hasNonNull("compatibility") ? "compatibility" : "compatibilityLevel",
-            CompatibilityLevel.values(),
-            RegistryError.INVALID_COMPATIBILITY),
-        normalize.isBoolean() ? Optional.of(normalize.booleanValue()) : Optional.empty());
+    return value.isBoolean() ? Optional.of(value.booleanValue()) : Optional.empty();
   }
 
   Mode mode() {
-    refuseOthers(Set.of("mode"));
     return constant("mode", Mode.values(), RegistryError.INVALID_MODE)
         .orElseThrow(() -> RegistryError.INVALID_MODE.exception("mode is missing"));
   }
 
-  private void refuseOthers(Set<String> known) {
+  private void refuse(Predicate<String> unsupported) {
     for (Map.Entry<String, JsonNode> field : json.properties()) {
-      if (!known.contains(field.getKey()) && !isUnset(field.getValue())) {
+      if (unsupported.test(field.getKey()) && !isUnset(field.getValue())) {
         throw RegistryError.UNSUPPORTED.exception(
             "This registry does not support the field '%s'".formatted(Echo.of(field.getKey())));
       }

@@ -189,7 +189,13 @@ public final class RestApi {
   private static StoredSchema store(RestRequest r, RegistryWrites writes) {
     RequestBody body = r.body();
     return writes
-        .register(r.subject(1), body.schema(), r.flag("normalize"), body.id(), body.version())
+        .register(
+            r.subject(1),
+            body.schema(),
+            r.flag("normalize"),
+            body.id(),
+            body.version(),
+            body.guid())
         .stored();
   }
 

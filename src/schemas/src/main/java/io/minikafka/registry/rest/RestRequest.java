@@ -3,6 +3,7 @@ package io.minikafka.registry.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.registry.RegistryError;
+import io.minikafka.registry.RegistryException;
 import io.minikafka.registry.RegistryReads;
 import io.minikafka.registry.Scope;
 import io.minikafka.registry.SubjectAccess;
@@ -36,7 +37,7 @@ final class RestRequest {
    * @throws RegistryException if that is malformed
    */
   RestRequest(String method, String uri, byte[] body, SubjectAccess who) {
-    this.method = method;
+    this.method = method.equals("HEAD") ? "GET" : method;
     this.body = body;
     this.who = who;
     if (uri.length() > MAX_URI_CHARS) {
@@ -47,10 +48,30 @@ final class RestRequest {
     for (String segment : OUTER_SLASHES.matcher(parts[0]).replaceAll("").split("/", MAX_PARTS)) {
       path.add(decode(segment.replace("+", "%2B")));
     }
+    removeContextPrefix();
     for (String parameter : parts.length == 1 ? new String[0] : parts[1].split("&", MAX_PARTS)) {
       String[] pair = parameter.split("=", 2);
       query.putIfAbsent(pair[0], pair.length == 1 ? "" : decode(pair[1]));
     }
+  }
+
+  /** A base URL may end with "/contexts/.", from which many HTTP clients remove the dot. */
+  private void removeContextPrefix() {
+    if (path.size() < 2 || !path.getFirst().equals("contexts")) {
+      return;
+    }
+    if (path.get(1).equals(".") || path.get(1).equals(DEFAULT_CONTEXT)) {
+      path.remove(1);
+    } else if (!RestPaths.ROOTS.contains("/" + path.get(1))) {
+      throw otherContext();
+    }
+    if (path.size() > 1) {
+      path.removeFirst();
+    }
+  }
+
+  private static RegistryException otherContext() {
+    return RegistryError.INVALID_SUBJECT.exception("Only the default context is supported");
   }
 
   private static String decode(String text) {
@@ -87,7 +108,7 @@ final class RestRequest {
       return subject.substring(DEFAULT_CONTEXT.length());
     }
     if (subject.startsWith(":.")) {
-      throw RegistryError.INVALID_SUBJECT.exception("Only the default context is supported");
+      throw otherContext();
     }
     return subject;
   }

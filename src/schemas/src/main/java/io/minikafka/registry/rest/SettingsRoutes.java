@@ -54,6 +54,7 @@ final class SettingsRoutes {
   private static RestResponse json(Config config, String levelField) {
     ObjectNode json = RestResponse.object();
     config.normalize().ifPresent(normalize -> json.put("normalize", normalize));
+    config.validateNewSchemas().ifPresent(validate -> json.put("validateNewSchemas", validate));
     config.compatibility().ifPresent(level -> json.put(levelField, level.name()));
     return RestResponse.of(json);
   }

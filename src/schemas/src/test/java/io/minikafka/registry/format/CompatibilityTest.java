@@ -46,7 +46,7 @@ class CompatibilityTest {
             .map(parts -> new SchemaText(parts[0], parts[1]))
             .toList();
     ParsedSchema schema = type.parse(texts.getLast().text(), texts.subList(0, texts.size() - 1));
-    schema.checkNew();
+    schema.checkNew(Stream::empty);
     return schema;
   }
 

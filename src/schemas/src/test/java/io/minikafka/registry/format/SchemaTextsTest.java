@@ -15,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,13 +133,15 @@ class SchemaTextsTest {
     ParsedSchema schema = parse(AVRO, "{'type':'record','name':'R'," + part + "}");
 
     assertEquals(schema.canonical(), schema.normalized());
-    String message = assertThrows(InvalidSchemaException.class, schema::checkNew).toString();
+    String message =
+        assertThrows(InvalidSchemaException.class, () -> schema.checkNew(Stream::empty)).toString();
     assertTrue(message.contains(reason), message);
   }
 
   static void assertRefused(String reason, SchemaType type, String text) {
     String message =
-        assertThrows(InvalidSchemaException.class, () -> parse(type, text).checkNew()).toString();
+        assertThrows(InvalidSchemaException.class, () -> parse(type, text).checkNew(Stream::empty))
+            .toString();
     assertTrue(message.contains(reason), message);
   }
 

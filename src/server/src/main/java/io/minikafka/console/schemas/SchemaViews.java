@@ -45,11 +45,15 @@ public final class SchemaViews {
   }
 
   public static String type(SchemaServiceDescribeResponse schema) {
-    return switch (schema.getType()) {
+    return type(schema.getType());
+  }
+
+  private static String type(String name) {
+    return switch (name) {
       case "AVRO" -> "Avro";
       case "PROTOBUF" -> "Protobuf";
       case "JSON" -> "JSON Schema";
-      default -> schema.getType();
+      default -> name;
     };
   }
 
@@ -62,13 +66,22 @@ public final class SchemaViews {
     var listing =
         SchemaServiceGrpc.newBlockingStub(request.admin())
             .list(SchemaServiceListRequest.getDefaultInstance());
-    if (listing.getBuiltIn()) {
-      page.action(Link.action("Register schema", SchemaActions.REGISTER).primary());
-    }
-    page.add(
+    var table =
         new Table<>("subjects", listing.getSubjectsList())
             .text("Subject", it -> Cell.text(it.getName()).linkedTo(url(it.getName(), 0)))
-            .text("Topic", SchemaViews::topic)
+            .text("Topic", SchemaViews::topic);
+    if (listing.getBuiltIn()) {
+      page.action(Link.action("Register schema", SchemaActions.REGISTER).primary());
+      // An outside registry would need two requests for each row.
+      table =
+          table
+              .text("Format", it -> Cell.text(type(it.getType())))
+              .number("Version", it -> Cell.id(it.getVersion()))
+              .text("Compatibility", it -> Cell.text(it.getCompatibility()))
+              .minor();
+    }
+    page.add(
+        table
             .ifEmpty("Serializers register a subject when they write their first record.")
             .paged(request.url()));
   }

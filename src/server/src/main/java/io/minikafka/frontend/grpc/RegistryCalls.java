@@ -81,7 +81,8 @@ final class RegistryCalls {
                 SchemaMessages.schema(request.getSchema()),
                 request.getNormalize(),
                 request.getId(),
-                request.getVersion());
+                request.getVersion(),
+                request.getGuid());
     return SchemaServiceRegisterResponse.newBuilder()
         .setRegistered(SchemaMessages.version(done.stored()))
         .setCreated(done.created())
@@ -121,7 +122,7 @@ final class RegistryCalls {
       var field = SchemaConfig.getDescriptor().findFieldByName(name);
       if (field == null || request.getSet().hasField(field)) {
         throw RegistryError.MALFORMED_REQUEST.exception(
-            "cannot reset '%s'; name compatibility, mode or normalize, and do not set it too"
+            "cannot reset '%s'; name compatibility, mode, normalize or validate_new_schemas, and do not set it too"
                 .formatted(Echo.of(name)));
       }
       own.clearField(field);

@@ -67,10 +67,19 @@ public class SchemaGrpcService implements SchemaService {
       List<String> subjects, Access access, ControlPlane controls) {
     var response =
         SchemaServiceListResponse.newBuilder().setBuiltIn(controls.registry().isPresent());
+    var index = controls.registry().flatMap(registry -> registry.visibility(SubjectAccess.ALL));
     for (String name : subjects) {
       String topic = Subjects.topicOf(name).orElse("");
       if (SchemaCalls.sees(controls, access, name)) {
-        response.addSubjectsBuilder().setName(name).setTopic(topic);
+        var subject = response.addSubjectsBuilder().setName(name).setTopic(topic);
+        index
+            .flatMap(all -> all.summary(name))
+            .ifPresent(
+                summary ->
+                    subject
+                        .setVersion(summary.version())
+                        .setType(summary.type().map(Enum::name).orElse(""))
+                        .setCompatibility(summary.level().name()));
       }
     }
     return response.build();

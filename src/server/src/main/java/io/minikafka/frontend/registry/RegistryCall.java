@@ -193,6 +193,10 @@ final class RegistryCall {
   }
 
   private void send(RestApi api, RestResponse part) {
+    if (request.method().equals(HttpMethod.HEAD)) {
+      response.end();
+      return;
+    }
     if (part.rest().isEmpty()) {
       response.end(buffer(part));
       return;

@@ -404,6 +404,29 @@ class RecordEncoderTest {
   }
 
   @Test
+  void onlyThePayloadOfAnUnknownAnyStaysBytes() {
+    fake.register(
+        "t-value",
+        "PROTOBUF",
+        """
+        syntax = "proto3";
+        import "google/protobuf/any.proto";
+        message M { int32 id = 1; repeated google.protobuf.Any all = 2; map<string, google.protobuf.Any> by = 3; }
+        """);
+    byte[] record = HexFormat.of().parseHex("000000000100" + "0807" + "12090a03612f5812020801");
+    String unknown = "{\"@type\":\"a/X\",\"@bytes\":\"CAE=\"}";
+    String json = "{\"id\":7,\"all\":[%s],\"by\":{}}".formatted(unknown);
+    String nested =
+        "{\"id\":1,\"all\":[{},{\"@type\":\"a/M\",\"id\":2,\"all\":[%s],\"by\":{\"k\":%s}}],\"by\":{}}"
+            .formatted(unknown, unknown.replace("CAE=", ""));
+
+    assertEquals(json, decode(record));
+    assertArrayEquals(record, encode(LATEST, json));
+    assertEquals(nested, decode(encode(LATEST, nested)));
+    assertErrors("{\"all\":[" + unknown + "],\"id\":\"x\"} => field id");
+  }
+
+  @Test
   void jsonSchemaValidatesWithItsReferences() throws IOException {
     String item =
         "{\"properties\":{\"sku\":{\"pattern\":\"^(?=A)(A+)+\\\\1-\"}},\"required\":[\"sku\"]}";

@@ -14,6 +14,9 @@ import io.minikafka.admin.v1.SchemaServiceEncodeRequest;
 import io.minikafka.admin.v1.SchemaSubject;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.schema.FakeRegistry;
+import io.minikafka.registry.Schema;
+import io.minikafka.registry.SubjectAccess;
+import io.minikafka.registry.format.SchemaType;
 import io.minikafka.security.Access;
 import io.minikafka.security.Security;
 import io.minikafka.security.TestAcls;
@@ -137,6 +140,30 @@ class SchemaAccessTest {
                   .toList());
         }
       }
+    }
+  }
+
+  @Test
+  void theListOfSubjectsHasTheirFormatVersionAndLevel(@TempDir Path dir) {
+    try (var broker = EmbeddedBroker.start(dir)) {
+      for (String text : List.of("{\"type\":\"integer\"}", "{}")) {
+        var schema = new Schema(SchemaType.JSON, text, List.of());
+        broker
+            .controls()
+            .registry()
+            .orElseThrow()
+            .write(SubjectAccess.ALL, 0, writes -> writes.register("s", schema, false))
+            .join();
+      }
+      assertEquals(
+          SchemaSubject.newBuilder()
+              .setName("s")
+              .setType("JSON")
+              .setVersion(2)
+              .setCompatibility("BACKWARD")
+              .build(),
+          SchemaGrpcService.visible(List.of("s"), Access.UNRESTRICTED, broker.controls())
+              .getSubjects(0));
     }
   }
 }

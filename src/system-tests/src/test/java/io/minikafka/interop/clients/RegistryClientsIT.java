@@ -3,9 +3,12 @@ package io.minikafka.interop.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.it.fixture.SecuredBroker;
+import io.minikafka.security.TestAcls;
 import io.minikafka.suite.Interop;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -60,6 +63,29 @@ class RegistryClientsIT {
     roundTrip("kafkajs", kafkaJs, kafkaJs);
   }
 
+  @Test
+  void theRightsOnATopicAreEnoughForEachNameStrategy(@TempDir Path own) throws Exception {
+    Program program =
+        Program.condaPython("registry/name_strategies.py", "confluent_kafka, fastavro, httpx");
+    List<String> topics = List.of("orders", "eu-returns");
+    try (var secured = new SecuredBroker(own)) {
+      for (String topic : topics) {
+        secured.createUser(topic + "-writer");
+        secured.createUser(topic + "-reader");
+        for (String acl : List.of("-writer --operation write", "-reader --operation read")) {
+          assertEquals(
+              0,
+              secured.run("admin", "acl create " + topic + acl + " --topic " + topic).exitCode());
+        }
+      }
+      String url = "http://127.0.0.1:" + secured.process.httpPort();
+
+      assertEquals(
+          Collections.nCopies(18, "avro protobuf"),
+          run(program.with(url, descriptors("strategies"), TestAcls.PASSWORD).with(topics)));
+    }
+  }
+
   private static Program python() throws InterruptedException {
     return Program.condaPython(
         "registry/confluent_serializers.py", "confluent_kafka, fastavro, httpx");
@@ -69,7 +95,7 @@ class RegistryClientsIT {
     return Program.node("registry/confluent-serializers.js", "@confluentinc/schemaregistry");
   }
 
-  private static void roundTrip(String name, Program writer, Program... readers) throws Exception {
+  private static String descriptors(String name) throws Exception {
     String descriptors = dir.resolve(name + ".binpb").toString();
     run(
         Program.buf()
@@ -81,6 +107,11 @@ class RegistryClientsIT {
                 "--as-file-descriptor-set",
                 "-o",
                 descriptors));
+    return descriptors;
+  }
+
+  private static void roundTrip(String name, Program writer, Program... readers) throws Exception {
+    String descriptors = descriptors(name);
     List<String> topics =
         Stream.of("AVRO", "JSON", "PROTOBUF").map(type -> name + "-" + type).toList();
     List<String> common =

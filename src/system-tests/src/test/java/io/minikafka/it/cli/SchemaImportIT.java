@@ -2,6 +2,7 @@ package io.minikafka.it.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -9,6 +10,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.CommandLineRig;
+import io.minikafka.it.fixture.RegistryHttp;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
@@ -75,7 +77,7 @@ class SchemaImportIT {
               "schema delete t-value 1 --yes",
               "schema delete z/item 1 --yes",
               "schema alter z/item --compatibility full --mode readonly",
-              "schema alter --default --compatibility forward",
+              "schema alter --default --compatibility forward --validate-new-schemas false",
               "topic create t",
               "log append t --value older",
               "topic alter t --config confluent.value.schema.validation=true")) {
@@ -109,7 +111,11 @@ class SchemaImportIT {
       }
       expect(1, "log append t --value plain", "schema ID");
 
-      expect(0, register("local", "Local", "int"), "ID 6");
+      assertFalse(expect(0, register("fresh", "Fresh", "int")).matches("(?s).*ID 6\\b.*"));
+      expect(0, "schema alter local --mode import");
+      RegistryHttp.at("127.0.0.1:" + target.broker().httpPort())
+          .send("POST", "/subjects/local/versions", "{\"id\":6,\"schema\":\"\\\"int\\\"\"}")
+          .ok();
       expect(0, register("remote", "Remote", "int") + atSource, "ID 6");
       expect(0, register("harmless", "Harmless", "int") + atSource);
       expect(1, schemas, "version 1 of remote", "ID 6", "0 copied");
@@ -135,6 +141,10 @@ class SchemaImportIT {
       Files.writeString(
           file, "\nspring.kafka.properties.basic.auth.user.info=a:b", StandardOpenOption.APPEND);
       expect(1, line, "ruleSet of version 3 of s", "compatibilityGroup of s", ".crm", "0 copied");
+      expect(0, "schema alter --default --validate-new-schemas false");
+      expect(0, line + " --skip schema-contexts --exclude-subjects s", "1 copied");
+      expect(0, "schema configs --output json", "validateNewSchemas");
+      expect(0, "schema alter --default --reset validate-new-schemas");
       expect(1, line + " --skip schema-rules,schema-contexts", "1 copied", "--skip schema-guids");
       expect(0, line + " --skip schema-rules,schema-contexts,schema-guids --verify", "skipped:");
       expect(0, "schema describe s 3", "100001");
@@ -146,7 +156,10 @@ class SchemaImportIT {
   private static void respond(HttpExchange exchange) throws IOException {
     String body =
         switch (exchange.getRequestURI().getPath()) {
-          case "/subjects" -> "['s', ':.crm:s']";
+          case "/subjects" -> "['s', 'v', ':.crm:s']";
+          case "/subjects/v/versions" -> "[2]";
+          case "/subjects/v/versions/2" ->
+              "{'id': 5, 'guid': '00000000-0000-0001-0000-000000000002', 'schema': '\\'long\\'', 'metadata': {'properties': {'confluent:version': '2'}}}";
           case "/subjects/s/versions" -> "[3]";
           case "/subjects/s/versions/3" ->
               "{'id': 100001, 'guid': 'other', 'schema': '\\'int\\'', 'ruleSet': {'domainRules': [{'type': 'ENCRYPT'}]}}";

@@ -85,6 +85,13 @@ class RegistryHttpIT {
   }
 
   @Test
+  void headAndTheDefaultContextAreServed() throws Exception {
+    assertEquals(200, as("admin").send("HEAD", "/subjects", "").status());
+    assertEquals(401, as("nobody").send("HEAD", "/subjects", "").status());
+    assertEquals(as("admin").get("/config").ok(), as("admin").get("/contexts/./config").ok());
+  }
+
+  @Test
   void notEvenASuperuserChangesTheLog() throws Exception {
     as("admin").register("kept", "\"int\"").ok();
     for (String command :

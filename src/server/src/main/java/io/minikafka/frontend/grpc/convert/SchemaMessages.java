@@ -102,13 +102,17 @@ public final class SchemaMessages {
         .flatMap(Config::compatibility)
         .ifPresent(level -> message.setCompatibility(level.name()));
     config.flatMap(Config::normalize).ifPresent(message::setNormalize);
+    config.flatMap(Config::validateNewSchemas).ifPresent(message::setValidateNewSchemas);
     return message;
   }
 
   public static Config config(SchemaConfig message) {
     return new Config(
         level(message.getCompatibility()),
-        message.hasNormalize() ? Optional.of(message.getNormalize()) : Optional.empty());
+        message.hasNormalize() ? Optional.of(message.getNormalize()) : Optional.empty(),
+        message.hasValidateNewSchemas()
+            ? Optional.of(message.getValidateNewSchemas())
+            : Optional.empty());
   }
 
   public static Optional<Mode> mode(SchemaConfig message) {
