@@ -24,6 +24,7 @@ import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +122,7 @@ class EngineDeploymentTest {
         (RestoreSource) new BucketRestore(objects, Runnable::run, System::nanoTime).open(true);
     source.runAs(
         new Deployment(name, Optional.empty(), "", source.location(), false),
+        InstantSource.system(),
         _ -> {},
         () -> new Restore(new LocalDisk(), dir.resolve(directory)).run(source));
   }

@@ -181,7 +181,10 @@ final class BackupRestoreCommand extends BaseCommand {
     return (source, progress) -> {
       if (source instanceof RestoreSource point) {
         point.runAs(
-            deployment(point.location()), progress::onWarning, () -> restore.run(source, progress));
+            deployment(point.location()),
+            Instant::now,
+            progress::onWarning,
+            () -> restore.run(source, progress));
       } else {
         restore.run(source, progress);
       }

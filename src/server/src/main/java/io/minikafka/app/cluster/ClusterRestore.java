@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,7 +116,10 @@ public final class ClusterRestore {
         runOnBucket(data, source, progress);
       } else if (source instanceof RestoreSource point) {
         point.runAs(
-            DeploymentConfig.of(settings), warnings, () -> runOnNodes(data, source, progress));
+            DeploymentConfig.of(settings),
+            InstantSource.system(),
+            warnings,
+            () -> runOnNodes(data, source, progress));
       } else {
         runOnNodes(data, source, progress);
       }

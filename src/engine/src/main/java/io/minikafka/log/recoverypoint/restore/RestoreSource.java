@@ -77,7 +77,8 @@ public final class RestoreSource implements Restore.Source {
   }
 
   /** Runs a restore from this source, unless it would claim another deployment's prefix. */
-  public void runAs(Deployment self, Consumer<String> warnings, RestoreAccess.Action restore)
+  public void runAs(
+      Deployment self, InstantSource clock, Consumer<String> warnings, RestoreAccess.Action restore)
       throws IOException {
     if (options.claim() && prefix.bucket() instanceof ConditionalBucket bucket) {
       var store = new BucketOwnerStore(bucket);
@@ -86,7 +87,7 @@ public final class RestoreSource implements Restore.Source {
           store,
           warnings,
           () -> {
-            requireStopped(bucket, new DeploymentGuard(self, store).read(), self, warnings);
+            requireStopped(bucket, new DeploymentGuard(self, store).read(), self, clock, warnings);
             restore.run();
           });
     } else {
@@ -99,13 +100,16 @@ public final class RestoreSource implements Restore.Source {
    * restored as in earlier releases, and {@link ClusterRetirement} checks a cluster on the bucket.
    */
   private void requireStopped(
-      ConditionalBucket bucket, OwnerRecord owner, Deployment self, Consumer<String> progress)
+      ConditionalBucket bucket,
+      OwnerRecord owner,
+      Deployment self,
+      InstantSource clock,
+      Consumer<String> progress)
       throws IOException {
     if (!owner.name().isEmpty()
         && !self.mayReplace(owner)
         && ClusterMarker.read(bucket).filter(ClusterMarker::isLive).isEmpty()
-        && OwnerActivity.isRunning(
-            prefix, OwnerActivity.DEFAULT_INTERVAL_MS, InstantSource.system(), progress)) {
+        && OwnerActivity.isRunning(prefix, OwnerActivity.DEFAULT_INTERVAL_MS, clock, progress)) {
       throw new ForeignDataException(
           "the deployment '%s' is still running on %s; stop it, or add --no-claim for a drill. If you cannot reach it, set MINIKAFKA_DEPLOYMENT_TAKE_OVER=%s"
               .formatted(owner.name(), bucket, owner.id()));
