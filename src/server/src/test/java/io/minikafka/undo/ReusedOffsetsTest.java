@@ -187,6 +187,10 @@ class ReusedOffsetsTest extends UndoRig {
 
   @Test
   void aNewConsumerMaySeekAndAnOldOneFindsTheCutAfterARestart() throws Exception {
+    cutAndRestart();
+  }
+
+  private void cutAndRestart() throws Exception {
     addJava("old", "enable.auto.commit", "false").assign(List.of(T0));
     readAll(produce("t", "lost", 4));
     cut();
@@ -208,7 +212,7 @@ class ReusedOffsetsTest extends UndoRig {
     Files.writeString(data.resolve("meta/truncations"), "corrupt");
     Files.writeString(data.resolve("meta/boot-id"), "");
     broker.restart();
-    aNewConsumerMaySeekAndAnOldOneFindsTheCutAfterARestart();
+    cutAndRestart();
   }
 
   @Test
