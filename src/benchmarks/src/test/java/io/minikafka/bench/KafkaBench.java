@@ -27,6 +27,7 @@ import picocli.CommandLine.Command;
       CompareClusterIds.class,
       BucketCost.class,
       ValidationCost.class,
+      ClusterCopyCosts.class,
       BucketClusterCosts.class
     })
 final class KafkaBench {

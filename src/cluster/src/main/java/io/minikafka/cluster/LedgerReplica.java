@@ -15,10 +15,12 @@ import io.minikafka.cluster.log.SharedLog;
 import io.minikafka.cluster.scrub.LedgerScrub;
 import io.minikafka.cluster.scrub.LogSalvage;
 import io.minikafka.cluster.scrub.ReplicaLedgers;
+import io.minikafka.cluster.snapshot.LogSpool;
 import io.minikafka.cluster.snapshot.Maintenance;
 import io.minikafka.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,7 @@ public final class LedgerReplica implements Replica {
   private final FileStore store;
   private final StorageSpace space;
   private final Replayer replayer;
+  private final LogSpool spool;
   private final ReplicaLedgers stored;
   private final LogSalvage salvage;
   private final LogFollower follower;
@@ -92,6 +95,12 @@ public final class LedgerReplica implements Replica {
             lifecycle);
     this.space = new StorageSpace(around.ledgers(), store);
     this.replayer = new Replayer(store);
+    long volumeBytes = around.localDisk().totalBytes(cache.path());
+    this.spool =
+        new LogSpool(
+            around.localDisk(),
+            cache.path(),
+            Math.min(settings.activeBytes() / 4, volumeBytes / 32));
     this.stored =
         new ReplicaLedgers(around.ledgers(), around.ledgers().scrubStore(), root, store, lifecycle);
     this.salvage = new LogSalvage(stored);
@@ -178,7 +187,7 @@ public final class LedgerReplica implements Replica {
                 settings.snapshotIntervalMs(),
                 settings.deleteDelayMs(),
                 settings.hasBucket()),
-            new Maintenance.Parts(around.ledgers(), root, started, store, space, lifecycle),
+            new Maintenance.Parts(around.ledgers(), root, started, spool, store, space, lifecycle),
             around.wallClock(),
             around.timers(),
             around.background());
@@ -194,6 +203,9 @@ public final class LedgerReplica implements Replica {
             work::eraseDeleted,
             settings.activeBytes(),
             settings.maxFiles(profile));
+    if (profile.isBatched()) {
+      started.observeEntries(spool::append);
+    }
     log = started;
     started.start();
     maintenance = work;
@@ -258,6 +270,7 @@ public final class LedgerReplica implements Replica {
       follower.close();
       replayer.closeFiles();
       store.close();
+      spool.retain(List.of());
     }
   }
 }

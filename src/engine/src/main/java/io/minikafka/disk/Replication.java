@@ -63,6 +63,12 @@ public interface Replication {
    */
   CompletableFuture<Void> eraseDeleted();
 
+  /**
+   * Names the place where a file is archived; empty if it is not. The bytes there never change, and
+   * every broker of the cluster uses the same name. Never blocks.
+   */
+  Optional<String> archiveOf(Path file) throws IOException;
+
   /** The copies on the storage nodes. */
   Optional<StoredCopies> storedCopies();
 

@@ -85,11 +85,13 @@ final class ArchiveReader {
   private List<byte[]> fetch(Archive archive, long first, long last, boolean salvage)
       throws IOException {
     int count = 1;
+    long until = Math.max(last, readAheadTo(archive, first));
     while (count < MAX_ENTRIES_PER_READ
-        && first + count <= last
+        && first + count <= until
         && kept(archive, first + count) == null) {
       count++;
     }
+    int wanted = (int) Math.min(count, last - first + 1);
     LedgerReader reader = takeReader(archive);
     List<byte[]> fetched;
     reads.acquireUninterruptibly();
@@ -97,7 +99,7 @@ final class ArchiveReader {
       fetched = reader.read(first, count);
     } catch (CorruptEntryException e) {
       try (reader) {
-        return bestCopies(archive, first, reader.inspect(first, count), salvage);
+        return bestCopies(archive, first, reader.inspect(first, wanted), salvage);
       }
     } catch (IOException | RuntimeException e) {
       // The next attempt opens the ledger again, and so learns where its copies are by then.
@@ -107,7 +109,15 @@ final class ArchiveReader {
       reads.release();
     }
     keep(archive.ledger(), reader, first, fetched);
-    return fetched;
+    return fetched.subList(0, wanted);
+  }
+
+  /** A request to a bucket takes about as long for a megabyte as for one entry. */
+  private long readAheadTo(Archive archive, long first) {
+    if (!ledgers.profile().isBatched() || kept(archive, first - 1) == null) {
+      return first;
+    }
+    return Math.min(first + maxEntries / 2, Math.ceilDiv(archive.ledgerBytes(), ENTRY_BYTES)) - 1;
   }
 
   /** These are not kept, so that a later read finds a copy that has come back. */

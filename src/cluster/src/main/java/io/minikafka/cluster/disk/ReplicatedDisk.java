@@ -301,6 +301,13 @@ public final class ReplicatedDisk implements Disk, Replication {
   }
 
   @Override
+  public Optional<String> archiveOf(Path path) throws IOException {
+    return tree.find(relative(path)) instanceof FileNode file
+        ? Optional.ofNullable(file.archive).map(at -> at.ledger() + ":" + at.position())
+        : Optional.empty();
+  }
+
+  @Override
   public Optional<StoredCopies> storedCopies() {
     return Optional.of(copies);
   }

@@ -10,11 +10,13 @@ import io.minikafka.result.Futures;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,8 @@ public final class SharedLog {
   private volatile long endPosition;
   private volatile long confirmedPosition;
 
+  private volatile ObjLongConsumer<byte[]> observer = (_, _) -> {};
+
   @SuppressWarnings("ArrayRecordComponent")
   private record Entry(byte[] bytes, long number, long end) {}
 
@@ -118,6 +122,11 @@ public final class SharedLog {
   public void start() {
     lifecycle.onEnd(this::wakeWaiters);
     timers.after(TICK_NANOS, this::tick);
+  }
+
+  /** Passes on each entry with its ledger, in order, before it is sent. */
+  public void observeEntries(ObjLongConsumer<byte[]> entries) {
+    observer = entries;
   }
 
   /** The position after the last operation. */
@@ -310,6 +319,7 @@ public final class SharedLog {
 
   private void append(LedgerWriter target, Entry entry) {
     try {
+      observer.accept(entry.bytes, target.id());
       var _ = target.append(entry.bytes).whenComplete((_, e) -> completed(target, entry, e));
     } catch (RuntimeException | Error e) {
       // Otherwise everyone would wait for this entry for ever.
@@ -433,6 +443,21 @@ public final class SharedLog {
         update(new Root(snapshot, List.of(root.current().logs().getLast())));
       } catch (IOException e) {
         throw lifecycle.fail("cannot publish a snapshot", e);
+      }
+    }
+  }
+
+  /** Puts a closed ledger in the place of adjacent closed ones with the same operations. */
+  public void replaceLedgers(List<Long> originals, long replacement) throws IOException {
+    synchronized (chainLock) {
+      lifecycle.check();
+      List<Long> logs = new ArrayList<>(root.current().logs());
+      logs.set(logs.indexOf(originals.getFirst()), replacement);
+      logs.removeAll(originals);
+      try {
+        update(new Root(root.current().snapshot(), logs));
+      } catch (IOException e) {
+        throw lifecycle.fail("cannot replace ledgers of the shared log", e);
       }
     }
   }

@@ -1,5 +1,7 @@
 package io.minikafka.cluster.snapshot;
 
+import io.minikafka.cluster.format.LogEntry;
+import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import io.minikafka.cluster.ledger.Ledgers;
 import java.io.IOException;
@@ -37,6 +39,14 @@ final class LedgerOutput implements AutoCloseable {
     awaitInFlight(ledgers.profile().bulkWindowBytes());
     inFlight.add(new InFlight(writer.append(entry), entry.length));
     inFlightBytes += entry.length;
+  }
+
+  /** Adds an operation to the entry, and appends that if it is full. */
+  void add(Operation operation, LogEntry.Builder entry) throws IOException {
+    entry.add(operation);
+    if (entry.isFull()) {
+      append(entry.take());
+    }
   }
 
   /** Waits for every entry, closes the ledger and returns its ID. */

@@ -63,6 +63,7 @@ public final class Maintenance implements LedgerRepair.Writer {
       Ledgers ledgers,
       RootRecord root,
       SharedLog log,
+      LogSpool spool,
       FileStore store,
       StorageSpace space,
       Lifecycle lifecycle) {}
@@ -75,6 +76,7 @@ public final class Maintenance implements LedgerRepair.Writer {
   private final FileSelector selector;
   private final Archiver archiver;
   private final Snapshotter snapshotter;
+  private final LogMerger merger;
   private final SnapshotSchedule schedule;
   private final ObsoleteLedgers obsolete;
 
@@ -102,7 +104,8 @@ public final class Maintenance implements LedgerRepair.Writer {
     NeededArchives archives = new NeededArchives(parts.store);
     this.snapshotter =
         new Snapshotter(parts.ledgers, parts.log, selector, archives, this::whileBusy);
-    this.schedule = new SnapshotSchedule(settings, parts, wallClock);
+    this.merger = new LogMerger(parts, this::whileBusy);
+    this.schedule = new SnapshotSchedule(settings, parts, merger, wallClock);
     this.obsolete = new ObsoleteLedgers(parts.ledgers, parts.root, parts.log, archives);
     this.measureAtNanos = timers.nanoTime();
   }
@@ -184,6 +187,7 @@ public final class Maintenance implements LedgerRepair.Writer {
   }
 
   private Snapshotter.Pending capture() throws IOException {
+    merger.abandon();
     Snapshotter.Pending captured = snapshotter.capture(wallClock.millis());
     schedule.onCapture();
     return captured;
@@ -191,6 +195,7 @@ public final class Maintenance implements LedgerRepair.Writer {
 
   private void publish(Snapshotter.Pending captured) throws IOException {
     obsolete.add(snapshotter.publish(captured), timers.nanoTime());
+    merger.onSnapshot();
   }
 
   /** The log keeps its additional ledger until the next snapshot. */
@@ -303,8 +308,19 @@ public final class Maintenance implements LedgerRepair.Writer {
     }
     if (pending != null) {
       publishIfDue(pending);
+    } else {
+      mergeIfDue();
     }
     parts.store.evict();
+  }
+
+  private void mergeIfDue() throws IOException {
+    if (schedule.isMergeDue()) {
+      merger.begin(timers.nanoTime() + MILLISECONDS.toNanos(settings.deleteDelayMs));
+      schedule.onRoll();
+    }
+    obsolete.add(
+        merger.finishIfDue(timers.nanoTime(), schedule.hasManyEntries()), timers.nanoTime());
   }
 
   private long budgetBytes() {

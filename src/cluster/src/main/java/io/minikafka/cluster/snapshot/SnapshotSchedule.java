@@ -22,22 +22,34 @@ final class SnapshotSchedule {
   /** With a bucket, a snapshot should copy at most this fraction of the log that it replaces. */
   private static final int BUCKET_FRACTION = 32;
 
+  /** A merge frees nothing, so it must copy less than this fraction of what a snapshot would. */
+  private static final int MERGE_FRACTION = 4;
+
   private final Maintenance.Settings settings;
   private final Maintenance.Parts parts;
+  private final LogMerger merger;
   private final InstantSource wallClock;
 
-  private long entriesAtCapture;
+  private long entriesAtRoll;
   private long deletedArchiveBytesAtCapture;
 
   SnapshotSchedule(
-      Maintenance.Settings settings, Maintenance.Parts parts, InstantSource wallClock) {
+      Maintenance.Settings settings,
+      Maintenance.Parts parts,
+      LogMerger merger,
+      InstantSource wallClock) {
+    this.merger = merger;
     this.settings = settings;
     this.parts = parts;
     this.wallClock = wallClock;
   }
 
+  void onRoll() {
+    entriesAtRoll = parts.log().confirmedEntries();
+  }
+
   void onCapture() {
-    entriesAtCapture = parts.log().confirmedEntries();
+    onRoll();
     deletedArchiveBytesAtCapture = parts.store().usage().deletedArchiveBytes();
   }
 
@@ -49,7 +61,7 @@ final class SnapshotSchedule {
   boolean isDue(boolean hasSparseArchives) {
     long ageMs = Math.abs(ageMs());
     return logBytes() >= settings.snapshotBytes()
-        || hasManyEntries()
+        || (mayReplaySlowly() && !prefersMerge())
         || (ageMs >= settings.snapshotIntervalMs()
             && (hasSparseArchives
                 || ageMs >= MAX_AGE_MS
@@ -62,9 +74,27 @@ final class SnapshotSchedule {
     long freedBytes = last().bytes() + logBytes() - usage.unarchivedBytes() + deletedArchiveBytes;
     return isCheap(usage.unarchivedBytes())
         || freedBytes >= usage.unarchivedBytes()
-        || ageMs / MAX_POSTPONED_INTERVALS >= settings.snapshotIntervalMs()
-        // The entries of an earlier leader or an unfinished snapshot were not counted.
-        || parts.root().current().logs().size() > 1;
+        || ageMs / MAX_POSTPONED_INTERVALS >= settings.snapshotIntervalMs();
+  }
+
+  boolean isMergeDue() {
+    return mayReplaySlowly() && prefersMerge() && !merger.isWaiting();
+  }
+
+  private boolean mayReplaySlowly() {
+    return hasManyEntries()
+        || (merger.hasLeftovers()
+            && logBytes() > 0
+            && Math.abs(ageMs()) >= settings.snapshotIntervalMs());
+  }
+
+  /** Once the log is as large as a snapshot, that costs no more than what has changed. */
+  private boolean prefersMerge() {
+    long copyBytes = parts.store().usage().unarchivedBytes();
+    return merger.isAvailable()
+        && !isCheap(copyBytes)
+        && logBytes() < copyBytes
+        && merger.unmergedBytes() < copyBytes / MERGE_FRACTION;
   }
 
   /** Whether a snapshot frees more: the log, or what was deleted from the previous snapshot. */
@@ -90,8 +120,8 @@ final class SnapshotSchedule {
     return logBytes() - settings.snapshotBytes() >= allowanceBytes;
   }
 
-  private boolean hasManyEntries() {
-    return parts.log().confirmedEntries() - entriesAtCapture
+  boolean hasManyEntries() {
+    return parts.log().confirmedEntries() - entriesAtRoll
         >= parts.ledgers().profile().maxLogEntries();
   }
 

@@ -91,22 +91,13 @@ final class Snapshotter {
   private Root.Snapshot write(Capture capture, long timeMs) throws IOException {
     try (LedgerOutput out = new LedgerOutput(ledgers, progress)) {
       LogEntry.Builder entry = new LogEntry.Builder(0);
-      capture.list(operation -> add(operation, entry, out));
+      capture.list(operation -> out.add(operation, entry));
       for (FileCopy file : capture.contents()) {
-        file.readInto(
-            (at, bytes) -> add(new Operation.Write(file.fileId(), at, bytes), entry, out));
+        file.readInto((at, bytes) -> out.add(new Operation.Write(file.fileId(), at, bytes), entry));
         file.close();
       }
       out.append(entry.take());
       return new Root.Snapshot(out.finish(), entry.end(), capture.logPosition(), timeMs);
-    }
-  }
-
-  private static void add(Operation operation, LogEntry.Builder entry, LedgerOutput out)
-      throws IOException {
-    entry.add(operation);
-    if (entry.isFull()) {
-      out.append(entry.take());
     }
   }
 }

@@ -3,6 +3,7 @@ package io.minikafka.log.backup;
 import io.minikafka.directory.Backup;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
+import io.minikafka.disk.Replication;
 import io.minikafka.log.backup.IncrementalSnapshot.File;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
@@ -55,7 +56,7 @@ final class ChangedFiles implements DirectorySnapshot.Collector {
     Path file = view.segment().file().path();
     var version = new SegmentVersion(view.segment().file(), state.epoch().number());
     String path = path(file);
-    if (baseline.hasVersion(path, view.bytes(), version)) {
+    if (hasVersion(file, path, view.bytes(), version)) {
       files.add(new File(path, view.bytes(), null, null, null, null));
       return view.segment() != state.content().active() || disk.isRegularFile(file);
     }
@@ -123,9 +124,18 @@ final class ChangedFiles implements DirectorySnapshot.Collector {
     return link.isPresent();
   }
 
+  private boolean hasVersion(Path file, String path, long bytes, Object version)
+      throws IOException {
+    Replication replication = context.mode().replication();
+    if (replication != null) {
+      replication.archiveOf(file).ifPresent(at -> baseline.onArchived(path, bytes, version, at));
+    }
+    return baseline.hasVersion(path, bytes, version);
+  }
+
   private boolean isUnchanged(Path file, long bytes, @Nullable Object version) throws IOException {
     if (version != null) {
-      return baseline.hasVersion(path(file), bytes, new SizedVersion(version, bytes));
+      return hasVersion(file, path(file), bytes, new SizedVersion(version, bytes));
     }
     try {
       return bytes <= MAX_COMPARED_BYTES

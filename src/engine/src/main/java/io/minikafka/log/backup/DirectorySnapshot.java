@@ -39,6 +39,9 @@ public final class DirectorySnapshot {
   /** The metadata value that makes a directory the owner of its bucket. No snapshot includes it. */
   public static final String OWNER_KEYS = "bucket";
 
+  /** The metadata value that relates a cluster's archives to packs. No snapshot includes it. */
+  public static final String UPLOADED_ARCHIVES = "uploaded-archives";
+
   private final LogContext context;
   private final Disk disk;
   private final Map<UUID, String> topics;
@@ -315,6 +318,7 @@ public final class DirectorySnapshot {
             liveProducers,
             LogFiles.restored(context.data()),
             LogFiles.restoredEarlier(context.data()),
+            directory.resolve(UPLOADED_ARCHIVES),
             directory.resolve(OWNER_KEYS));
     new MetadataFiles(context, meta, files).addAllExcept(omitted);
     if (context.producers().hasSnapshot()) {

@@ -37,6 +37,9 @@ public record IncrementalSnapshot(
     /** Whether {@link #hasVersion} holds, or would if the file were not due for another upload. */
     boolean canKeep(String path, Object version);
 
+    /** Precedes {@link #hasVersion} for a file in a cluster's archive. */
+    void onArchived(String path, long bytes, Object version, String archive);
+
     boolean hasVersion(String path, long bytes, Object version);
 
     boolean hasContent(String path, ByteBuffer content);

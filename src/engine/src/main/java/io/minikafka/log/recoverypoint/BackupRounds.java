@@ -100,7 +100,7 @@ final class BackupRounds {
     this.around = around;
     this.ownership = new Ownership(prefix, meta);
     this.meta = meta;
-    this.points = new PointWriter(prefix, snapshots, around);
+    this.points = new PointWriter(prefix, meta, snapshots, around);
     this.collector = newCollector();
     this.firstWriteNanos = around.timers().nanoTime();
   }
@@ -286,7 +286,7 @@ final class BackupRounds {
 
   /** What another owner has done to the objects is unknown. */
   private void forgetBucket() {
-    points = new PointWriter(prefix, snapshots, around);
+    points = new PointWriter(prefix, meta, snapshots, around);
     published = PointHistory.EMPTY;
     ownerNanos = OptionalLong.empty();
     resumed = false;
@@ -322,7 +322,7 @@ final class BackupRounds {
       points.uploadAgain(_ -> true);
       return;
     }
-    if (!head.released()) {
+    if (!head.released() && settings.mayBeCopy()) {
       // This directory may be a fresh copy. The original, if it runs, gets time to lock it out.
       long limitMs = settings.intervalMs() * 5 / 4;
       long waitMs = Math.clamp(head.timeMs() + limitMs - around.wallClock().millis(), 0, limitMs);

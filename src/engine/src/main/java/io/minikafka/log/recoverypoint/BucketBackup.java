@@ -72,8 +72,13 @@ public final class BucketBackup {
    * @param intervalMs between recovery points
    * @param deleteDelayMs how long an object is kept after it was found to be unused
    * @param historyMs how long a point is kept after a newer one has replaced it
+   * @param mayBeCopy false for a cluster on the bucket, whose lease admits only one leader
    */
-  public record Settings(long intervalMs, long deleteDelayMs, long historyMs) {
+  public record Settings(long intervalMs, long deleteDelayMs, long historyMs, boolean mayBeCopy) {
+    public Settings(long intervalMs, long deleteDelayMs, long historyMs) {
+      this(intervalMs, deleteDelayMs, historyMs, true);
+    }
+
     /** Keeps only the latest point and the last sound one. */
     public Settings(long intervalMs, long deleteDelayMs) {
       this(intervalMs, deleteDelayMs, 0);

@@ -204,8 +204,9 @@ final class FileUpload implements Closeable {
                 block.clear().limit(Math.min(block.capacity(), length - done)),
                 position + done);
             checksum.update(block.flip());
+            // In step, because a cluster keeps only the last few blocks of an archive.
+            check.advanceTo(position + done + block.limit());
           }
-          check.advanceTo(position + length);
           return checksum.value();
         });
   }

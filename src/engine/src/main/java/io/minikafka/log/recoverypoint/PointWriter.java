@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.directory.Backup;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.log.backup.IncrementalSnapshot;
 import io.minikafka.log.backup.LogSummary;
 import io.minikafka.log.recoverypoint.store.Head;
@@ -40,6 +41,7 @@ final class PointWriter {
   private static final System.Logger LOG = System.getLogger(PointWriter.class.getName());
 
   private final Prefix prefix;
+  private final MetaStore meta;
   private final StoredPoints stored;
   private final BucketBackup.Snapshots snapshots;
   private final BucketBackup.Surroundings around;
@@ -69,8 +71,13 @@ final class PointWriter {
   /** Whether the bucket has lost parts of live segments, which each new point then lacks too. */
   private boolean lacksParts;
 
-  PointWriter(Prefix prefix, BucketBackup.Snapshots snapshots, BucketBackup.Surroundings around) {
+  PointWriter(
+      Prefix prefix,
+      MetaStore meta,
+      BucketBackup.Snapshots snapshots,
+      BucketBackup.Surroundings around) {
     this.prefix = prefix;
+    this.meta = meta;
     this.stored = new StoredPoints(prefix.bucket(), around.executor());
     this.snapshots = snapshots;
     this.around = around;
@@ -126,6 +133,7 @@ final class PointWriter {
   /** Takes a snapshot, and makes it the latest point unless nothing has changed. */
   void store() throws IOException {
     uploaded.retireSparsePacks();
+    uploaded.archives().load(meta);
     RecoveryPoint taken;
     List<LogSummary> logs;
     long nowNanos;
@@ -133,6 +141,7 @@ final class PointWriter {
         PackWriter packs = new PackWriter(prefix, snapshot, around.executor())) {
       nowNanos = around.timers().nanoTime();
       logs = snapshot.logs();
+      uploaded.archives().save(meta);
       taken = new SnapshotUpload(snapshot, uploaded, packs).run();
     }
     indexPrevious(logs);

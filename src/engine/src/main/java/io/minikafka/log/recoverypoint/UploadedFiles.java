@@ -28,6 +28,7 @@ final class UploadedFiles implements IncrementalSnapshot.Baseline {
 
   private final Map<String, Entry> entries = new HashMap<>();
   private final Set<Pack> retired = new HashSet<>();
+  private final UploadedArchives archives = new UploadedArchives();
 
   /**
    * @param version null if only the checksums can tell whether the local file is still this one
@@ -92,6 +93,22 @@ final class UploadedFiles implements IncrementalSnapshot.Baseline {
   @Override
   public boolean canKeep(String path, Object version) {
     return get(path).filter(entry -> version.equals(entry.version)).isPresent();
+  }
+
+  UploadedArchives archives() {
+    return archives;
+  }
+
+  @Override
+  public void onArchived(String path, long bytes, Object version, String archive) {
+    Entry entry = entries.get(path);
+    if (entry != null && entry.file.bytes() == bytes) {
+      long pair = UploadedArchives.hash(archive, entry.file);
+      if (version.equals(entry.version) || archives.contains(pair)) {
+        archives.keep(pair);
+        put(entry.file, version);
+      }
+    }
   }
 
   @Override

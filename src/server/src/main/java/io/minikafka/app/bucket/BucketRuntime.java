@@ -49,6 +49,7 @@ public final class BucketRuntime implements AutoCloseable {
   private static final long GUARD_POLL_MS = 1_000;
 
   private final BucketSettings settings;
+  private final boolean isClusterOnBucket;
   private final Bucket bucket;
   private final InstantSource clock;
   private final BucketHandover handover;
@@ -71,8 +72,9 @@ public final class BucketRuntime implements AutoCloseable {
   /** Takes ownership of the client. */
   public BucketRuntime(BrokerSettings broker, Bucket bucket, InstantSource clock) {
     this.settings = broker.bucket();
+    this.isClusterOnBucket = ClusterMode.isOnBucket(broker);
     this.startup =
-        !ClusterMode.isOnBucket(broker) && bucket instanceof ConditionalBucket conditional
+        !isClusterOnBucket && bucket instanceof ConditionalBucket conditional
             ? Optional.of(new BucketStartup(broker, conditional, backups))
             : Optional.empty();
     this.bucket = bucket;
@@ -162,7 +164,10 @@ public final class BucketRuntime implements AutoCloseable {
                     names -> logs.recoverySnapshot(names, baseline, budget.recoveryPointBytes())),
             new LogSegments(logs, parts),
             new BucketBackup.Settings(
-                settings.recoveryPointIntervalMs(), settings.deleteDelayMs(), settings.historyMs()),
+                settings.recoveryPointIntervalMs(),
+                settings.deleteDelayMs(),
+                settings.historyMs(),
+                !isClusterOnBucket),
             new BucketBackup.Surroundings(clock, timers, backups, logs.retention()));
     backup = Optional.of(started);
     started.start();
