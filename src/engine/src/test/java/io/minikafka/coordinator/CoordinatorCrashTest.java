@@ -91,6 +91,9 @@ class CoordinatorCrashTest {
     /** Members whose join was answered and that were not sent away since. */
     private final Map<String, NativeResult.Joined> members = new HashMap<>();
 
+    /** Counts the leaves of each member; one can be sent before an earlier join is answered. */
+    private final Map<String, Integer> leaves = new HashMap<>();
+
     /** Whose a grant of a partition is. */
     private final Map<String, String> grants = new HashMap<>();
 
@@ -161,6 +164,7 @@ class CoordinatorCrashTest {
     }
 
     private void join(Life life, String member) {
+      int leavesBefore = leaves.getOrDefault(member, 0);
       life.coordinator.ask(
           1,
           ticket ->
@@ -168,7 +172,9 @@ class CoordinatorCrashTest {
                   ticket, 1, 1, "g", member, "", SESSION_MS, SESSION_MS, "", List.of(Life.TOPIC)),
           reply -> {
             if (reply instanceof GroupReply.Answered(NativeResult.Joined joined)) {
-              members.put(member, joined);
+              if (leaves.getOrDefault(member, 0) == leavesBefore) {
+                members.put(member, joined);
+              }
               told(member, joined.generation(), joined.partitions());
             }
           });
@@ -212,6 +218,7 @@ class CoordinatorCrashTest {
       }
       String member = List.copyOf(members.keySet()).get(random.nextInt(members.size()));
       members.remove(member);
+      leaves.merge(member, 1, Integer::sum);
       life.coordinator.ask(
           1, ticket -> new NativeRequest.Leave(ticket, 1, "g", member, false), reply -> {});
     }

@@ -117,7 +117,7 @@ class GroupMemoryTest {
   void requestsAreRefusedWhileTheMailboxIsFull() {
     store.forceOnFlush = false;
     Rig.Reply first = rig.commit("g", 0, 1);
-    IntStream.range(0, 2000).forEach(i -> rig.commit("g", 0, 2));
+    IntStream.range(0, PendingRounds.MAX_ROUNDS + 2000).forEach(i -> rig.commit("g", 0, 2));
     assertFalse(first.isThere());
     assertEquals(BrokerError.COORDINATOR_LOADING, rig.commit("g", 0, 3).failed().error());
     store.forceOnFlush = true;
