@@ -40,6 +40,7 @@ public final class StorageClient implements Closeable {
     this.options = options;
     this.zk = zk;
     this.bookKeeper = bookKeeper;
+    RequestTimeouts.moveToIoThread(bookKeeper.getClientCtx().getBookieClient());
     this.space = new BookieSpace(bookKeeper, options);
     this.nodes = new StorageNodes(zk, bookKeeper, options);
     this.brokers = new ZooKeeperRegistry(zk, options.shardPath());
@@ -116,6 +117,7 @@ public final class StorageClient implements Closeable {
     conf.setFirstSpeculativeReadTimeout(200);
     conf.setReorderReadSequenceEnabled(true);
     conf.setEnsemblePlacementPolicy(WritePlacement.class);
+    // RequestTimeouts needs a single one.
     conf.setNumIOThreads(1);
     conf.setNumWorkerThreads(2);
     // Its setter writes another property.
