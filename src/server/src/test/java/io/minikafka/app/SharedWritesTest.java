@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
+import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.app.process.NodeThreads;
+import io.minikafka.broker.records.Destination;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.cluster.LedgerReplica;
@@ -14,6 +16,7 @@ import io.minikafka.cluster.ReplicaSettings;
 import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.cluster.ledger.StorageProfile;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -146,6 +150,26 @@ class SharedWritesTest {
   }
 
   @Test
+  void manyRecordsAreResent() throws Throwable {
+    broker.createTopic("resent", 1);
+    produce(items(_ -> new TopicPartition("resent", 0)));
+    var search =
+        EmbeddedBroker.value(
+            SearchRequests.parse(
+                RecordServiceSearchRequest.newBuilder().setTopic("resent").build()));
+    var to =
+        new Destination(
+            "resent", OptionalInt.empty(), false, broker.controls().security().quotas().produce());
+
+    STORAGE.holdAppends();
+    var result = broker.controls().records().resendMatches(Caller.BROKER, search, to);
+
+    EngineBench.await(() -> logEnd("resent") == 2 * ITEMS);
+    STORAGE.releaseAppends();
+    assertEquals(ITEMS, EmbeddedBroker.value(result.get()).count());
+  }
+
+  @Test
   void manyPartitionsAreRestoredAndTrimmed() throws Throwable {
     broker.createTopic("wide", ITEMS);
     List<TopicPartition> partitions = items(i -> new TopicPartition("wide", i));
@@ -245,7 +269,11 @@ class SharedWritesTest {
   }
 
   private static long offsetsLogEnd() {
-    return EmbeddedBroker.value(broker.controls().topics().describe("__consumer_offsets"))
+    return logEnd("__consumer_offsets");
+  }
+
+  private static long logEnd(String topic) {
+    return EmbeddedBroker.value(broker.controls().topics().describe(topic))
         .partitions()
         .getFirst()
         .logEnd();

@@ -1,6 +1,7 @@
 package io.minikafka.broker.records;
 
 import io.minikafka.broker.api.Feed;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.ArrayDeque;
@@ -22,9 +23,11 @@ import java.util.function.Consumer;
  * <ol>
  *   <li>The search runs to its end and is closed. It fixed the ends of its ranges when it started,
  *       so copies in the same topic are never found.
- *   <li>The matches are sent one after the other.
+ *   <li>The matches are sent in windows, each after the one before it has ended.
  *   <li>If the first fails, the call is refused. If a later one fails, the call returns the exact
  *       count and leaves that match in the remaining ranges, where the next call meets it first.
+ *   <li>If storage refuses a match but accepts a later one of its window, no range describes the
+ *       rest. The call then fails with an unknown outcome.
  * </ol>
  */
 final class MatchResender {
@@ -38,10 +41,11 @@ final class MatchResender {
   private final List<Skipped> skipped = new ArrayList<>();
   private int sent;
 
-  private record Match(int partition, long offset) {}
+  record Match(int partition, long offset) {}
 
   interface Sender {
-    CompletableFuture<Result<AppendedRecord>> send(int partition, long offset);
+    /** Sends the first matches, at least one, and returns their outcomes. */
+    CompletableFuture<List<Result<AppendedRecord>>> send(List<Match> matches);
   }
 
   /**
@@ -61,7 +65,7 @@ final class MatchResender {
     this.executor = executor;
   }
 
-  /** Cancelling the result stops it after the record in flight. */
+  /** Cancelling the result stops it after the records in flight. */
   CompletableFuture<Result<ResentMatches>> start() {
     var _ = result.whenComplete((_, _) -> search.close());
     collect();
@@ -92,28 +96,39 @@ final class MatchResender {
   }
 
   private void sendNext(SearchPage last) {
-    Match match = unsent.peek();
-    if (match == null || result.isDone() || (sent > 0 && !withinQuota.getAsBoolean())) {
+    if (unsent.isEmpty() || result.isDone() || (sent > 0 && !withinQuota.getAsBoolean())) {
       finish(last);
       return;
     }
-    then(
-        sender.send(match.partition, match.offset),
-        outcome -> {
-          if (!(outcome instanceof Result.Refused<AppendedRecord>(Refusal why))) {
-            unsent.remove();
-            sent++;
-            sendNext(last);
-          } else if (sent > 0) {
-            finish(last);
-          } else {
-            result.complete(
-                Result.refused(
-                    why.error(),
-                    "cannot resend offset %d of partition %d: %s"
-                        .formatted(match.offset, match.partition, why.message())));
-          }
-        });
+    then(sender.send(List.copyOf(unsent)), outcomes -> onSent(outcomes, last));
+  }
+
+  private void onSent(List<Result<AppendedRecord>> outcomes, SearchPage last) {
+    for (int i = 0; i < outcomes.size(); i++) {
+      if (outcomes.get(i) instanceof Result.Refused<AppendedRecord>(Refusal why)) {
+        onRefused(why, outcomes.stream().skip(i).anyMatch(Result.Done.class::isInstance), last);
+        return;
+      }
+      unsent.remove();
+      sent++;
+    }
+    sendNext(last);
+  }
+
+  private void onRefused(Refusal why, boolean laterWasSent, SearchPage last) {
+    Match match = unsent.element();
+    String message =
+        "cannot resend offset %d of partition %d: %s"
+            .formatted(match.offset, match.partition, why.message());
+    if (laterWasSent) {
+      onEnd.run();
+      result.complete(
+          Result.refused(BrokerError.INTERNAL_ERROR, message + "; later records were sent"));
+    } else if (sent > 0) {
+      finish(last);
+    } else {
+      result.complete(Result.refused(why.error(), message));
+    }
   }
 
   private <T> void then(CompletableFuture<T> step, Consumer<T> next) {

@@ -8,15 +8,12 @@ import java.util.Optional;
 
 /**
  * A stored record as a new native batch. It lies off the heap, because it can be larger than the
- * free heap. Any thread may close it, once its append has ended.
+ * free heap. Its arena must stay open until its append has ended.
  */
-@SuppressWarnings("MustBeClosedChecker") // The arena is closed by close().
-final class RecordCopy implements AutoCloseable {
-  private final Arena arena = Arena.ofShared();
-
+final class RecordCopy {
   private final BatchCheck batch;
 
-  RecordCopy(RecordFields in, long timestamp) {
+  RecordCopy(RecordFields in, long timestamp, Arena arena) {
     batch = RawRecord.of(in, timestamp).toBatch(arena);
   }
 
@@ -30,12 +27,11 @@ final class RecordCopy implements AutoCloseable {
         .map(bytes -> Bytes.of(bytes).toArray());
   }
 
-  BatchCheck batch() {
-    return batch;
+  int bytes() {
+    return batch instanceof CheckedBatch checked ? checked.bytes() : 0;
   }
 
-  @Override
-  public void close() {
-    arena.close();
+  BatchCheck batch() {
+    return batch;
   }
 }

@@ -16,15 +16,24 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.TopicOrigin;
 import io.minikafka.topic.Topic;
+import java.lang.foreign.Arena;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Appends copies of stored records. One is in flight at a time, as it can be large. Any thread. */
+/**
+ * Appends copies of stored records. One window of them is in flight at a time, which limits their
+ * memory and lets them share a write. Any thread.
+ */
 final class RecordResender {
   private static final System.Logger LOG = System.getLogger(RecordResender.class.getName());
+
+  /** A window ends with the record that reaches this size. */
+  private static final int WINDOW_BYTES = 256 << 10;
 
   private final Locator locator;
   private final RecordAccess.Surroundings around;
@@ -55,7 +64,13 @@ final class RecordResender {
     String what =
         "offset %d of partition %d of topic '%s'"
             .formatted(from.offset(), from.partition(), from.topic());
-    return resend(caller, from, to, new KeyPlacement(), () -> log(what, to, caller));
+    return request(caller, from, to, new KeyPlacement(), () -> log(what, to, caller))
+        .compose(
+            request ->
+                enqueue(
+                    () ->
+                        sendWindow(List.of(Result.done(request)), () -> true)
+                            .thenApply(List::getFirst)));
   }
 
   /** Logs one line for all matches. */
@@ -63,10 +78,16 @@ final class RecordResender {
       Caller caller, String topic, Supplier<Result<Feed<SearchPage>>> search, Destination to) {
     AtomicInteger sent = new AtomicInteger();
     var keys = new KeyPlacement();
-    MatchResender.Sender sender =
-        (partition, offset) ->
-            resend(caller, new Location(topic, partition, offset), to, keys, sent::incrementAndGet);
     BooleanSupplier withinQuota = () -> to.quota().delayMs(caller.principal()) == 0;
+    MatchResender.Sender sender =
+        matches -> {
+          List<Result<Request>> requests =
+              matches.stream()
+                  .map(match -> new Location(topic, match.partition(), match.offset()))
+                  .map(from -> request(caller, from, to, keys, sent::incrementAndGet))
+                  .toList();
+          return enqueue(() -> sendWindow(requests, withinQuota));
+        };
     Runnable onEnd =
         () -> {
           if (sent.get() > 0) {
@@ -98,7 +119,7 @@ final class RecordResender {
                     : Result.done(target.topic()));
   }
 
-  private CompletableFuture<Result<AppendedRecord>> resend(
+  private Result<Request> request(
       Caller caller, Location from, Destination to, KeyPlacement keys, Runnable onSent) {
     return writable(to)
         .flatMap(
@@ -107,14 +128,13 @@ final class RecordResender {
                     .locate(from.topic(), from.partition())
                     .map(
                         source ->
-                            new Request(caller, source, from.offset(), topic, to, keys, onSent)))
-        .compose(this::enqueue);
+                            new Request(caller, source, from.offset(), topic, to, keys, onSent)));
   }
 
-  private synchronized CompletableFuture<Result<AppendedRecord>> enqueue(Request request) {
-    CompletableFuture<Result<AppendedRecord>> result = new CompletableFuture<>();
+  private synchronized <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> window) {
+    CompletableFuture<T> result = new CompletableFuture<>();
     last =
-        last.thenComposeAsync(_ -> result.isDone() ? result : run(request), around.executor())
+        last.thenComposeAsync(_ -> result.isDone() ? result : window.get(), around.executor())
             .handle(
                 (done, failure) ->
                     failure == null
@@ -123,15 +143,47 @@ final class RecordResender {
     return result;
   }
 
-  private CompletableFuture<Result<AppendedRecord>> run(Request request) {
+  /**
+   * Returns the outcomes of the first requests, at least one. None starts after a known failure.
+   */
+  @SuppressWarnings("MustBeClosedChecker") // The arena is closed when the appends have ended.
+  private CompletableFuture<List<Result<AppendedRecord>>> sendWindow(
+      List<Result<Request>> requests, BooleanSupplier withinQuota) {
+    Arena arena = Arena.ofShared();
+    var bytes = new AtomicInteger();
+    List<CompletableFuture<Result<AppendedRecord>>> outcomes = new ArrayList<>();
+    for (Result<Request> request : requests) {
+      // An exception must not skip the closing of the arena.
+      outcomes.add(
+          CompletableFuture.completedFuture(request)
+              .thenCompose(next -> next.compose(valid -> send(valid, arena, bytes))));
+      if (outcomes.stream().anyMatch(RecordResender::hasFailed)
+          || bytes.get() >= WINDOW_BYTES
+          || !withinQuota.getAsBoolean()) {
+        break;
+      }
+    }
+    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+        // Closing a shared arena stops every thread briefly; not on a flush thread.
+        .whenCompleteAsync((_, _) -> arena.close(), around.executor())
+        .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList());
+  }
+
+  private static boolean hasFailed(CompletableFuture<Result<AppendedRecord>> outcome) {
+    return outcome.isDone()
+        && (outcome.isCompletedExceptionally() || outcome.join() instanceof Result.Refused<?>);
+  }
+
+  private CompletableFuture<Result<AppendedRecord>> send(
+      Request request, Arena arena, AtomicInteger windowBytes) {
     long nowMs = around.wallClock().millis();
-    return LogScanner.readRecord(request.source, request.offset, in -> new RecordCopy(in, nowMs))
+    return LogScanner.readRecord(
+            request.source, request.offset, in -> new RecordCopy(in, nowMs, arena))
         .compose(
-            copy ->
-                CompletableFuture.completedFuture(copy)
-                    .thenCompose(_ -> append(request, copy))
-                    // Closing a shared arena stops every thread briefly; not on a flush thread.
-                    .whenCompleteAsync((_, _) -> copy.close(), around.executor()));
+            copy -> {
+              windowBytes.addAndGet(copy.bytes());
+              return append(request, copy);
+            });
   }
 
   private CompletableFuture<Result<AppendedRecord>> append(Request request, RecordCopy copy) {
