@@ -3,6 +3,7 @@ package io.minikafka.undo;
 import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +69,19 @@ class RestoredAclsTest extends UndoRig {
     broker.restart("bucket.restore", "true");
     assertEquals(List.of("owner"), readers(broker, "t-replaced"));
     assertEquals(List.of("owner"), readers(broker, "second"));
+  }
+
+  @Test
+  void aConsumerThatMayNotCreateADeletedTopicGetsNoDenial() throws Exception {
+    var security = broker.controls().security();
+    TestAcls.set(security, "allow reader read topic *");
+    security.users().create(Caller.BROKER, "reader", TestAcls.PASSWORD, false).join();
+    delete("t");
+
+    try (var consumer = broker.consumer(login("reader"))) {
+      assertEquals(List.of(), consumer.partitionsFor("t"));
+      assertThrows(TopicAuthorizationException.class, () -> consumer.partitionsFor("new"));
+    }
   }
 
   @Test

@@ -82,6 +82,11 @@ public final class TopicAdministration {
     return history.isPresent();
   }
 
+  /** Whether a deleted topic of this name had records, and may still be restored. */
+  public boolean wasRecentlyDeleted(String name) {
+    return history.filter(kept -> kept.earlierPartitions(name).isPresent()).isPresent();
+  }
+
   /** A topic that may still be restored keeps its count, so that its keys keep their partitions. */
   public int partitionsForAutoCreation(String name, int byDefault) {
     return history.map(kept -> kept.earlierPartitions(name).orElse(byDefault)).orElse(byDefault);

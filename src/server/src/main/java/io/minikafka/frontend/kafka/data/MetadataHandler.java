@@ -111,10 +111,14 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
    * Completes with the error to report if the topic is still missing. Losing a race is harmless.
    */
   private CompletableFuture<Errors> create(String name, KafkaCall call) {
-    if (call.access().checkTopicOrCluster(CREATE, name).isPresent()) {
-      return CompletableFuture.completedFuture(Errors.TOPIC_AUTHORIZATION_FAILED);
-    }
     TopicAdministration topics = broker.controls().topics();
+    if (call.access().checkTopicOrCluster(CREATE, name).isPresent()) {
+      // After a denial, Java's consumer does not ask again for five minutes, and misses a restore.
+      return CompletableFuture.completedFuture(
+          topics.wasRecentlyDeleted(name)
+              ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+              : Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
     int partitions = topics.partitionsForAutoCreation(name, broker.options().defaultPartitions());
     return topics
         .create(call.caller(), name, partitions, List.of(), false)
