@@ -7,6 +7,7 @@ import io.minikafka.log.compact.FirstSegmentRewrite;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.flush.JournalCommitter;
 import io.minikafka.log.state.LogContext;
+import io.minikafka.partition.admin.LogCheck;
 import io.minikafka.result.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,10 +16,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** Removes what a data directory still holds of deleted records. Any thread; blocks. */
 public final class DirectoryErasure {
+  private static final int CHECK_STEP_BYTES = 1 << 20;
+
   private final LogContext context;
   private final Collection<PartitionLog> logs;
   private final JournalCommitter journal;
@@ -27,6 +31,36 @@ public final class DirectoryErasure {
     this.context = context;
     this.logs = logs;
     this.journal = journal;
+  }
+
+  /** Reads all segments, also those in the bucket. Returns a log that is corrupt or unreadable. */
+  public Optional<PartitionId> findCorruptLog() throws IOException {
+    for (PartitionLog log : List.copyOf(logs)) {
+      try {
+        if (isCorrupt(log)) {
+          return Optional.of(log.openLog().id());
+        }
+      } catch (IOException e) {
+        // Its topic may have been deleted meanwhile.
+        if (!log.openLog().isClosed()) {
+          throw e;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isCorrupt(PartitionLog log) throws IOException {
+    try (LogCheck check = log.check()) {
+      while (!check.isDone()) {
+        if (check.step(CHECK_STEP_BYTES).stream()
+            .anyMatch(LogCheck.Finding.Unreadable.class::isInstance)) {
+          return true;
+        }
+      }
+    }
+    // The check has recorded its findings. Those below the log start do not matter.
+    return !log.openLog().state().damageInReach().isEmpty();
   }
 
   /** Removes the records below each log's start. Returns the logs that keep some, and why. */

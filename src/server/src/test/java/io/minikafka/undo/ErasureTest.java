@@ -129,6 +129,19 @@ class ErasureTest extends UndoRig {
   }
 
   @Test
+  void aCorruptPartOfTheRightSizeStopsTheErasure() throws Exception {
+    var part = loseAPartThatAnEarlierPointHas();
+    byte[] corrupt = part.getValue().clone();
+    corrupt[20] ^= 1;
+    bucket.put(part.getKey(), corrupt);
+
+    var refused = assertThrows(RefusedException.class, this::erase);
+
+    assertTrue(refused.getMessage().contains("minikafka log verify"), refused::getMessage);
+    assertTrue(listed().stream().anyMatch(point -> point.offsets() == 1));
+  }
+
+  @Test
   @Slow
   void onlyThePointsThatNeedALostPartAreNotSound() throws Exception {
     var part = loseAPartThatAnEarlierPointHas();

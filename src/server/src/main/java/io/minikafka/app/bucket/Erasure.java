@@ -13,13 +13,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
  * Removes every copy of deleted records. After a failure or a crash, it can be repeated.
  *
  * <ol>
- *   <li>Refuse if live records are known to be corrupt or missing.
+ *   <li>Read all live records, and refuse if any are corrupt or missing.
  *   <li>Rewrite the segments that begin with deleted records.
  *   <li>Store a point without deleted bytes, check its objects, and drop all other points.
  *   <li>Remove the copies in the journal, the cache and a cluster's ledgers.
@@ -53,6 +54,17 @@ final class Erasure {
     try {
       if (validateOnly) {
         return Result.done(directory.uncovered());
+      }
+      Optional<PartitionId> corrupt = directory.findCorruptLog();
+      if (corrupt.isPresent()) {
+        return Result.refused(
+            BrokerError.NOT_POSSIBLE,
+            "%s-%d has corrupt or unreadable records, and the history may have the only copy; run 'minikafka log verify'"
+                .formatted(
+                    topics
+                        .nameOf(corrupt.get().topicId())
+                        .orElse(corrupt.get().topicId().toString()),
+                    corrupt.get().partition()));
       }
       List<String> remaining = describe(directory.rewriteFirstSegments());
       backup.eraseHistory().join();
