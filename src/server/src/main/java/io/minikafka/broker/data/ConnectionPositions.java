@@ -33,6 +33,9 @@ public final class ConnectionPositions {
   /** The partitions that were refused, and whose reset has not arrived yet. */
   final Set<PartitionId> resetting = ConcurrentHashMap.newKeySet();
 
+  /** When a partition last entered {@link #resetting}. */
+  volatile long refusedNanos;
+
   final Map<PartitionId, Long> refusedCommits = new ConcurrentHashMap<>();
 
   /** Null until the first Kafka fetch. */

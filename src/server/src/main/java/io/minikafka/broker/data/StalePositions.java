@@ -31,6 +31,9 @@ public final class StalePositions {
   /** By then, a heartbeat has told a member that it was removed. */
   private static final Duration REJOIN_TIME = Duration.ofSeconds(10);
 
+  /** By then, a refused client has looked up its new position, unless it has stopped reading. */
+  private static final Duration RESET_TIME = Duration.ofMinutes(1);
+
   /** About 2 MiB. With more positions than this, the watch ends early. */
   private static final int MAX_KNOWN = 20_000;
 
@@ -195,6 +198,7 @@ public final class StalePositions {
     if (isRejoining(session, clientId, loss)) {
       return Verdict.REJOINING;
     }
+    connection.refusedNanos = timers.nanoTime();
     connection.resetting.add(id);
     return Verdict.STALE;
   }
@@ -296,12 +300,21 @@ public final class StalePositions {
       return end;
     }
     long resume = end;
-    if (session.positions().resetting.contains(id)) {
+    if (isResetting(session, clientId, id)) {
       resume = loss.from();
     } else if (uncommitted.containsKey(anyOffset(session, clientId, id, loss))) {
       resume = loss.end();
     }
     return Math.min(end, Math.max(resume, partition.snapshot().start()));
+  }
+
+  /** KafkaJS and franz-go look up offsets on a connection that never fetches. */
+  private boolean isResetting(Session session, String clientId, PartitionId id) {
+    if (session.positions().client != null) {
+      return session.positions().resetting.contains(id);
+    }
+    return fetching.getOrDefault(client(session, clientId), Set.of()).stream()
+        .anyMatch(one -> one.resetting.contains(id) && isWithin(RESET_TIME, one.refusedNanos));
   }
 
   /** Notes a result of ListOffsets, which ends a reset. */
