@@ -59,6 +59,11 @@ public final class EpochStore {
     return epochs;
   }
 
+  /** Whether any partition has started an epoch by itself. */
+  public boolean hasTruncations() {
+    return !epochs.truncations().partitions().isEmpty();
+  }
+
   /** Starts an epoch in partitions that have lost records. */
   public synchronized void startAfterLoss(Map<PartitionId, Reuse> reused) {
     Truncations next = store(epochs.truncations().with(epochs.next(), reused));

@@ -278,6 +278,7 @@ public final class LogDirectory implements PartitionStores {
             restore.leaderEpochs().orElse(LeaderEpochs.INITIAL),
             meta.readOrDiscard(EpochStore.NAME),
             around.timers()::nanoTime);
+    new RollbackDetector(meta, epochs).onStart(loaded.entries().values().stream());
     this.crashLosses = new CrashLosses(meta, epochs);
     this.transactionsRecovered = () -> !restore.isRestored();
     this.cleaner = new LogCleaner(around.worker(), around.timers(), around.observer(), settings);
@@ -668,6 +669,10 @@ public final class LogDirectory implements PartitionStores {
       if (allClosed && unreplayed.isEmpty()) {
         Journal.delete(disk, data);
         checkpointer.releaseJournal();
+      }
+      if (allClosed) {
+        new RollbackDetector(meta, context.epochs())
+            .onStop(checkpointer.ids().stream().flatMap(id -> checkpointer.entry(id).stream()));
       }
       checkpointer.writeLast(allClosed && cleanEnd.mayBeMarked(checkpointer.ids()));
       if (!checkpointer.hasEndedClean()) {

@@ -185,6 +185,51 @@ class ReusedOffsetsTest extends UndoRig {
     }
   }
 
+  /** KafkaJS and franz-go keep one connection for fetches alone. */
+  @Test
+  void aResetOnAnotherConnectionSkipsNothing() throws Exception {
+    produce("t", "lost", 4);
+    cut();
+    produce("t", "new", 10);
+    var topic = new DataRequests("t", Uuid.ZERO_UUID);
+    try (var fetches = new KafkaWire(broker.port());
+        var lookups = new KafkaWire(broker.port())) {
+      assertEquals(
+          Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(fetches.call(topic.fetch(7), 11)));
+      assertEquals(3, DataRequests.listed(lookups.call(topic.listOffsets(-1), 3)).offset());
+      assertEquals(Errors.NONE, DataRequests.error(fetches.call(topic.fetch(3), 11)));
+      assertEquals(13, DataRequests.listed(lookups.call(topic.listOffsets(-1), 3)).offset());
+    }
+  }
+
+  @Test
+  void anUpgradeAfterARollbackRepeatsNothing() throws Exception {
+    produce("t", "lost", 4);
+    cut();
+    broker.stop();
+    // Release 0.5.0 neither reads nor changes these files.
+    moveEpochFiles(data.resolve("meta"), root);
+    broker.restart();
+    addJava("assigned").assign(List.of(T0));
+    List<String> before = concat(kept, produce("t", "old", 4));
+    readAll(before);
+
+    broker.stop();
+    moveEpochFiles(root, data.resolve("meta"));
+    broker.restart();
+    List<String> all = concat(before, produce("t", "new", 2));
+    readAll(all);
+    assertEquals(all, seen.get("assigned"));
+  }
+
+  private static void moveEpochFiles(Path from, Path to) throws IOException {
+    try (var files = Files.newDirectoryStream(from, "{truncations,stop-epoch}")) {
+      for (Path file : files) {
+        Files.move(file, to.resolve(file.getFileName()));
+      }
+    }
+  }
+
   @Test
   void aNewConsumerMaySeekAndAnOldOneFindsTheCutAfterARestart() throws Exception {
     cutAndRestart();
@@ -201,6 +246,9 @@ class ReusedOffsetsTest extends UndoRig {
       await(() -> fresh.poll(POLL).count() == 1);
     }
 
+    broker.restart();
+    // A crash after a clean stop must not look like a rollback.
+    kill();
     broker.restart();
     readAll(added);
   }

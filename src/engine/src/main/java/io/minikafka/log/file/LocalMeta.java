@@ -128,6 +128,13 @@ public final class LocalMeta implements MetaStore {
     }
   }
 
+  /** Durably deletes a value. Unlike a replacement, that works on a full disk. */
+  public synchronized void delete(String name) throws IOException {
+    stamps.remove(name);
+    disk.delete(file(name));
+    Disk.forceNames(disk, directory);
+  }
+
   /** What the files that this process has read or written should hold, by name. */
   public Map<String, Stamp> stamps() {
     return Map.copyOf(stamps);
