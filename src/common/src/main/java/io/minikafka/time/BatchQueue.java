@@ -1,7 +1,6 @@
 package io.minikafka.time;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,7 +22,8 @@ public final class BatchQueue<T, R> {
   private record Entry<T, R>(T item, CompletableFuture<R> result) {}
 
   /**
-   * @param process may block; returns one result for each item, or throws to fail them all
+   * @param process may block; returns the results of the first items, at least one, or throws to
+   *     fail them all. The other items begin the next batch.
    */
   public BatchQueue(Executor worker, Function<List<T>, List<R>> process) {
     this.worker = worker;
@@ -61,8 +61,13 @@ public final class BatchQueue<T, R> {
       waiting = new ArrayList<>();
     }
     try {
-      Iterator<R> results = work.apply(batch.stream().map(Entry::item).toList()).iterator();
-      batch.forEach(entry -> entry.result.complete(results.next()));
+      List<R> results = work.apply(batch.stream().map(Entry::item).toList());
+      for (int i = 0; i < results.size(); i++) {
+        batch.get(i).result.complete(results.get(i));
+      }
+      synchronized (this) {
+        waiting.addAll(0, batch.subList(results.size(), batch.size()));
+      }
     } catch (RuntimeException | Error e) {
       batch.forEach(entry -> entry.result.completeExceptionally(e));
     }

@@ -38,6 +38,9 @@ public final class StoredValue<T> {
   /** The value stays on the heap, and each change rewrites all of it. */
   private static final int MAX_BYTES = 1 << 20;
 
+  /** Each change of a batch keeps its own copy of the value until the write. */
+  private static final int MAX_BATCH_BYTES = 4 * MAX_BYTES;
+
   private final MetaStore meta;
   private final BatchQueue<Function<T, Result<T>>, Result<T>> changes;
   private final String name;
@@ -83,23 +86,31 @@ public final class StoredValue<T> {
   private List<Result<T>> apply(List<Function<T, Result<T>>> batch) {
     List<Result<T>> results = new ArrayList<>();
     T next = value;
-    for (var change : batch) {
-      results.add(change.apply(next).flatMap(this::checkSize));
-      if (results.getLast() instanceof Result.Done<T>(T changed)) {
-        next = changed;
+    int batchBytes = 0;
+    while (results.size() < batch.size() && batchBytes < MAX_BATCH_BYTES) {
+      Result<T> result = batch.get(results.size()).apply(next);
+      if (result instanceof Result.Done<T>(T changed) && !changed.equals(next)) {
+        int bytes = BufferSink.encode(codec, changed).remaining();
+        batchBytes += bytes;
+        if (bytes > MAX_BYTES) {
+          result = tooLarge();
+        } else {
+          next = changed;
+        }
+      } else if (result instanceof Result.Done<T>) {
+        // Drops the equal copy.
+        result = Result.done(next);
       }
+      results.add(result);
     }
     Result<T> stored = next.equals(value) ? Result.done(next) : store(next);
     return results.stream().map(result -> stored.flatMap(_ -> result)).toList();
   }
 
-  private Result<T> checkSize(T next) {
-    if (BufferSink.encode(codec, next).remaining() > MAX_BYTES) {
-      return Result.refused(
-          BrokerError.LIMIT_REACHED,
-          "The %s would exceed %d bytes; delete unused ones".formatted(name, MAX_BYTES));
-    }
-    return Result.done(next);
+  private Result<T> tooLarge() {
+    return Result.refused(
+        BrokerError.LIMIT_REACHED,
+        "The %s would exceed %d bytes; delete unused ones".formatted(name, MAX_BYTES));
   }
 
   private Result<T> store(T next) {
