@@ -119,6 +119,19 @@ class BucketCopyCostTest {
   }
 
   @Test
+  void aNearlyFullDiskKeepsNoLocalCopyOfTheLog() throws IOException {
+    write(700);
+    Path cache = DATA.resolve("cluster-cache/1");
+    leader.local.limitFreeBytes(1 << 20);
+    write(60);
+    assertEquals(
+        List.of(),
+        leader.local.list(cache).stream().filter(name -> name.startsWith("ledger-")).toList());
+    leader.advance(300_000);
+    assertReplaysWithin(100);
+  }
+
+  @Test
   void aScanOfAnArchiveReadsAhead() throws IOException {
     ByteBuffer content = bytes(1, 8 << 20);
     put(disk, segment("compacted/0", 0), content);

@@ -303,6 +303,10 @@ public final class Maintenance implements LedgerRepair.Writer {
   }
 
   private void copy() throws IOException {
+    if (parts.store.usableBytes() < Long.MAX_VALUE) {
+      // Records need the space. A standby has no such copies, and would seem the better leader.
+      parts.spool.retain(List.of());
+    }
     if (pending == null) {
       archiveAndCapture();
     }
