@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +85,7 @@ class CoordinatorCrashTest {
     private final Map<String, Long> acknowledged = new HashMap<>();
 
     /** What was sent after that, and may have been stored. */
-    private final Map<String, Set<Long>> sent = new HashMap<>();
+    private final Map<String, List<Long>> sent = new HashMap<>();
 
     /** Members whose join was answered and that were not sent away since. */
     private final Map<String, NativeResult.Joined> members = new HashMap<>();
@@ -228,7 +227,8 @@ class CoordinatorCrashTest {
       int partition = random.nextInt(Life.PARTITIONS);
       long offset = random.nextInt(Life.RECORDS);
       String key = group + "/" + partition;
-      sent.computeIfAbsent(key, k -> new HashSet<>()).add(offset);
+      List<Long> unanswered = sent.computeIfAbsent(key, _ -> new ArrayList<>());
+      unanswered.add(offset);
       NativeRequest.CommitPart part =
           new NativeRequest.CommitPart(life.partition(partition), 0, offset, 0, "");
       life.coordinator.ask(
@@ -240,6 +240,7 @@ class CoordinatorCrashTest {
             if (reply instanceof GroupReply.Answered(NativeResult.Committed done)
                 && done.written()) {
               acknowledged.put(key, offset);
+              unanswered.remove(Long.valueOf(offset));
             }
           });
     }
@@ -261,7 +262,7 @@ class CoordinatorCrashTest {
         long found = committed(life, key);
         long last = acknowledged.getOrDefault(key, -1L);
         // Later ones were not answered, or answered in the order they were sent.
-        if (found != last && !sent.getOrDefault(key, Set.of()).contains(found)) {
+        if (found != last && !sent.getOrDefault(key, List.of()).contains(found)) {
           violations.add("%s is at %d, acknowledged was %d".formatted(key, found, last));
         }
         if (found < 0 && last >= 0) {
