@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -155,6 +156,18 @@ public final class EmbeddedBroker implements AutoCloseable {
   /** From now on, each fsync first runs this, which may block. */
   public void beforeFsync(Runnable hook) {
     bench.disk.beforeForce = _ -> hook.run();
+  }
+
+  /** Blocks the fsyncs of the matching files until the latch is counted down. */
+  CountDownLatch holdFsyncs(Predicate<Path> files) {
+    var released = new CountDownLatch(1);
+    bench.disk.beforeForce =
+        file -> {
+          if (files.test(file)) {
+            EngineBench.hold(released);
+          }
+        };
+    return released;
   }
 
   /** Makes the disk full for the files that match. */

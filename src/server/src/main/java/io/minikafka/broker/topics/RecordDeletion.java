@@ -1,11 +1,13 @@
 package io.minikafka.broker.topics;
 
+import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.time.BatchQueue;
 import io.minikafka.topic.Topic;
+import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,15 +19,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Moves the log starts of partitions of one topic up: everything is checked first, then done on the
  * worker. The deletions that wait together share one checkpoint.
  */
 final class RecordDeletion {
+  private final Topics topics;
   private final BatchQueue<Deletion, Result<List<LogStart>>> deletions;
 
-  RecordDeletion(Executor worker) {
+  RecordDeletion(Topics topics, Executor worker) {
+    this.topics = topics;
     this.deletions = new BatchQueue<>(worker, RecordDeletion::trimAll);
   }
 
@@ -53,9 +58,12 @@ final class RecordDeletion {
     }
     // What is not yet durable cannot be given up: forced first, all partitions together.
     return CompletableFuture.allOf(
-            steps.stream()
-                .filter(step -> step.offset > step.partition.snapshot().durable())
-                .map(step -> step.partition.flush())
+            Stream.concat(
+                    unflushedOffsetsLog().stream(),
+                    steps.stream()
+                        .filter(step -> step.offset > step.partition.snapshot().durable())
+                        .map(Step::partition))
+                .map(Partition::flush)
                 .toArray(CompletableFuture<?>[]::new))
         .thenCompose(
             _ ->
@@ -63,6 +71,16 @@ final class RecordDeletion {
                     ? beforeDeletion.get()
                     : CompletableFuture.completedFuture(null))
         .thenCompose(_ -> deletions.submit(new Deletion(topic, steps)));
+  }
+
+  /**
+   * It may hold acknowledged commits of the deleted records. If a crash lost only those, their
+   * group would be out of range, and {@code auto.offset.reset} could skip unread records.
+   */
+  private Optional<Partition> unflushedOffsetsLog() {
+    return topics
+        .partition(GroupTopics.OFFSETS_LOG)
+        .filter(log -> log.snapshot().durable() < log.snapshot().end());
   }
 
   private static Optional<Refusal> check(Topic topic, List<LogStart> wanted, List<Step> steps) {

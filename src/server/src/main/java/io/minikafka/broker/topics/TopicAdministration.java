@@ -55,7 +55,7 @@ public final class TopicAdministration {
       Topics topics, Executor worker, InstantSource wallClock, boolean deletionEnabled) {
     this.deletionEnabled = deletionEnabled;
     this.topics = topics;
-    this.recordDeletion = new RecordDeletion(worker);
+    this.recordDeletion = new RecordDeletion(topics, worker);
     this.previews = new DeletionPreviews(topics, worker, wallClock);
   }
 
