@@ -48,7 +48,7 @@ class ShareStartOffsetsTest {
     driver.restart();
     assertEquals(List.of(10L, 0L), startOffsets());
     assertEquals(Optional.of(List.of("t")), assignment());
-    assertEquals(Optional.empty(), assignment());
+    assertEquals(Optional.of(List.of("t")), assignment(), "the first response may have been lost");
     assertEquals(ALL_OF_SECOND, fetch(a, SECOND, Map.of()));
   }
 
