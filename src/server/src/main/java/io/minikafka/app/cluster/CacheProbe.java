@@ -30,6 +30,7 @@ final class CacheProbe {
   private volatile long steps;
 
   private volatile boolean full;
+  private volatile boolean atFileLimit;
 
   // Touched only by the checking thread.
   private long seenSteps;
@@ -50,13 +51,14 @@ final class CacheProbe {
       steps = ++step;
       // A new file each time, because a volume can also run out of inodes.
       try (DiskFile probe = disk.open(file, Disk.Mode.CREATE)) {
+        atFileLimit = false;
         probe.write(bytes.clear(), 0);
         full = false;
       } catch (DiskFullException _) {
         // The disk responds, and a broker with a full cache can still serve reads and delete.
         full = true;
       } catch (OpenFileLimitException _) {
-        // It says nothing about the disk.
+        atFileLimit = true;
       }
       disk.delete(file);
       steps = ++step;
@@ -67,6 +69,11 @@ final class CacheProbe {
   /** Whether the last write found no space. */
   boolean isFull() {
     return full;
+  }
+
+  /** Whether the last write found no free file descriptor. */
+  boolean isAtFileLimit() {
+    return atFileLimit;
   }
 
   /**

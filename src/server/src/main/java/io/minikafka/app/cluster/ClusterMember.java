@@ -502,7 +502,8 @@ public final class ClusterMember {
     return new WriteWatch.Cache(
         cacheProbe.isFull() ? 0 : opened.cacheSpaceBytes(),
         ClusterSetup.reservedBytes(
-            settings, cluster.space().map(Capacity::totalBytes).orElse(volumeBytes)));
+            settings, cluster.space().map(Capacity::totalBytes).orElse(volumeBytes)),
+        cacheProbe.isAtFileLimit());
   }
 
   private void abandonHungDisk(Election election) {

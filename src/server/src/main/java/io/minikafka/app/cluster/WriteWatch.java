@@ -38,7 +38,7 @@ final class WriteWatch {
    *
    * @param reservedBytes with less space, a leader refuses records
    */
-  record Cache(long spaceBytes, long reservedBytes) {}
+  record Cache(long spaceBytes, long reservedBytes, boolean atFileLimit) {}
 
   private final long stallChecks;
   private final WriteTest test;
@@ -101,6 +101,9 @@ final class WriteWatch {
     // brokers with equal disks would take turns.
     if (cache.spaceBytes - cache.reservedBytes < cache.reservedBytes / (isCandidate ? 2 : 8)) {
       return Optional.of("the disk of its data directory is full or nearly so");
+    }
+    if (cache.atFileLimit) {
+      return Optional.of("it has reached its limit of open files");
     }
     if (replica.files() >= replica.maxFiles()) {
       return Optional.of(

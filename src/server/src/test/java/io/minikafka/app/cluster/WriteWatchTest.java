@@ -33,11 +33,13 @@ class WriteWatchTest {
             });
     long spaceBytes = Long.MAX_VALUE;
     long maxFiles = 1_000;
+    boolean atFileLimit;
 
     boolean check(boolean leads, ClusterStatus seen) {
       var replica =
           new ReplicaStatus(leads, position, 0, 0, leads ? queuedBytes : 0, 0, 0, 0, 100, maxFiles);
-      return watch.check(replica, new WriteWatch.Cache(spaceBytes, RESERVE), leads && leased, seen);
+      return watch.check(
+          replica, new WriteWatch.Cache(spaceBytes, RESERVE, atFileLimit), leads && leased, seen);
     }
 
     BrokerStatus report(String address, Role role) {
@@ -93,6 +95,15 @@ class WriteWatchTest {
     standby.maxFiles = 100;
     assertStays("100 files");
     standby.maxFiles = 200;
+    assertTrue(stepsDown());
+  }
+
+  @Test
+  void aLeaderWithoutFileDescriptorsStepsDownOnlyIfTheStandbyHasSome() {
+    leader.atFileLimit = true;
+    standby.atFileLimit = true;
+    assertStays("open files");
+    standby.atFileLimit = false;
     assertTrue(stepsDown());
   }
 
