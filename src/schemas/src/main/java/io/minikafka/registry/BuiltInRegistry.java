@@ -99,7 +99,7 @@ public final class BuiltInRegistry {
     return around.topics.topic(TOPIC).isPresent();
   }
 
-  /** The action runs once a new version is durable, and must not block. */
+  /** The action runs once a new version or submission is durable, and must not block. */
   public void whenRegistered(Runnable action) {
     onRegistered = action;
   }
@@ -187,8 +187,10 @@ public final class BuiltInRegistry {
         .map(visible -> visible.allows(Action.READ, subject))
         .orElseGet(
             () ->
-                who.allows(Action.READ, subject)
-                    && !(isUsed() && who.followsReferrers(Action.READ, subject)));
+                isUsed()
+                    ? who.allows(Action.READ, subject)
+                        && !who.followsReferrers(Action.READ, subject)
+                    : who.allows(Action.READ, subject) || who.mayShare(Action.READ, subject));
   }
 
   public long heapBytes() {
@@ -211,7 +213,7 @@ public final class BuiltInRegistry {
   }
 
   private SchemaMatcher matcher(RegistryReads reads) {
-    return new SchemaMatcher(reads, limits.maxSchemaChars, around.timers);
+    return new SchemaMatcher(reads, limits.maxSchemaChars, around.timers, onRegistered);
   }
 
   private <T> CompletableFuture<T> submit(

@@ -2,12 +2,14 @@ package io.minikafka.registry;
 
 import io.minikafka.registry.RegistryRecord.Retired;
 import io.minikafka.registry.RegistryRecord.Settings;
+import io.minikafka.registry.RegistryRecord.SubmissionRemoved;
 import io.minikafka.registry.RegistryRecord.VersionRemoved;
 import io.minikafka.registry.RegistryRecord.VersionSet;
 import io.minikafka.result.Echo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Derives the records that delete versions of one subject. */
 final class DeletionRules {
@@ -37,6 +39,14 @@ final class DeletionRules {
         .distinct()
         .filter(schema -> removed.containsAll(schema.uses))
         .forEach(schema -> records.add(new Retired(schema.meaning())));
+    Set<Integer> keptIds =
+        index.versions(subject).stream()
+            .filter(one -> !removed.contains(one))
+            .map(one -> one.schema().id)
+            .collect(Collectors.toSet());
+    index.submissions(subject).stream()
+        .filter(one -> !keptIds.contains(one.id()))
+        .forEach(one -> records.add(new SubmissionRemoved(one)));
     if (versions.size() == index.versions(subject).size()) {
       records.addAll(index.recordsOf(Settings.none(subject)));
     }

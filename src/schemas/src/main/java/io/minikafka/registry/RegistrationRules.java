@@ -4,6 +4,7 @@ import io.minikafka.registry.RegistryRecord.Meaning;
 import io.minikafka.registry.RegistryRecord.Text;
 import io.minikafka.registry.RegistryRecord.VersionRemoved;
 import io.minikafka.registry.RegistryRecord.VersionSet;
+import io.minikafka.registry.SubjectAccess.Action;
 import io.minikafka.registry.format.Incompatibility;
 import io.minikafka.result.Echo;
 import java.util.ArrayList;
@@ -116,7 +117,8 @@ final class RegistrationRules {
     if (!dryRun && !version.schema().hasText()) {
       reads.store.commit(index, List.of(new Text(version.schema().meaning(), candidate.schema())));
     }
-    return new Registration(reads.presented(version), false);
+    return new Registration(
+        dryRun ? reads.stored(version) : matcher.submitted(Action.REGISTER, version), false);
   }
 
   private void requireMode(Mode needed, String consequence) {
@@ -179,7 +181,9 @@ final class RegistrationRules {
     }
     records.add(new VersionSet(subject, number, meaning, false, nowMs));
     records.addAll(replaced);
+    boolean granted = reads.visibility.isGranted(Action.REGISTER, subject);
+    reads.visibility.shared.submit(subject, meaning.id(), true, granted).ifPresent(records::add);
     reads.store.commit(index, records);
-    return new Registration(reads.presented(index.version(subject, number).orElseThrow()), true);
+    return new Registration(reads.stored(index.version(subject, number).orElseThrow()), true);
   }
 }

@@ -5,6 +5,8 @@ import io.minikafka.registry.RegistryRecord.IdRemoved;
 import io.minikafka.registry.RegistryRecord.Meaning;
 import io.minikafka.registry.RegistryRecord.Retired;
 import io.minikafka.registry.RegistryRecord.Settings;
+import io.minikafka.registry.RegistryRecord.Submission;
+import io.minikafka.registry.RegistryRecord.SubmissionRemoved;
 import io.minikafka.registry.RegistryRecord.Text;
 import io.minikafka.registry.RegistryRecord.Validation;
 import io.minikafka.registry.RegistryRecord.VersionRemoved;
@@ -36,6 +38,7 @@ final class RegistryIndex {
   private static final int SUBJECT_BYTES = 104;
   private static final int REFERENCE_BYTES = 220;
   private static final int SETTINGS_BYTES = 180;
+  private static final int SUBMISSION_BYTES = 240;
 
   private record VersionKey(String subject, int number) {}
 
@@ -48,12 +51,11 @@ final class RegistryIndex {
               .thenComparingInt(entry -> entry.id));
   private final Map<VersionKey, List<SchemaEntry>> referrers = new ConcurrentHashMap<>();
   private final Map<String, Settings> settings = new ConcurrentHashMap<>();
+  private final Map<String, List<Submission>> submissions = new ConcurrentHashMap<>();
   private final AtomicLong heapBytes = new AtomicLong();
   private final AtomicLong textChars = new AtomicLong();
   private final AtomicInteger highestId = new AtomicInteger();
   private volatile IdRanges forgotten = IdRanges.EMPTY;
-
-  final PresentedVersions presented = new PresentedVersions();
 
   NavigableSet<String> subjects() {
     return subjects.navigableKeySet();
@@ -90,6 +92,10 @@ final class RegistryIndex {
 
   List<SchemaEntry> referrers(String subject, int number) {
     return referrers.getOrDefault(new VersionKey(subject, number), List.of());
+  }
+
+  List<Submission> submissions(String subject) {
+    return submissions.getOrDefault(subject, List.of());
   }
 
   Settings settings(String subject) {
@@ -130,6 +136,7 @@ final class RegistryIndex {
           subjects.containsKey(set.subject()) ? VERSION_BYTES : bytes(set.subject(), 1);
       case Settings changed -> settingsGrowth(merged(changed));
       case Validation changed -> settingsGrowth(merged(changed));
+      case Submission one -> bytes(one);
       default -> 0;
     };
   }
@@ -156,7 +163,16 @@ final class RegistryIndex {
       case VersionRemoved(String subject, int number) -> replaceVersion(subject, number, null);
       case Settings changed -> replaceSettings(merged(changed));
       case Validation changed -> replaceSettings(merged(changed));
+      case Submission one -> replaceSubmission(one, one);
+      case SubmissionRemoved(Submission one) -> replaceSubmission(one, null);
     }
+  }
+
+  private void replaceSubmission(Submission old, @Nullable Submission added) {
+    List<Submission> before = submissions(old.subject());
+    List<Submission> now = replace(before, old, added);
+    heapBytes.addAndGet((now.size() - before.size()) * bytes(old));
+    submissions.compute(old.subject(), (_, _) -> now.isEmpty() ? null : now);
   }
 
   /** The records that store these settings. */
@@ -258,6 +274,10 @@ final class RegistryIndex {
 
   private static long bytes(Settings settings) {
     return settings.isEmpty() ? 0 : SETTINGS_BYTES + bytes(settings.subject());
+  }
+
+  private static long bytes(Submission one) {
+    return SUBMISSION_BYTES + bytes(one.subject()) + bytes(one.user());
   }
 
   private static long bytes(String name) {

@@ -183,14 +183,6 @@ public final class RegistryReads {
     return findEntry(subject, version, scope).orElseThrow(() -> versionNotFound(version));
   }
 
-  /** For a version whose text the caller has sent, which may now refer to it. */
-  StoredSchema presented(VersionEntry version) {
-    if (!who.allows(Action.READ, "") && who.mayPresent(Action.READ, version.subject())) {
-      index.presented.add(who, version);
-    }
-    return stored(version);
-  }
-
   StoredSchema stored(VersionEntry version) {
     SchemaEntry schema = version.schema();
     return new StoredSchema(

@@ -50,4 +50,18 @@ sealed interface RegistryRecord {
    * 0.5.0 accepts no further field. A tombstone if it is unset.
    */
   record Validation(String subject, Optional<Boolean> enabled) implements RegistryRecord {}
+
+  /** A producer has sent the text of this schema for the subject; see {@link SharedSubjects}. */
+  record Submission(String subject, int id, Role role, String user) implements RegistryRecord {
+    /** Each includes the rights of those before it. The names are stored. */
+    enum Role {
+      /** The subject had a later version, which the producer may not know. */
+      OUTDATED,
+      MEMBER,
+      CREATOR
+    }
+  }
+
+  /** A tombstone. */
+  record SubmissionRemoved(Submission submission) implements RegistryRecord {}
 }

@@ -21,6 +21,8 @@ import io.minikafka.registry.RegistryRecord.IdRemoved;
 import io.minikafka.registry.RegistryRecord.Meaning;
 import io.minikafka.registry.RegistryRecord.Retired;
 import io.minikafka.registry.RegistryRecord.Settings;
+import io.minikafka.registry.RegistryRecord.Submission;
+import io.minikafka.registry.RegistryRecord.SubmissionRemoved;
 import io.minikafka.registry.RegistryRecord.Text;
 import io.minikafka.registry.RegistryRecord.Validation;
 import io.minikafka.registry.RegistryRecord.VersionRemoved;
@@ -41,6 +43,11 @@ final class RegistryRecordCodec {
 
   /** Release 0.5.0 reads a {@link Validation} as the settings of a subject that cannot exist. */
   private static final String VALIDATION_PREFIX = "\0";
+
+  /** Likewise for a {@link Submission}, all of whose fields are in that name. */
+  private static final String SUBMISSION_PREFIX = "\1";
+
+  private static final String SEPARATOR = "\0";
 
   private record Key(int type, String subject, int number) {}
 
@@ -77,9 +84,28 @@ final class RegistryRecordCodec {
           case VersionRemoved(String subject, int number) -> new Key(VERSION, subject, number);
           case Settings settings -> new Key(SETTINGS, settings.subject(), 0);
           case Validation one -> new Key(SETTINGS, VALIDATION_PREFIX + one.subject(), 0);
+          case Submission one -> keyOf(one);
+          case SubmissionRemoved(Submission one) -> keyOf(one);
           case ForgottenIds _ -> new Key(FORGOTTEN, "", 0);
         };
     return Bytes.of(BufferSink.encode(KEY, key)).toArray();
+  }
+
+  private static Key keyOf(Submission one) {
+    String fields =
+        String.join(
+            SEPARATOR, one.subject(), String.valueOf(one.id()), one.role().name(), one.user());
+    return new Key(SETTINGS, SUBMISSION_PREFIX + fields, 0);
+  }
+
+  private static Submission submission(Key key) {
+    String[] fields = key.subject.substring(SUBMISSION_PREFIX.length()).split(SEPARATOR, 4);
+    try {
+      return new Submission(
+          fields[0], Integer.parseInt(fields[1]), Submission.Role.valueOf(fields[2]), fields[3]);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+      throw new MalformedException("unknown fields in the key of a submission");
+    }
   }
 
   /** Null for a tombstone. */
@@ -105,8 +131,9 @@ final class RegistryRecordCodec {
       }
       case Validation one when one.enabled().isPresent() ->
           List.of("", one.enabled().get().toString(), "").forEach(text -> STR.write(text, out));
+      case Submission _ -> List.of("", "true", "").forEach(text -> STR.write(text, out));
       case ForgottenIds(IdRanges ids) -> BOUNDS.write(ids.bounds(), out);
-      case IdRemoved _, VersionRemoved _, Settings _, Validation _ -> {
+      case IdRemoved _, VersionRemoved _, Settings _, Validation _, SubmissionRemoved _ -> {
         return null;
       }
     }
@@ -116,6 +143,9 @@ final class RegistryRecordCodec {
   /** Throws {@link MalformedException} for what only a newer release can have written. */
   static RegistryRecord read(Bytes keyBytes, Optional<Bytes> value) {
     Key key = KEY.readAll(keyBytes.buffer());
+    if (key.type == SETTINGS && key.subject.startsWith(SUBMISSION_PREFIX)) {
+      return value.isPresent() ? submission(key) : new SubmissionRemoved(submission(key));
+    }
     if (value.isEmpty()) {
       return asValidation(tombstone(key));
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.Timers;
 import io.minikafka.registry.RegistryRecord.Meaning;
+import io.minikafka.registry.RegistryRecord.Submission;
 import io.minikafka.registry.SubjectAccess.Action;
 import io.minikafka.registry.format.Incompatibility;
 import io.minikafka.registry.format.InvalidSchemaException;
@@ -22,10 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Parses the schemas of one call, and compares them with stored ones. Changes nothing. Blocks. */
+/**
+ * Parses the schemas of one call, and compares them with stored ones. Stores only submissions.
+ * Blocks.
+ */
 public final class SchemaMatcher {
   static final int MAX_NAME_CHARS = 1000;
   private static final int TIME_LIMIT_S = 5;
@@ -38,6 +41,7 @@ public final class SchemaMatcher {
   private final RegistryIndex index;
   private final int maxChars;
   private final Timers timers;
+  private final Runnable onSubmitted;
 
   /** See {@link #assume}; oldest first. */
   private final Map<VersionEntry, Schema> assumed = new LinkedHashMap<>();
@@ -45,11 +49,12 @@ public final class SchemaMatcher {
   private long assumedChars;
   private Optional<CompatibilityLevel> assumedLevel = Optional.empty();
 
-  SchemaMatcher(RegistryReads reads, int maxChars, Timers timers) {
+  SchemaMatcher(RegistryReads reads, int maxChars, Timers timers, Runnable onSubmitted) {
     this.reads = reads;
     this.index = reads.index;
     this.maxChars = maxChars;
     this.timers = timers;
+    this.onSubmitted = onSubmitted;
   }
 
   public RegistryReads reads() {
@@ -61,7 +66,7 @@ public final class SchemaMatcher {
     authorize(Action.READ, subject, schema, normalize);
     reads.requireSubject(subject, scope);
     return match(subject, candidate(subject, schema, normalize), scope)
-        .map(reads::presented)
+        .map(found -> submitted(Action.READ, found))
         .orElseThrow(() -> RegistryError.SCHEMA_NOT_FOUND.exception("Schema not found"));
   }
 
@@ -72,7 +77,25 @@ public final class SchemaMatcher {
         ? Optional.empty()
         : match(subject, candidate(subject, schema, normalize), Scope.LIVE)
             .filter(found -> found.schema().hasText())
-            .map(reads::presented);
+            .map(found -> submitted(Action.REGISTER, found));
+  }
+
+  /** For a stored version whose text the caller has sent. Only the first time needs an fsync. */
+  StoredSchema submitted(Action action, VersionEntry version) {
+    String subject = version.subject();
+    boolean latest = latest(subject).equals(Optional.of(version));
+    boolean granted = reads.visibility.isGranted(action, subject);
+    Optional<Submission> added =
+        reads.visibility.shared.submit(subject, version.schema().id, latest, granted);
+    if (added.isPresent()) {
+      reads.store.commit(index, List.of(added.get()));
+      onSubmitted.run();
+    }
+    return reads.stored(version);
+  }
+
+  private Optional<VersionEntry> latest(String subject) {
+    return reads.findEntry(subject, RegistryReads.LATEST, Scope.LIVE);
   }
 
   /**
@@ -84,21 +107,25 @@ public final class SchemaMatcher {
       Candidate candidate = candidate(subject, schema, normalize);
       if (match(subject, candidate, Scope.LIVE).isPresent()
           || (action == Action.REGISTER
-              && reads.who.allows(action, subject)
-              && extendsLatest(subject, candidate))) {
+              && reads.who.mayShare(action, subject)
+              && latest(subject).filter(latest -> onlyAdds(candidate, latest)).isPresent())) {
         return;
       }
     }
     reads.require(action, subject);
   }
 
-  /** Canonical Protobuf has one declaration on each line. */
-  private boolean extendsLatest(String subject, Candidate candidate) {
-    Set<String> lines = candidate.schema().text().lines().collect(Collectors.toSet());
-    return reads
-        .findEntry(subject, RegistryReads.LATEST, Scope.LIVE)
-        .filter(latest -> text(latest).text().lines().allMatch(lines::contains))
-        .isPresent();
+  /** A compatible version may still drop fields, which other users of the latest one need. */
+  private boolean onlyAdds(Candidate candidate, VersionEntry latest) {
+    String subject = latest.subject();
+    ParsedSchema old = parse(text(latest));
+    SchemaWords before = SchemaWords.of(old.canonical());
+    SchemaWords after = SchemaWords.of(candidate.parsed().canonical());
+    // A long list of guessed names does not prove that the caller knows the schema.
+    return after.containsAll(before)
+        && (reads.visibility.shared.isMember(subject) || after.total() <= 2 * before.total())
+        && (level(subject) != CompatibilityLevel.NONE
+            || candidate.parsed().incompatibilities(old).isEmpty());
   }
 
   /** See {@link ParsedSchema#formatted}. */
@@ -281,7 +308,7 @@ public final class SchemaMatcher {
   private Stream<ParsedSchema> precedents(String subject, Candidate candidate) {
     long startNanos = timers.nanoTime();
     return Stream.of(
-            reads.findEntry(subject, RegistryReads.LATEST, Scope.LIVE).stream(),
+            latest(subject).stream(),
             candidate.schema().references().stream().map(this::target),
             index
                 .schemas()

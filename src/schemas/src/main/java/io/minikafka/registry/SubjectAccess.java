@@ -20,6 +20,11 @@ public interface SubjectAccess {
     return "the broker";
   }
 
+  /** The principal, under which {@link SharedSubjects} remembers the caller. */
+  default String user() {
+    return "";
+  }
+
   /** Decides by the name, without logging. {@link Visibility#allows} has the whole rule. */
   boolean allows(Action action, String subject);
 
@@ -32,6 +37,21 @@ public interface SubjectAccess {
 
   /** Whether the caller may use a version whose text it sends, without a right on the subject. */
   default boolean mayPresent(Action action, String subject) {
+    return false;
+  }
+
+  /** Like {@link #mayPresent}, but false if an ACL reserves the subject for others. */
+  default boolean mayShare(Action action, String subject) {
+    return false;
+  }
+
+  /** Whether the caller reads a topic to which the producer may write records of the subject. */
+  default boolean readsRecordsOf(String producer, String subject) {
+    return false;
+  }
+
+  /** Whether the producer is limited to certain topics, and the caller has the right on none. */
+  default boolean lacksTopicsOf(String producer, Action action, String subject) {
     return false;
   }
 

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 public final class Visibility {
   private final RegistryIndex index;
   private final SubjectAccess who;
+  final SharedSubjects shared;
 
   /** What the index knows of a subject and its latest version. */
   public record Summary(int version, Optional<SchemaType> type, CompatibilityLevel level) {}
@@ -25,10 +26,15 @@ public final class Visibility {
   Visibility(RegistryIndex index, SubjectAccess who) {
     this.index = index;
     this.who = who;
+    this.shared = new SharedSubjects(index, who);
   }
 
-  /** A shared subject, such as an imported file, is as protected as the subjects that use it. */
   boolean allows(Action action, String subject) {
+    return isGranted(action, subject) || shared.allows(action, subject);
+  }
+
+  /** A right on all topics covers a shared subject only if it covers those that use the subject. */
+  boolean isGranted(Action action, String subject) {
     return who.allows(action, subject)
         && (!who.followsReferrers(action, subject) || allowsAReferrer(action, subject));
   }
@@ -39,9 +45,13 @@ public final class Visibility {
     Queue<String> pending = new ArrayDeque<>(visited);
     boolean denied = false;
     while (!pending.isEmpty()) {
-      List<String> referrers = referringSubjects(pending.remove());
+      String next = pending.remove();
+      List<String> referrers = referringSubjects(next);
       if (referrers.isEmpty()) {
-        return true;
+        if (!shared.excludes(action, next)) {
+          return true;
+        }
+        denied = true;
       }
       for (String referrer : referrers) {
         if (!who.allows(action, referrer)) {
@@ -106,9 +116,7 @@ public final class Visibility {
 
   /** The limit on references also limits this recursion. */
   private boolean sees(VersionEntry version, Set<SchemaEntry> visited) {
-    if (allows(Action.READ, version.subject())
-        || (index.presented.contains(who, version)
-            && who.mayPresent(Action.READ, version.subject()))) {
+    if (allows(Action.READ, version.subject()) || shared.shows(version)) {
       return true;
     }
     for (SchemaEntry referrer : index.referrers(version.subject(), version.number())) {

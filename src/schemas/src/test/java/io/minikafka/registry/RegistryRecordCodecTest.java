@@ -9,6 +9,8 @@ import io.minikafka.registry.RegistryRecord.IdRemoved;
 import io.minikafka.registry.RegistryRecord.Meaning;
 import io.minikafka.registry.RegistryRecord.Retired;
 import io.minikafka.registry.RegistryRecord.Settings;
+import io.minikafka.registry.RegistryRecord.Submission;
+import io.minikafka.registry.RegistryRecord.SubmissionRemoved;
 import io.minikafka.registry.RegistryRecord.Text;
 import io.minikafka.registry.RegistryRecord.Validation;
 import io.minikafka.registry.RegistryRecord.VersionRemoved;
@@ -51,6 +53,10 @@ class RegistryRecordCodecTest {
         "03 020000000073 00000000",
         "00000000 0500000066616c7365 00000000");
     assertBytes(new Validation("", Optional.empty()), "03 0100000000 00000000", null);
+    var submission = new Submission("s", 7, Submission.Role.MEMBER, "u");
+    String submissionKey = "03 0d000000 01 7300 3700 4d454d42455200 75 00000000";
+    assertBytes(submission, submissionKey, "00000000 0400000074727565 00000000");
+    assertBytes(new SubmissionRemoved(submission), submissionKey, null);
     assertBytes(Settings.none(""), "03 00000000 00000000", null);
     assertBytes(
         new ForgottenIds(new IdRanges(List.of(1, 5))),

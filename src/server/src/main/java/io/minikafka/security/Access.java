@@ -15,6 +15,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.text.Printable;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +136,15 @@ public final class Access {
   /** The ACLs of all users that match a topic's name. */
   Stream<Acl> topicAcls(String name) {
     return authorizer == null ? Stream.empty() : authorizer.acls().matching(TOPIC, name);
+  }
+
+  String principal() {
+    return caller.principal();
+  }
+
+  /** See {@link Authorizer#topicsWrittenBy}. */
+  Stream<String> topicsWrittenBy(String user, Supplier<Stream<String>> existing) {
+    return authorizer == null ? Stream.empty() : authorizer.topicsWrittenBy(user, existing);
   }
 
   boolean isCoveredBy(Acl acl, Operation operation) {

@@ -1,6 +1,7 @@
 package io.minikafka.security;
 
 import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.Operation.WRITE;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.Caller;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Stores and changes the ACLs. Requests are checked through {@link Access}. Any thread. */
@@ -116,6 +118,25 @@ public final class Authorizer {
         .map(Acl::principal)
         .distinct()
         .toList();
+  }
+
+  /** Empty for a user that may write any name, which says nothing about the topics that it uses. */
+  Stream<String> topicsWrittenBy(String user, Supplier<Stream<String>> existing) {
+    List<Acl> grants =
+        list().stream()
+            .filter(acl -> acl.user().equals(user) || acl.user().equals(Acl.ANY))
+            .filter(acl -> !acl.deny() && acl.type() == TOPIC && acl.operation().implies(WRITE))
+            .toList();
+    if ((openWithoutAcls && !acls().covers(TOPIC, Acl.ANY))
+        || grants.stream().anyMatch(acl -> acl.name().equals(Acl.ANY))) {
+      return Stream.empty();
+    }
+    return grants.stream()
+        .flatMap(
+            acl ->
+                (acl.prefixed() ? existing.get().filter(acl::matches) : Stream.of(acl.name()))
+                    .filter(
+                        topic -> allows(new Caller(0, user, "", acl.host()), WRITE, TOPIC, topic)));
   }
 
   void notifyListeners() {

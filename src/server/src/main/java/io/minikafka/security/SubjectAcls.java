@@ -11,6 +11,7 @@ import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Derives the rights on a subject of the built-in registry from topic ACLs, because Kafka's ACL API
@@ -19,8 +20,8 @@ import java.util.stream.IntStream;
  * <ol>
  *   <li>{@code TOPIC-key} and {@code TOPIC-value} follow their topic.
  *   <li>{@code TOPIC-record.Name} follows its topic, and the ACLs that name the subject.
- *   <li>A record name or an imported file does not say which topics use it. The users of all topics
- *       share it, unless an ACL names it.
+ *   <li>A record name or an imported file does not say which topics use it. It follows the ACLs
+ *       that match its name, and the topics of the producers that have sent its text.
  * </ol>
  *
  * <p>A subject's topic comes from its name alone, so that deleting a topic exposes no schema.
@@ -56,8 +57,37 @@ public record SubjectAcls(Access access, Topics topics, String name) implements 
     if (topic.isPresent()) {
       return allowsRecordOf(topic.get(), operation, subject);
     }
-    return access.allows(operation, TOPIC, subject)
-        || (mayPresent(action, subject) && !isReservedForOthers(operation, subject));
+    return access.allows(operation, TOPIC, subject);
+  }
+
+  @Override
+  public String user() {
+    return access.principal();
+  }
+
+  @Override
+  public boolean mayShare(Action action, String subject) {
+    return mayPresent(action, subject)
+        && (allows(action, subject) || !isReservedForOthers(onTopic(action), subject));
+  }
+
+  /** No record has a file as its schema. Readers see it through the schemas that import it. */
+  @Override
+  public boolean readsRecordsOf(String producer, String subject) {
+    return !isFile(subject)
+        && topicsOf(producer).anyMatch(topic -> access.allows(Operation.READ, TOPIC, topic));
+  }
+
+  @Override
+  public boolean lacksTopicsOf(String producer, Action action, String subject) {
+    // With an ACL for its name, the subject keeps the users that it had in release 0.5.0.
+    return access.topicAcls(subject).noneMatch(SubjectAcls::isGrantByName)
+        && topicsOf(producer).noneMatch(topic -> access.allows(onTopic(action), TOPIC, topic))
+        && topicsOf(producer).findAny().isPresent();
+  }
+
+  private Stream<String> topicsOf(String producer) {
+    return access.topicsWrittenBy(producer, () -> topics.topics().stream().map(Topic::name));
   }
 
   private boolean allowsRecordOf(String topic, Operation operation, String subject) {

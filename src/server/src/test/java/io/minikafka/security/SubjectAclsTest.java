@@ -11,6 +11,7 @@ import io.minikafka.LogLines;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.RegistryException;
+import io.minikafka.registry.Scope;
 import io.minikafka.registry.SubjectAccess;
 import io.minikafka.registry.rest.RestApi;
 import java.io.IOException;
@@ -34,6 +35,8 @@ class SubjectAclsTest {
           proto("message Money { int64 cents = 1; }", 0),
           "money2",
           proto("message Money { int64 cents = 1; string unit = 2; }", 0),
+          "retyped",
+          proto("message Money { string cents = 1; int64 unit = 2; }", 0),
           "guess",
           proto("message Money {}", 0),
           "order",
@@ -115,6 +118,12 @@ class SubjectAclsTest {
       }
       assertEquals(Integer.parseInt(words[0]), status, line);
     }
+  }
+
+  private void restart() throws IOException {
+    broker.restart();
+    security = broker.controls().security();
+    registry = broker.controls().registry().orElseThrow();
   }
 
   private void payrollImportsMoney() {
@@ -219,7 +228,7 @@ class SubjectAclsTest {
   }
 
   @Test
-  void aRecordNameIsSharedByTheUsersOfTopics() {
+  void aRecordNameIsSharedWithTheReadersOfItsProducer() {
     run(
         """
         200 shop POST /subjects/shop.Money/versions money
@@ -234,6 +243,95 @@ class SubjectAclsTest {
         """
         403 reader POST /subjects/shop.Money money
         200 shop GET /schemas/ids/1
+        """);
+  }
+
+  @Test
+  void aSubjectThatNoProducerHasSentStaysHidden() {
+    run(
+        """
+        200 admin POST /subjects/hr.Salary/versions money
+        200 eve POST /subjects/hr.Salary/versions money
+        200 eve POST /subjects/MONEY/versions money2
+        404 reader GET /schemas/ids/1
+        404 shop GET /schemas/ids/2
+        403 shop GET /subjects/hr.Salary/versions/latest
+        403 shop POST /subjects/hr.Salary/versions guess
+        403 shop POST /compatibility/subjects/hr.Salary/versions guess
+        """);
+    assertEquals(
+        List.of(),
+        registry.read(as("shop"), reads -> reads.subjects("", "", Scope.ALL).toList()).join());
+  }
+
+  @Test
+  void aRecordNameIsAsHiddenAsTheTopicsOfItsProducer() throws IOException {
+    add("allow clerk read topic payroll");
+    run("200 hr POST /subjects/hr.Salary/versions money");
+    restart();
+    run(
+        """
+        200 clerk GET /schemas/ids/1
+        404 reader GET /schemas/ids/1
+        404 eve GET /schemas/ids/1
+        403 eve DELETE /subjects/hr.Salary
+        """);
+    add("allow * write topic audit");
+    run("404 shop GET /schemas/ids/1");
+  }
+
+  @Test
+  void anOldTextRevealsNoLaterVersion() {
+    run(
+        """
+        200 admin POST /subjects/shop.Money/versions guess
+        200 admin POST /subjects/shop.Money/versions money
+        200 admin POST /subjects/shop.Money/versions money2
+        200 shop POST /subjects/shop.Money money
+        200 reader GET /schemas/ids/1
+        200 reader GET /schemas/ids/2
+        404 reader GET /schemas/ids/3
+        403 shop GET /subjects/shop.Money/versions/latest
+        """);
+  }
+
+  @Test
+  void othersThanTheCreatorMayOnlyAdd() {
+    run(
+        """
+        200 admin PUT /config none
+        200 hr POST /subjects/shop.Money/versions money
+        200 shop POST /subjects/shop.Money/versions money
+        403 shop POST /subjects/shop.Money/versions guess
+        403 shop POST /subjects/shop.Money/versions retyped
+        200 shop POST /subjects/shop.Money/versions money2
+        200 hr GET /subjects/shop.Money/versions/latest
+        200 hr POST /subjects/shop.Money/versions guess
+        """);
+  }
+
+  @Test
+  void aSubjectThatIsCreatedAgainForgetsItsProducers() {
+    run(
+        """
+        200 shop POST /subjects/shop.Money/versions money
+        200 admin DELETE /subjects/shop.Money
+        200 reader GET /schemas/ids/1
+        200 admin DELETE /subjects/shop.Money?permanent=true
+        200 admin POST /subjects/shop.Money/versions money2
+        403 shop GET /subjects/shop.Money/versions/1
+        """);
+  }
+
+  @Test
+  void aLookupOfAnImportOutlastsARestart() throws IOException {
+    payrollImportsMoney();
+    run("200 shop POST /subjects/MONEY money");
+    restart();
+    run(
+        """
+        403 reader GET /subjects/MONEY/versions/1
+        200 shop POST /subjects/orders-value/versions order
         """);
   }
 

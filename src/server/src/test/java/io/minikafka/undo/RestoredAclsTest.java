@@ -11,7 +11,13 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.registry.BuiltInRegistry;
+import io.minikafka.registry.Schema;
+import io.minikafka.registry.SubjectAccess;
+import io.minikafka.registry.format.SchemaType;
 import io.minikafka.result.Result;
+import io.minikafka.security.Security;
+import io.minikafka.security.SubjectAcls;
 import io.minikafka.security.TestAcls;
 import io.minikafka.suite.Slow;
 import java.nio.file.Files;
@@ -81,6 +87,33 @@ class RestoredAclsTest extends UndoRig {
     try (var consumer = broker.consumer(login("reader"))) {
       assertEquals(List.of(), consumer.partitionsFor("t"));
       assertThrows(TopicAuthorizationException.class, () -> consumer.partitionsFor("new"));
+    }
+  }
+
+  @Test
+  void theSchemasOfAReplacedTopicFollowTheAclsOfTheOriginal() throws Exception {
+    restore(UNDELETE);
+    Security security = broker.controls().security();
+    TestAcls.set(
+        security,
+        Stream.concat(Stream.of(ACLS), Stream.of("deny denied all topic t"))
+            .toArray(String[]::new));
+    BuiltInRegistry registry = broker.controls().registry().orElseThrow();
+    var schema = new Schema(SchemaType.AVRO, "\"long\"", List.of());
+
+    for (String subject : List.of("t-value", "t-replaced-value", "t-replaced-hr.Salary")) {
+      int id =
+          registry
+              .write(SubjectAccess.ALL, 0, writes -> writes.register(subject, schema, false))
+              .join()
+              .stored()
+              .id();
+      for (String user : List.of("denied", "owner", "neighbor")) {
+        var who = SubjectAcls.of(security, registry, new Caller(1, user, "", "127.0.0.1"));
+        var visible = registry.visibility(who).orElseThrow();
+        assertEquals(user.equals("owner"), visible.hasSubject(subject), user + " " + subject);
+        assertEquals(user.equals("owner"), visible.hasId(id), user + " " + subject);
+      }
     }
   }
 

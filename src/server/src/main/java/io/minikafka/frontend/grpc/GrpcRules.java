@@ -210,7 +210,7 @@ record GrpcRules(Access access, ControlPlane controls) {
             who ->
                 action == Action.READ
                     ? !SchemaCalls.sees(controls, access, name)
-                    : !who.allows(action, name))
+                    : !who.allows(action, name) && !who.mayPresent(action, name))
         .map(who -> who.deny(action, name));
   }
 
