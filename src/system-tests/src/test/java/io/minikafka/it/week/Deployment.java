@@ -181,6 +181,10 @@ final class Deployment implements AutoCloseable {
   }
 
   void awaitHealthy() throws Exception {
+    // Polling with commands would take CPU time from a broker that starts.
+    for (Broker broker : brokers) {
+      eventually(() -> broker.hasTakenOver() || broker.node().output().contains(" stands by: "));
+    }
     awaitSuccess(setup.isCluster() ? "cluster status --check" : "broker info");
     if (setup.hasBucket()) {
       awaitSuccess("bucket status --check");
