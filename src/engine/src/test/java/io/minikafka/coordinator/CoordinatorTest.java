@@ -321,7 +321,7 @@ class CoordinatorTest {
     TestLog log = new TestLog(rig.store);
     log.log.gather(
         java.nio.ByteBuffer.wrap(new byte[] {1, 9}), TestLog.text("?"), List.of(), false);
-    log.log.append(outcome -> {});
+    var _ = log.log.append(outcome -> {});
     Rig next = new Rig(rig.store, rig.topics.again(rig.store));
     next.start();
     Status.Unavailable status =

@@ -33,7 +33,7 @@ class OffsetsLogTest {
 
   private void append(TestLog log, String... keysAndValues) {
     gather(log, keysAndValues);
-    log.log.append(outcomes::add);
+    var _ = log.log.append(outcomes::add);
   }
 
   /** Remembers what was replayed as {@code key=value} and {@code key}, and what was missing. */
@@ -82,7 +82,7 @@ class OffsetsLogTest {
       log.log.gather(TestLog.text("k" + i), large.duplicate(), List.of(), true);
     }
     log.log.gather(TestLog.text("last"), large.duplicate(), List.of(), false);
-    log.log.append(outcomes::add);
+    var _ = log.log.append(outcomes::add);
     for (int batches = 1; batches <= 3; batches++) {
       assertEquals(List.of(), outcomes);
       assertEquals(batches, log.store.batches.size());

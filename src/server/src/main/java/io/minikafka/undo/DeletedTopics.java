@@ -11,6 +11,7 @@ import io.minikafka.directory.MetaStore;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -62,7 +63,7 @@ final class DeletedTopics {
   }
 
   OptionalInt partitions(String name) {
-    return entries.get().stream()
+    return Objects.requireNonNull(entries.get()).stream()
         .filter(one -> one.name.equals(name) && isRecent(one))
         .mapToInt(Deleted::partitions)
         .findFirst();
@@ -82,7 +83,7 @@ final class DeletedTopics {
 
   /** Blocks. A failure is only logged, because a deletion must work on a full disk. */
   synchronized void store() {
-    List<Deleted> next = entries.get();
+    List<Deleted> next = Objects.requireNonNull(entries.get());
     if (next.equals(stored)) {
       return;
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /** What the remote segments of one data directory share. Any thread. */
 public final class RemoteStore implements AutoCloseable {
@@ -46,7 +47,9 @@ public final class RemoteStore implements AutoCloseable {
   private final PartCache cache;
   private final Prefetcher prefetcher;
   private final Map<RemoteSegment, Integer> openFiles = new ConcurrentHashMap<>();
-  private final Map<CompletableFuture<Void>, UUID> uploads = new ConcurrentHashMap<>();
+  private final Set<Upload> uploads = ConcurrentHashMap.newKeySet();
+
+  private record Upload(UUID segment, CompletableFuture<Void> ended) {}
 
   /**
    * Empties the cache. Does not contact the bucket.
@@ -123,21 +126,21 @@ public final class RemoteStore implements AutoCloseable {
 
   /** Returns what to run when the upload has been committed or abandoned. */
   public Runnable beginUpload(UUID segment) {
-    var ended = new CompletableFuture<Void>();
-    uploads.put(ended, segment);
+    var upload = new Upload(segment, new CompletableFuture<>());
+    uploads.add(upload);
     return () -> {
-      uploads.remove(ended);
-      ended.complete(null);
+      uploads.remove(upload);
+      upload.ended.complete(null);
     };
   }
 
   public Set<UUID> uploading() {
-    return Set.copyOf(uploads.values());
+    return uploads.stream().map(Upload::segment).collect(Collectors.toSet());
   }
 
   /** Empties the cache, after the uploads in flight have added their parts to it. Blocks. */
   public void clearCache() {
-    List.copyOf(uploads.keySet()).forEach(CompletableFuture::join);
+    List.copyOf(uploads).forEach(upload -> upload.ended.join());
     cache.clear();
   }
 
