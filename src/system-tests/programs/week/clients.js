@@ -41,7 +41,12 @@ async function produce(client, signal) {
 async function consume(client, signal) {
   const stopped = once(signal, 'abort')
   const consumer = kafka(client).consumer({ groupId: client.group })
-  consumer.on(consumer.events.CRASH, ({ payload }) => report('error', client.name, payload.error))
+  const run = () => consumer.run({ eachMessage: async ({ message }) => report('received', client.name, message.value) })
+  consumer.on(consumer.events.CRASH, ({ payload: { error, restart } }) => {
+    report('error', client.name, error)
+    // KafkaJS takes a connection that breaks during SASL for a wrong password, and stops.
+    if (!restart && !signal.aborted && /authentication failed: .*connect/i.test(error.message)) return run()
+  })
   // KafkaJS recovers from an outage by itself only once it runs.
   while (!signal.aborted) {
     try {
@@ -53,7 +58,7 @@ async function consume(client, signal) {
       await sleep(client.intervalMs)
     }
   }
-  await consumer.run({ eachMessage: async ({ message }) => report('received', client.name, message.value) })
+  await run()
   await stopped
   await consumer.disconnect()
 }
