@@ -35,7 +35,7 @@ record SharedSubjects(RegistryIndex index, SubjectAccess who) {
     return submissions(subject)
         .anyMatch(
             one ->
-                isOwn(one) && one.id() == version.schema().id
+                (isOwn(one) && one.id() == version.schema().id)
                     ? who.mayPresent(Action.READ, subject)
                     : number(one) >= version.number()
                         && reachesCaller(one)
