@@ -278,7 +278,7 @@ class EngineFailoverTest {
     Semaphore storageNode = new Semaphore(0);
     leader.client.observe(
         step -> storageNode.acquireUninterruptibly(step.equals("before read") ? 1 : 0));
-    var behind = CompletableFuture.supplyAsync(() -> consume(0, 301));
+    var behind = CompletableFuture.supplyAsync(() -> consume(0, 301), Thread.ofPlatform()::start);
     try (var producer = producer("compression.type", "gzip")) {
       EngineBench.await(storageNode::hasQueuedThreads);
 
