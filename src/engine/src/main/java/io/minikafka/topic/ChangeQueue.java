@@ -35,7 +35,7 @@ final class ChangeQueue {
   /** Guarded by {@link #waiting}. */
   private boolean busy;
 
-  // Used only by whoever has the turn.
+  // Used only by the thread that runs the current change.
   private final Map<String, Change<?>> deferred = new HashMap<>();
   private @Nullable Change<?> current;
   private Runnable write = () -> {};

@@ -237,7 +237,7 @@ public final class DeadLetterQueues {
     return destinations.security().letterKeys().current();
   }
 
-  /** Without ACLs, whoever wrote a letter could also have written to its topic. */
+  /** Without ACLs, a letter's writer could also have written to its source topic. */
   private boolean isTrusted(Letter letter) {
     return letter.signed() || destinations.security().authorizer() instanceof Result.Refused<?>;
   }
