@@ -17,8 +17,10 @@
     <module>src/broker-parent</module>
     <module>src/common</module>
     <module>src/engine</module>
+    <module>src/storage-common</module>
     <module>src/cluster</module>
     <module>src/schemas</module>
+    <module>src/broker</module>
     <module>src/admin-api</module>
     <module>src/bench</module>
     <module>src/cli</module>

@@ -24,19 +24,10 @@
       <artifactId>minikafka-engine</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Only its client is used, and only with a cluster. The exclusions are for bookies and tools. -->
     <dependency>
-      <groupId>org.apache.bookkeeper</groupId>
-      <artifactId>bookkeeper-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-    </dependency>
-    <!-- For the storage node's options, which the broker's help shows too. -->
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>io.minikafka</groupId>
+      <artifactId>minikafka-storage-common</artifactId>
+      <version>${project.version}</version>
     </dependency>
 
     <dependency>

@@ -12,7 +12,7 @@
   </parent>
   <artifactId>minikafka</artifactId>
   <name>server</name>
-  <description>The Quarkus service: front ends, security, monitoring and the console.</description>
+  <description>The Quarkus service: front ends, monitoring, the console and the assembly.</description>
 
   <properties>
     <quarkus.package.output-directory>${launcher.directory}/quarkus-app</quarkus.package.output-directory>
@@ -47,17 +47,7 @@
     </dependency>
     <dependency>
       <groupId>io.minikafka</groupId>
-      <artifactId>minikafka-engine</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.minikafka</groupId>
-      <artifactId>minikafka-cluster</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.minikafka</groupId>
-      <artifactId>minikafka-schemas</artifactId>
+      <artifactId>minikafka-broker</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -112,21 +102,6 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
-    </dependency>
-    <!-- Verifies OAuth tokens, as in Kafka. Loaded only if an issuer is configured. -->
-    <dependency>
-      <groupId>org.bitbucket.b_c</groupId>
-      <artifactId>jose4j</artifactId>
-    </dependency>
-    <!-- Filters and columns of searches; loaded at the first one. Of the compiler, only the Pratt parser is used. Its type
-         checker needs dev.cel:protobuf, which is generated for a newer Protobuf than that of Quarkus. -->
-    <dependency>
-      <groupId>dev.cel</groupId>
-      <artifactId>compiler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.cel</groupId>
-      <artifactId>runtime</artifactId>
     </dependency>
     <!-- Compares the versions of a schema in the console. -->
     <dependency>
@@ -184,6 +159,13 @@
     <dependency>
       <groupId>io.minikafka</groupId>
       <artifactId>minikafka-schemas</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.minikafka</groupId>
+      <artifactId>minikafka-broker</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -83,7 +83,7 @@
     <!-- For the classes that it shares with the broker, which run on the libraries above. -->
     <dependency>
       <groupId>io.minikafka</groupId>
-      <artifactId>minikafka-cluster</artifactId>
+      <artifactId>minikafka-storage-common</artifactId>
       <version>${project.version}</version>
       <exclusions>
         <exclusion>

@@ -93,6 +93,13 @@
     </dependency>
     <dependency>
       <groupId>io.minikafka</groupId>
+      <artifactId>minikafka-broker</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.minikafka</groupId>
       <artifactId>minikafka-bench</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -2,6 +2,7 @@ package io.minikafka.bookkeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import io.minikafka.cluster.ledger.Ledgers;

@@ -2,6 +2,7 @@ package io.minikafka.bookkeeper;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

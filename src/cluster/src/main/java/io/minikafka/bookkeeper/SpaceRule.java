@@ -1,9 +1,10 @@
 package io.minikafka.bookkeeper;
 
-import static io.minikafka.bookkeeper.FreeSpacePlacement.LIMIT_PERCENT;
-import static io.minikafka.bookkeeper.FreeSpacePlacement.READ_ONLY_PERCENT;
+import static io.minikafka.bookkeeper.peer.FreeSpacePlacement.LIMIT_PERCENT;
+import static io.minikafka.bookkeeper.peer.FreeSpacePlacement.READ_ONLY_PERCENT;
 
 import com.google.common.collect.Sets;
+import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import io.minikafka.cluster.ledger.Ledgers.Space;
 import java.util.ArrayList;
 import java.util.Comparator;

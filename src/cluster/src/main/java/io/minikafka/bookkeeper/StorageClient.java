@@ -7,7 +7,7 @@ import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.deployment.OwnerStore;
-import io.minikafka.membership.Certificates.Use;
+import io.minikafka.membership.node.Certificates.Use;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.minikafka.bookkeeper;
 
+import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,5 +1,7 @@
 package io.minikafka.membership;
 
+import io.minikafka.membership.node.ClockSample;
+import io.minikafka.membership.node.NodeReport;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;

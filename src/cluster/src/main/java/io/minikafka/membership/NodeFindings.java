@@ -1,6 +1,6 @@
 package io.minikafka.membership;
 
-import io.minikafka.membership.Certificates.Use;
+import io.minikafka.membership.node.Certificates.Use;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

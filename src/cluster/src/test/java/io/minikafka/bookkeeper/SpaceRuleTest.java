@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import io.minikafka.cluster.ledger.Ledgers.Space;
 import java.util.HashMap;
 import java.util.HashSet;

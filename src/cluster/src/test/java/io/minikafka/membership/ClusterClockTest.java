@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.membership.node.ClockSample;
+import io.minikafka.membership.node.NodeReport;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,9 @@ package io.minikafka.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.membership.Certificates.Use;
+import io.minikafka.membership.node.Certificates;
+import io.minikafka.membership.node.Certificates.Use;
+import io.minikafka.membership.node.NodeReport;
 import io.minikafka.protocol.Pem;
 import io.minikafka.security.TestCertificate;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package io.minikafka.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.membership.node.RoleWatch;
+import io.minikafka.membership.node.StorageRoles;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

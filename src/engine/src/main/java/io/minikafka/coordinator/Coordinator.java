@@ -2,14 +2,14 @@ package io.minikafka.coordinator;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupChoice;
-import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupEvent.LogStarts;
-import io.minikafka.group.GroupNews;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
-import io.minikafka.group.GroupsPart;
+import io.minikafka.group.result.GroupDescription;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupsPart;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;

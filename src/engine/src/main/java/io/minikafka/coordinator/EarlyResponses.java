@@ -1,16 +1,16 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupRecord;
 import io.minikafka.group.Groups;
 import io.minikafka.group.KafkaCommit;
-import io.minikafka.group.Step;
 import io.minikafka.group.classic.ClassicRequest;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.Step;
 import io.minikafka.group.share.ShareRequest;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.GroupRecord.MemberKey;
-import io.minikafka.group.GroupRecordCodec;
-import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Groups;
+import io.minikafka.group.codec.GroupRecordCodec;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.GroupRecord.MemberKey;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.Replay;
 import io.minikafka.record.Header;

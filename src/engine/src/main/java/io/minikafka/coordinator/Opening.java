@@ -1,10 +1,10 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.GroupRecord.MemberKey;
 import io.minikafka.group.Groups;
-import io.minikafka.group.Step;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.GroupRecord.MemberKey;
+import io.minikafka.group.result.Step;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import java.io.IOException;

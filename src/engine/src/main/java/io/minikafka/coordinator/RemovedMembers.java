@@ -1,7 +1,7 @@
 package io.minikafka.coordinator;
 
-import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Groups;
+import io.minikafka.group.result.GroupSummary;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;

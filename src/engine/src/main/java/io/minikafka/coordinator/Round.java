@@ -1,8 +1,8 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.directory.FormatVersion;
-import io.minikafka.group.Answer;
-import io.minikafka.group.GroupNews;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.GroupNews;
 import io.minikafka.transaction.PartitionTask;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,10 +2,10 @@ package io.minikafka.coordinator;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.RestoreOffsets;
+import io.minikafka.group.codec.GroupRecordCodec;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.GroupRecord;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.Replay;
 import io.minikafka.transaction.Transaction;

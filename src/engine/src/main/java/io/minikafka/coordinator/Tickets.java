@@ -1,7 +1,7 @@
 package io.minikafka.coordinator;
 
-import io.minikafka.group.Answer;
 import io.minikafka.group.GroupEvent;
+import io.minikafka.group.result.Answer;
 import java.lang.System.Logger.Level;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
-import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.result.BrokerError;
 import java.util.Comparator;
 import java.util.List;

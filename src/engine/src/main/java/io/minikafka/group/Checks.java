@@ -1,7 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.Counted;
-import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.result.BrokerError;
 import io.minikafka.text.Listing;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,12 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupRecord.CommitKey;
-import io.minikafka.group.GroupRecord.ResetKey;
-import io.minikafka.group.GroupResult.FetchedOffset;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.GroupRecord.CommitKey;
+import io.minikafka.group.record.GroupRecord.ResetKey;
+import io.minikafka.group.record.ResetOffset;
+import io.minikafka.group.result.GroupResult.FetchedOffset;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;

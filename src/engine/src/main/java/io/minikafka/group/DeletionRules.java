@@ -1,7 +1,10 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupResult.FetchedOffset;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupResult.FetchedOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,6 +1,10 @@
 package io.minikafka.group;
 
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.ResetOffset;
+import io.minikafka.group.result.Rebalance;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

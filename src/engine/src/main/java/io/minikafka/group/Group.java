@@ -1,7 +1,9 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupDescription.MemberView;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupDescription.MemberView;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.CoordinatorError;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.minikafka.group;
 
+import io.minikafka.codec.MalformedException;
+import io.minikafka.group.record.GroupRecord;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -37,4 +40,22 @@ public interface GroupProtocol {
 
   /** For protocols whose sessions depend on connections. */
   default void onConnection(Turn turn, GroupEvent.ConnectionEvent event) {}
+
+  static GroupProtocol ofKind(List<GroupProtocol> protocols, int kind) {
+    for (GroupProtocol protocol : protocols) {
+      if (protocol.kind() == kind) {
+        return protocol;
+      }
+    }
+    throw new MalformedException("group kind " + kind);
+  }
+
+  static GroupProtocol ofMemberKey(List<GroupProtocol> protocols, int type) {
+    for (GroupProtocol protocol : protocols) {
+      if (protocol.hasMemberKeyType(type)) {
+        return protocol;
+      }
+    }
+    throw new MalformedException("key type " + type);
+  }
 }

@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.GroupRecord;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ public final class GroupTable {
       case GroupRecord.ResetKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.RedrivenKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.MemberKey key -> {
-        GroupProtocol protocol = GroupRecordCodec.ofMemberKey(protocols, key.type());
+        GroupProtocol protocol = GroupProtocol.ofMemberKey(protocols, key.type());
         Group group = groups.get(name);
         // A tombstone never changes the protocol of a group.
         if (record instanceof GroupRecord.MemberRecord
@@ -211,7 +212,7 @@ public final class GroupTable {
   }
 
   GroupProtocol protocol(int kind) {
-    return GroupRecordCodec.ofKind(protocols, kind);
+    return GroupProtocol.ofKind(protocols, kind);
   }
 
   /** The state that a protocol keeps across its groups. It is created on first use. */

@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.group.result.Rebalance;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

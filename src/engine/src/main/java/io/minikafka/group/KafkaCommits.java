@@ -1,6 +1,9 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.PartitionOffset;
 import java.util.ArrayList;

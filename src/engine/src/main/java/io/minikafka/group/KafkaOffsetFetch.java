@@ -1,7 +1,8 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupResult.FetchedOffset;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupResult.FetchedOffset;
 import java.util.List;
 
 /** Kafka's OffsetFetch, which also returns negative offsets. No partitions means all. */

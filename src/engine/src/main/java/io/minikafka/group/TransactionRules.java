@@ -1,5 +1,8 @@
 package io.minikafka.group;
 
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.Lifecycle;

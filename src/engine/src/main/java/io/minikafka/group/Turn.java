@@ -1,5 +1,10 @@
 package io.minikafka.group;
 
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.Step;
 import io.minikafka.result.BrokerError;
 import io.minikafka.transaction.PartitionTask;
 import java.util.ArrayList;

@@ -3,13 +3,13 @@ package io.minikafka.coordinator;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupDescription;
-import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.AssignedPartition;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.result.GroupDescription;
+import io.minikafka.group.result.GroupDescription.MemberView;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;

@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.TestLimits;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.result.GroupDescription;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.partition.FakeStore;
 import io.minikafka.result.BrokerError;
 import java.util.ArrayList;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.sim.SimClock;
 import io.minikafka.suite.Scale;

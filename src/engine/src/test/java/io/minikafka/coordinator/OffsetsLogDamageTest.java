@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.record.BatchMarker;

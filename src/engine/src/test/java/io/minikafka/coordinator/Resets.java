@@ -1,9 +1,9 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.result.GroupResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

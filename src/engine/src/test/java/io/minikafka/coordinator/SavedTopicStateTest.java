@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.GroupRecord;
 import io.minikafka.group.RestoreOffsets;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.GroupRecord;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.Transaction;
 import io.minikafka.transaction.TransactionState;

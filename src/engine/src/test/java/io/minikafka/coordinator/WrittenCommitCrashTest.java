@@ -2,12 +2,12 @@ package io.minikafka.coordinator;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.Group;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;

@@ -11,6 +11,7 @@ import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.classic.ClassicResponse.Joined;
 import io.minikafka.group.classic.ClassicResponse.Synced;
 import io.minikafka.group.classic.ClassicState;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.CoordinatorError;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

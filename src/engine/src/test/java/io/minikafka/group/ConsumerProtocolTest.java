@@ -14,6 +14,7 @@ import io.minikafka.group.consumer.ConsumerProtocol;
 import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.group.consumer.Subscription;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.record.GroupRecord;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
 import java.util.HashSet;

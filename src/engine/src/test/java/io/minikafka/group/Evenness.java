@@ -2,9 +2,11 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.group.GroupDescription.MemberView;
-import io.minikafka.group.GroupDescription.OwnedView;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.result.GroupDescription;
+import io.minikafka.group.result.GroupDescription.MemberView;
+import io.minikafka.group.result.GroupDescription.OwnedView;
+import io.minikafka.group.result.MemberState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,5 +1,8 @@
 package io.minikafka.group;
 
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.Answer;
+
 /** A rule broken on purpose, from outside: the simulation must notice. */
 interface Fault {
   Fault NONE = new Fault() {};

@@ -1,13 +1,16 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupDescription.MemberView;
-import io.minikafka.group.GroupDescription.OwnedView;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.nativeprotocol.NativeMemberRecord;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.GroupDescription;
+import io.minikafka.group.result.GroupDescription.MemberView;
+import io.minikafka.group.result.GroupDescription.OwnedView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.nativeprotocol.NativeMemberRecord;
+import io.minikafka.group.result.GroupNews;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

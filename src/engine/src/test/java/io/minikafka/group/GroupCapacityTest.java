@@ -15,6 +15,8 @@ import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.group.share.LogBounds;
 import io.minikafka.group.share.SendState;
 import io.minikafka.group.share.ShareRequest;

@@ -14,6 +14,8 @@ import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerResponse;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.time.Duration;
 import java.util.List;

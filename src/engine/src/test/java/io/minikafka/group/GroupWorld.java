@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.result.Answer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -10,6 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.MixedMember.Kind;
 import io.minikafka.group.consumer.ConsumerResponse;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;

@@ -5,6 +5,8 @@ import io.minikafka.TopicPartition;
 import io.minikafka.group.nativeprotocol.AssignedPartition;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.GroupResult;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -4,6 +4,8 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.nativeprotocol.AssignedPartition;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashMap;

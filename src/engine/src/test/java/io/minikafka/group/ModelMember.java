@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.result.Answer;
 import java.util.Optional;
 
 /** A process that takes part in the group. The world tells it when it may do something. */

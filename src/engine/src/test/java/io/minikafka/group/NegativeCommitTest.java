@@ -3,8 +3,13 @@ package io.minikafka.group;
 import static io.minikafka.group.ClassicDriver.PARTITION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.group.GroupResult.FetchedOffset;
 import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.codec.NegativeCommits;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.ResetOffset;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.transaction.PartitionOffset;
 import java.util.List;
 import java.util.Map;

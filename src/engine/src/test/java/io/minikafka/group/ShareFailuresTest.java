@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.group.DeliveredRange.Failure;
 import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.DeliveredRange.Failure;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.group.share.OffsetRange;

@@ -12,6 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.OffsetRange;
 import io.minikafka.group.share.ShareRequest;

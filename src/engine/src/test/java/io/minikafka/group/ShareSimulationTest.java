@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.group.share.OffsetRange;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.PartitionId;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.share.LogBounds;
 import io.minikafka.group.share.SendState;
 import io.minikafka.group.share.ShareRequest;

@@ -2,6 +2,10 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupProtocols;
+import io.minikafka.group.codec.GroupRecordCodec;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

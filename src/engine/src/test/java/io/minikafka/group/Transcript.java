@@ -1,10 +1,19 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.nativeprotocol.AssignedPartition;
 import io.minikafka.group.nativeprotocol.NativeMemberRecord;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.record.ResetOffset;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.GroupDescription;
+import io.minikafka.group.result.GroupDescription.MemberView;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.Rebalance;
+import io.minikafka.group.result.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

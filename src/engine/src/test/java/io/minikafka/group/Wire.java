@@ -1,6 +1,8 @@
 package io.minikafka.group;
 
 import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.GroupResult;
 import java.util.ArrayList;
 import java.util.List;
 

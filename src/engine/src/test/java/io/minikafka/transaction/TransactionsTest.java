@@ -18,10 +18,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.TopicsView;
 import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.minikafka.monitoring;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.minikafka.group.DeliveredRange.Failure;
+import io.minikafka.group.record.DeliveredRange.Failure;
 import java.util.EnumSet;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;

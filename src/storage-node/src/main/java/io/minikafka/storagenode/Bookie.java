@@ -2,7 +2,7 @@ package io.minikafka.storagenode;
 
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
-import io.minikafka.membership.StorageRoles;
+import io.minikafka.membership.node.StorageRoles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

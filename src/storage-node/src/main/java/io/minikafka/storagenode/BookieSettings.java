@@ -2,7 +2,7 @@ package io.minikafka.storagenode;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 
-import io.minikafka.bookkeeper.FreeSpacePlacement;
+import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;

@@ -1,6 +1,6 @@
 package io.minikafka.storagenode;
 
-import io.minikafka.membership.StorageRoles;
+import io.minikafka.membership.node.StorageRoles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.minikafka.storagenode;
 
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.ReportZnodes;
-import io.minikafka.membership.StorageRoles;
+import io.minikafka.membership.node.StorageRoles;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.minikafka.storagenode;
 
-import io.minikafka.bookkeeper.FreeSpacePlacement;
+import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import org.apache.bookkeeper.client.BookieInfoReader.BookieInfo;
 
 /**

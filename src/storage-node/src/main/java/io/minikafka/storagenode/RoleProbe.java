@@ -1,6 +1,6 @@
 package io.minikafka.storagenode;
 
-import io.minikafka.membership.RoleWatch;
+import io.minikafka.membership.node.RoleWatch;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 

@@ -2,9 +2,9 @@ package io.minikafka.cluster.member;
 
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.membership.BrokerStatus;
-import io.minikafka.membership.Certificates.Use;
-import io.minikafka.membership.ClockSample;
-import io.minikafka.membership.NodeReport;
+import io.minikafka.membership.node.Certificates.Use;
+import io.minikafka.membership.node.ClockSample;
+import io.minikafka.membership.node.NodeReport;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

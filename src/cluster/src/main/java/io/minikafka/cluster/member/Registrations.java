@@ -4,7 +4,7 @@ import io.minikafka.directory.StoredFormat;
 import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
-import io.minikafka.membership.NodeReport;
+import io.minikafka.membership.node.NodeReport;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.minikafka.group.admin;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.Turn;
 import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.group.record.CommittedOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

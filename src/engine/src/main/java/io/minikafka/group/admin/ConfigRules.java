@@ -2,12 +2,12 @@ package io.minikafka.group.admin;
 
 import io.minikafka.group.Checks;
 import io.minikafka.group.Footprint;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.GroupResult;
-import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.group.Turn;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupResult.Refused;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

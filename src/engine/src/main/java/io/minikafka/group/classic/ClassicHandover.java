@@ -1,8 +1,8 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.group.Group;
-import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Turn;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.Optional;

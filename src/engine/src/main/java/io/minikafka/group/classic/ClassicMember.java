@@ -1,6 +1,6 @@
 package io.minikafka.group.classic;
 
-import io.minikafka.group.GroupResult;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.CoordinatorError;
 import java.util.OptionalLong;
 

@@ -1,7 +1,7 @@
 package io.minikafka.group.classic;
 
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.Turn;
+import io.minikafka.group.result.GroupResult;
 
 /** A group of another protocol that also serves classic members. It never parks a request. */
 public interface ClassicMemberHost {

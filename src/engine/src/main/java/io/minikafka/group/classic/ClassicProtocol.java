@@ -2,9 +2,9 @@ package io.minikafka.group.classic;
 
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupProtocol;
-import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Groups;
+import io.minikafka.group.record.GroupRecord;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

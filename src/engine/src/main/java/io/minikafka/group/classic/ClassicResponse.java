@@ -1,7 +1,7 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.GroupResult;
+import io.minikafka.group.result.GroupResult;
 import java.util.List;
 
 /** The response to a successful JoinGroup or SyncGroup. Immutable. */

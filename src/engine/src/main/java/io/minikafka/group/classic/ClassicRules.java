@@ -2,9 +2,9 @@ package io.minikafka.group.classic;
 
 import io.minikafka.group.Checks;
 import io.minikafka.group.Group;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Turn;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.CoordinatorError;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.codec.Sink;
-import io.minikafka.group.GroupRecord;
+import io.minikafka.group.record.GroupRecord;
 import java.util.List;
 
 /**

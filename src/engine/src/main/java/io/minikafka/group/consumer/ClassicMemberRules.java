@@ -1,10 +1,8 @@
 package io.minikafka.group.consumer;
 
-import static io.minikafka.group.GroupSummary.CONSUMER_PROTOCOL_TYPE;
+import static io.minikafka.group.result.GroupSummary.CONSUMER_PROTOCOL_TYPE;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupResult;
-import io.minikafka.group.GroupResult.Status;
 import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.classic.ClassicRequest;
 import io.minikafka.group.classic.ClassicResponse;
@@ -12,6 +10,8 @@ import io.minikafka.group.classic.ConsumerPayloads;
 import io.minikafka.group.classic.ConsumerPayloads.Subscribed;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.group.classic.MemberMetadata.Protocol;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupResult.Status;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;

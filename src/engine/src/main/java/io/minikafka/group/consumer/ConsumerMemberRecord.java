@@ -1,6 +1,6 @@
 package io.minikafka.group.consumer;
 
-import io.minikafka.group.GroupRecord;
+import io.minikafka.group.record.GroupRecord;
 import java.nio.ByteBuffer;
 
 /** A member in the offsets log. */

@@ -2,10 +2,10 @@ package io.minikafka.group.consumer;
 
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupProtocol;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Groups;
+import io.minikafka.group.codec.GroupRecordCodec;
+import io.minikafka.group.record.GroupRecord;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.minikafka.group.consumer;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupResult;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.CoordinatorError;
 import java.util.Optional;
 import java.util.Set;

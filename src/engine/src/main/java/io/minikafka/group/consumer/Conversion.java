@@ -1,7 +1,6 @@
 package io.minikafka.group.consumer;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupSummary;
 import io.minikafka.group.TopicsView;
 import io.minikafka.group.classic.ConsumerPayloads;
 import io.minikafka.group.classic.ConsumerPayloads.Assigned;
@@ -9,6 +8,7 @@ import io.minikafka.group.classic.ConsumerPayloads.Subscribed;
 import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.group.consumer.ConsumerMember.Client;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.Echo;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupNews.EndReason;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.Turn;
 import io.minikafka.group.nativeprotocol.NativeMember.Parked;
+import io.minikafka.group.result.GroupNews.EndReason;
+import io.minikafka.group.result.GroupResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupNews.EndReason;
-import io.minikafka.group.GroupResult;
-import io.minikafka.group.GroupResult.Refused;
-import io.minikafka.group.MemberState;
 import io.minikafka.group.Turn;
+import io.minikafka.group.result.GroupNews.EndReason;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupResult.Refused;
+import io.minikafka.group.result.MemberState;
 import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Optional;

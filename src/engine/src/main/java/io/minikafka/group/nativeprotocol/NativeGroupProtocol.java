@@ -3,9 +3,9 @@ package io.minikafka.group.nativeprotocol;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupProtocol;
-import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Turn;
+import io.minikafka.group.record.GroupRecord;
 import java.nio.ByteBuffer;
 
 /** The group protocol of the native clients. Each member has its own record. */

@@ -1,12 +1,12 @@
 package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupDescription.MemberView;
-import io.minikafka.group.GroupDescription.OwnedView;
-import io.minikafka.group.MemberState;
 import io.minikafka.group.Timed;
 import io.minikafka.group.TopicsView;
 import io.minikafka.group.Turn;
+import io.minikafka.group.result.GroupDescription.MemberView;
+import io.minikafka.group.result.GroupDescription.OwnedView;
+import io.minikafka.group.result.MemberState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

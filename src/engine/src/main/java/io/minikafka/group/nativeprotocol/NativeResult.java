@@ -1,7 +1,7 @@
 package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupResult;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Optional;

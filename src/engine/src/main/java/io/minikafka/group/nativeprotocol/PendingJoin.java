@@ -1,7 +1,7 @@
 package io.minikafka.group.nativeprotocol;
 
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.MemberState;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.MemberState;
 import java.util.List;
 
 /**

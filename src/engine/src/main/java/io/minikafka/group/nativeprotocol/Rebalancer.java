@@ -1,15 +1,15 @@
 package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupNews;
-import io.minikafka.group.GroupNews.EndReason;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.MemberState;
-import io.minikafka.group.Rebalance;
 import io.minikafka.group.TopicsView;
 import io.minikafka.group.Turn;
 import io.minikafka.group.assignor.Assignor.Subscriber;
 import io.minikafka.group.nativeprotocol.NativeMemberRecord.Owned;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupNews.EndReason;
+import io.minikafka.group.result.MemberState;
+import io.minikafka.group.result.Rebalance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

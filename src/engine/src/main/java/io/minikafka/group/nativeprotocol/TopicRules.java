@@ -1,10 +1,10 @@
 package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupNews.EndReason;
-import io.minikafka.group.GroupResult;
-import io.minikafka.group.MemberState;
 import io.minikafka.group.Turn;
+import io.minikafka.group.result.GroupNews.EndReason;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.MemberState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

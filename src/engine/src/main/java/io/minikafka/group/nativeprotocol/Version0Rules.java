@@ -2,9 +2,9 @@ package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.group.GroupNews.EndReason;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.Turn;
+import io.minikafka.group.result.GroupNews.EndReason;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashSet;

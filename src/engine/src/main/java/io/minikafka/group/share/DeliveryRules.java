@@ -1,13 +1,13 @@
 package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.DeliveredRange;
 import io.minikafka.group.Footprint;
-import io.minikafka.group.GroupNews;
-import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.group.Turn;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.group.share.RecordLocks.Lock;
 import io.minikafka.group.share.ShareRequest.Adjustment;
 import io.minikafka.group.share.ShareRequest.Demand;

@@ -1,10 +1,10 @@
 package io.minikafka.group.share;
 
 import io.minikafka.group.Group;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Turn;
+import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.ShareRequest.Heartbeat;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.minikafka.group.share;
 
 import io.minikafka.group.Checks;
-import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.Footprint;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.Turn;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Optional;

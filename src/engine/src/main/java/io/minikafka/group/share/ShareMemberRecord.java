@@ -7,7 +7,7 @@ import static io.minikafka.codec.Field.field;
 import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Messages;
-import io.minikafka.group.GroupRecord;
+import io.minikafka.group.record.GroupRecord;
 import java.nio.ByteBuffer;
 
 /** A member in the offsets log. */

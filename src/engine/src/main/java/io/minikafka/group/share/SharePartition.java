@@ -1,11 +1,11 @@
 package io.minikafka.group.share;
 
-import static io.minikafka.group.DeliveredRange.FINISHED;
+import static io.minikafka.group.record.DeliveredRange.FINISHED;
 
-import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.DeliveredRange;
-import io.minikafka.group.DeliveredRange.Failure;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.share.RecordLocks.Lock;
 import io.minikafka.group.share.RecordLocks.LockedRange;
 import java.util.ArrayList;

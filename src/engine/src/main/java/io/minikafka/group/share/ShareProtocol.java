@@ -1,15 +1,15 @@
 package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.DeliveredRange;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupProtocol;
-import io.minikafka.group.GroupRecord;
-import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Groups;
+import io.minikafka.group.codec.GroupRecordCodec;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.GroupRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

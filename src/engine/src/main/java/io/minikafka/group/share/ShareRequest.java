@@ -2,9 +2,9 @@ package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupEvent.Effect;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.KafkaRequest;
 import io.minikafka.group.Turn;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.DeliveredRange;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.Map;

@@ -28,7 +28,7 @@ import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterClock;
 import io.minikafka.membership.ClusterStatus;
-import io.minikafka.membership.RoleWatch;
+import io.minikafka.membership.node.RoleWatch;
 import io.minikafka.monitoring.MeterReadings;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.net.ClusterPorts;

@@ -1,10 +1,10 @@
 package io.minikafka.app.cluster;
 
 import io.minikafka.membership.BrokerStatus;
-import io.minikafka.membership.Certificates.Use;
 import io.minikafka.membership.ClusterClock;
 import io.minikafka.membership.NodeFindings;
-import io.minikafka.membership.NodeReport;
+import io.minikafka.membership.node.Certificates.Use;
+import io.minikafka.membership.node.NodeReport;
 import io.minikafka.monitoring.MeterReadings;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.minikafka.app.tls;
 
-import io.minikafka.membership.Certificates;
+import io.minikafka.membership.node.Certificates;
 import io.minikafka.protocol.Pem;
 import io.minikafka.protocol.StorePasswords;
 import io.quarkus.tls.BaseTlsConfiguration;

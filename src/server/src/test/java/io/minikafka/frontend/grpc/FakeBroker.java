@@ -32,7 +32,7 @@ import io.minikafka.directory.HeldDeletions;
 import io.minikafka.directory.RetentionControl;
 import io.minikafka.disk.Disk;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FakeStores;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
-import io.minikafka.membership.ClockSample;
 import io.minikafka.membership.SharedSettings;
+import io.minikafka.membership.node.ClockSample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,9 +18,9 @@ import io.minikafka.broker.offsets.PartitionReset;
 import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
 import io.minikafka.broker.offsets.UndoneReset;
-import io.minikafka.group.GroupSummary;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.group.result.GroupSummary;
 import java.util.List;
 
 /** Converts changes to groups and their offsets to and from gRPC messages. Stateless. */

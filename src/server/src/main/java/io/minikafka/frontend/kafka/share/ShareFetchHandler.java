@@ -11,7 +11,7 @@ import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
 import io.minikafka.frontend.kafka.data.BatchEncoder;
-import io.minikafka.group.DeliveredRange;
+import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;

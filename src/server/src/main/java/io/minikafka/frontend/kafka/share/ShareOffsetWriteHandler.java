@@ -12,7 +12,7 @@ import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;

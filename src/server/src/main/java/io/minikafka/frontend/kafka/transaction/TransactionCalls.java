@@ -4,7 +4,7 @@ import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Result;

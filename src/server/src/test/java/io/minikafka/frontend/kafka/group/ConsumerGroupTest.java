@@ -14,7 +14,7 @@ import io.minikafka.client.Consumer;
 import io.minikafka.client.ConsumerSettings;
 import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
-import io.minikafka.group.GroupSummary;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import java.nio.ByteBuffer;

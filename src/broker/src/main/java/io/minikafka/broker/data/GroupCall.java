@@ -1,0 +1,48 @@
+package io.minikafka.broker.data;
+
+import io.minikafka.broker.api.Reply;
+import io.minikafka.coordinator.GroupReply;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.result.Result;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A request that the coordinator has, and the connection that waits for it. Answered once: by the
+ * coordinator, or when the connection is gone. Any thread.
+ */
+public final class GroupCall<R> implements Consumer<GroupReply> {
+  private final Session session;
+  private final Consumer<Reply<R>> done;
+  private final Function<GroupResult, Reply<R>> reply;
+  private final AtomicBoolean answered = new AtomicBoolean();
+
+  /**
+   * @param reply makes an answer of every result but a refusal
+   */
+  GroupCall(Session session, Consumer<Reply<R>> done, Function<GroupResult, Reply<R>> reply) {
+    this.session = session;
+    this.done = done;
+    this.reply = reply;
+  }
+
+  @Override
+  public void accept(GroupReply answer) {
+    if (answered.compareAndSet(false, true)) {
+      session.answered(this);
+      done.accept(
+          switch (answer.toResult()) {
+            case Result.Done<GroupResult>(var result) -> reply.apply(result);
+            case Result.Refused<GroupResult>(var why) -> Reply.failure(why);
+          });
+    }
+  }
+
+  /** The connection is gone. */
+  void abandon() {
+    if (answered.compareAndSet(false, true)) {
+      done.accept(new Reply.Abandoned<>());
+    }
+  }
+}

@@ -1,0 +1,355 @@
+package io.minikafka.broker.data;
+
+import io.minikafka.Caller;
+import io.minikafka.Pressure;
+import io.minikafka.broker.api.ConnectionDescription;
+import io.minikafka.broker.api.Endpoint;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.pacing.ClientPacing;
+import io.minikafka.codec.Bytes;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.partition.NonBlockingReader;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.security.Authentication;
+import io.minikafka.security.Security;
+import io.minikafka.security.Throttle;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's connection as the broker sees it: who calls, what it has waiting, and the produces
+ * of the present read burst.
+ *
+ * <p><b>Life-cycle.</b> Made by {@link DataPlane#open}; ended by {@link #close}, after which no
+ * request may follow. Every request is answered exactly once, also by close.
+ *
+ * <p><b>Threads.</b> All methods on the connection's own thread, which is what its peer runs work
+ * on. Answers come on any thread, possibly before the handler returns.
+ *
+ * <p><b>Misuse.</b> After requests {@link #endOfBurst} must follow before the thread does anything
+ * else: until then nothing is written to the partitions they name, by anybody.
+ */
+public final class Session {
+  /** Reads of one connection that run on the worker at the same time. */
+  private static final int MAX_WORKER_READS = 4;
+
+  private final DataPlane data;
+  private final Endpoint endpoint;
+  private final Peer peer;
+  private final Authentication authentication;
+  private final Optional<ClientPacing> pacing;
+  private final Burst burst = new Burst();
+
+  // Touched only by the connection's thread.
+  private Caller caller;
+  private final Queue<FetchRun<?>> reads = new ArrayDeque<>();
+  private boolean startingReads;
+  private int workerReads;
+  private final Set<FetchRun<?>> waiting = new HashSet<>();
+
+  /** Counted by the fetches: how many have a place in {@link ParkedFetches}. */
+  int parkedFetches;
+
+  @Nullable FetchSession fetchSession;
+  final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
+  final FetchTurn fetchTurn = new FetchTurn();
+  final NonBlockingReader coldReader = new NonBlockingReader();
+
+  private final ConnectionPositions positions = new ConnectionPositions();
+
+  private int rotation;
+  private boolean held;
+
+  /** It has asked the coordinator something, which from then on hears what becomes of it. */
+  private boolean inGroups;
+
+  /** Written by any thread that answers for a group, one at a time in the end. */
+  private volatile Optional<ConnectionDescription.Member> member = Optional.empty();
+
+  /** What the coordinator has not answered. Any thread. */
+  private final Set<GroupCall<?>> groupCalls = ConcurrentHashMap.newKeySet();
+
+  /** The connection's side of it. */
+  public interface Peer extends Executor {
+    /**
+     * Runs work on the connection's thread, later. Any thread may call it. Work for a connection
+     * whose thread has ended may be dropped.
+     */
+    @Override
+    void execute(Runnable work);
+
+    /** A bound is exceeded: take nothing more from the client until it is relieved. */
+    void slowDown(Pressure pressure);
+
+    /**
+     * Whether so many answers wait to be taken by the client that none should be added; when that
+     * ends, {@link Session#relieved} is to be called.
+     */
+    boolean congested();
+
+    /** The credentials of the client are no longer valid: close the connection. */
+    default void revoked() {}
+  }
+
+  Session(DataPlane data, Caller caller, Endpoint endpoint, Peer peer) {
+    this.endpoint = endpoint;
+    this.data = data;
+    this.caller = caller;
+    this.peer = peer;
+    this.pacing = data.writes().map(writes -> new ClientPacing(writes, data.timers()::nanoTime));
+    this.authentication =
+        new Authentication(
+            data.security(), endpoint.logins(), caller.host(), peer, this::actAs, peer::revoked);
+    if (data.security().enabled() && endpoint.logins().anonymous()) {
+      actAs(Security.ANONYMOUS_USER);
+    }
+  }
+
+  /** Any thread. */
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
+  /** Empty unless the storage limits its rate of writes. Any thread. */
+  public Optional<ClientPacing> pacing() {
+    return pacing;
+  }
+
+  public Caller caller() {
+    return caller;
+  }
+
+  /** Any thread. */
+  public ConnectionPositions positions() {
+    return positions;
+  }
+
+  public Access access() {
+    return data.security().access(caller);
+  }
+
+  public Authentication authentication() {
+    return authentication;
+  }
+
+  /**
+   * Evaluates an expected SASL token. Later requests wait for the result, which comes on this
+   * thread.
+   */
+  public void authenticate(byte[] token, Consumer<Result<Bytes>> done) {
+    pauseUntil(authentication.evaluate(token).thenAccept(done));
+  }
+
+  private void actAs(String principal) {
+    caller = new Caller(caller.connection(), principal, caller.clientName(), caller.host());
+  }
+
+  /** The number of the connection. */
+  public long id() {
+    return caller.connection();
+  }
+
+  /** Writes the queued produces. Also call it before any other request, which must see them. */
+  public void endOfBurst() {
+    burst.drain();
+  }
+
+  /** The client has taken answers: {@link Peer#congested} is false again. */
+  public void relieved() {
+    startReads();
+  }
+
+  /** Nothing is read from the client any more, because of a bound of the broker; or again. */
+  public void held(boolean isHeld) {
+    held = isHeld;
+    if (inGroups) {
+      data.coordinator().held(caller.connection(), isHeld);
+    }
+  }
+
+  /** Completes the fetches that wait for records, so that other requests can use their heap. */
+  public void finishParkedFetches() {
+    waiting.stream().filter(FetchRun::isParked).toList().forEach(FetchRun::finish);
+    shareSessions.values().forEach(ShareSession::stopWaiting);
+  }
+
+  /** The client is gone: frees all it has waiting. */
+  public void close() {
+    authentication.close();
+    coldReader.close();
+    data.positions().onClosed(positions);
+    burst.drain();
+    List.copyOf(waiting).forEach(FetchRun::abandon);
+    FetchSession.of(this).ifPresent(FetchSession::close);
+    List.copyOf(shareSessions.values()).forEach(ShareSession::abandon);
+    groupCalls.forEach(GroupCall::abandon);
+    if (inGroups) {
+      data.clients().gone(caller);
+      data.coordinator().disconnected(caller.connection());
+    }
+  }
+
+  /** Takes the name the client gave itself. */
+  public void introduce(String clientName) {
+    caller = new Caller(caller.connection(), caller.principal(), clientName, caller.host());
+  }
+
+  /**
+   * Counts a produce request against the quota. Returns for how many ms the connection is paused.
+   */
+  public int chargeProduce(long bytes) {
+    Throttle throttle = data.security().quotas().produce();
+    int delayMs = throttle.charge(caller.principal(), bytes);
+    if (delayMs > 0) {
+      pauseUntil(throttle.afterDelay(caller.principal()));
+    }
+    return delayMs;
+  }
+
+  /** For how many ms the quota delays the next fetch. */
+  public int fetchDelayMs() {
+    return fetchThrottle().delayMs(caller.principal());
+  }
+
+  Throttle fetchThrottle() {
+    return data.security().quotas().fetch();
+  }
+
+  /** Reads no further request until the future completes. */
+  public void pauseUntil(CompletableFuture<?> future) {
+    peer.slowDown(
+        new Pressure() {
+          @Override
+          public boolean exceeded() {
+            return !future.isDone();
+          }
+
+          @Override
+          public void whenRelieved(Runnable work) {
+            var _ = future.whenComplete((_, _) -> work.run());
+          }
+        });
+  }
+
+  DataPlane data() {
+    return data;
+  }
+
+  Burst burst() {
+    return burst;
+  }
+
+  public Peer peer() {
+    return peer;
+  }
+
+  /**
+   * Lets a fetch read when it is its turn: while the client does not take the answers it has,
+   * reading more for it would only fill memory.
+   */
+  void read(FetchRun<?> fetch) {
+    reads.add(fetch);
+    startReads();
+  }
+
+  void workerReadBegins() {
+    workerReads++;
+  }
+
+  void workerReadEnds() {
+    workerReads--;
+    startReads();
+  }
+
+  private void startReads() {
+    if (startingReads) {
+      // What a reading brings about is read by the loop that is under way, not deeper in the stack.
+      return;
+    }
+    startingReads = true;
+    try {
+      while (!reads.isEmpty() && workerReads < MAX_WORKER_READS && !peer.congested()) {
+        reads.remove().readNow();
+      }
+    } finally {
+      startingReads = false;
+    }
+  }
+
+  void waits(FetchRun<?> fetch) {
+    waiting.add(fetch);
+  }
+
+  void waitsNoLonger(FetchRun<?> fetch) {
+    waiting.remove(fetch);
+  }
+
+  /** Asks the coordinator; the call is abandoned if the client goes before the answer comes. */
+  public <R> void ask(
+      LongFunction<GroupEvent> event,
+      Consumer<Reply<R>> done,
+      Function<GroupResult, Reply<R>> reply) {
+    GroupCall<R> call = new GroupCall<>(this, done, reply);
+    groupCalls.add(call);
+    data.clients().heard(caller);
+    data.coordinator().ask(caller.connection(), event, call);
+    if (!inGroups) {
+      inGroups = true;
+      if (held) {
+        data.coordinator().held(caller.connection(), true);
+      }
+    }
+  }
+
+  /** On any thread. */
+  void answered(GroupCall<?> call) {
+    groupCalls.remove(call);
+  }
+
+  /** It speaks for this member. On any thread; allocates only when that is new. */
+  public void speaksFor(String group, String id) {
+    Optional<ConnectionDescription.Member> before = member;
+    if (before.isEmpty() || !before.get().id().equals(id) || !before.get().group().equals(group)) {
+      member = Optional.of(new ConnectionDescription.Member(group, id));
+    }
+  }
+
+  /** It spoke for a member that has left. On any thread. */
+  public void speaksForNobody() {
+    member = Optional.empty();
+  }
+
+  /** The member of a group that it last spoke for. On any thread. */
+  public Optional<ConnectionDescription.Member> member() {
+    return member;
+  }
+
+  /** How many of its requests wait for something to happen. */
+  public int parked() {
+    int parked = groupCalls.size();
+    for (FetchRun<?> fetch : waiting) {
+      parked += fetch.isParked() ? 1 : 0;
+    }
+    return parked;
+  }
+
+  /** A number that goes round, for fairness between the partitions of a fetch. */
+  int nextRotation() {
+    return rotation++ & Integer.MAX_VALUE;
+  }
+}

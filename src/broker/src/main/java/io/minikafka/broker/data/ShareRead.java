@@ -1,0 +1,157 @@
+package io.minikafka.broker.data;
+
+import io.minikafka.broker.api.BufferPool;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.share.OffsetRange;
+import io.minikafka.group.share.ShareRequest.Adjustment;
+import io.minikafka.kafkabatch.BatchSpan;
+import io.minikafka.result.BrokerError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Matches the offsets that a share fetch acquired in one partition with the batches that were read
+ * for them. One thread at a time.
+ */
+final class ShareRead {
+  /** The log is read by bytes, so the previous read predicts how many the acquired offsets take. */
+  record Sizes(double bytesPerOffset, int batchBytes) {
+    static final Sizes UNKNOWN = new Sizes(0, 256 << 10);
+
+    /** With a quarter to spare, and a partly acquired batch at each end. */
+    int bytesFor(long offsets) {
+      return (int) (1.25 * bytesPerOffset * (double) offsets + 2.0 * batchBytes + 4096);
+    }
+  }
+
+  private final ShareWatches.Watch watch;
+  private final List<DeliveredRange> acquired;
+  final long first;
+  final long end;
+
+  /** The batches that have records for the group. */
+  private final List<BatchSpan> batches = new ArrayList<>();
+
+  /** Below this offset, whatever is not in {@link #batches} has no record. */
+  private long coveredEnd;
+
+  ShareRead(ShareWatches.Watch watch, List<DeliveredRange> acquired) {
+    this.watch = watch;
+    this.acquired = acquired;
+    this.first = acquired.getFirst().first();
+    this.end = acquired.getLast().end();
+    this.coveredEnd = first;
+  }
+
+  int maxBytes() {
+    return watch.sizes.bytesFor(end - first);
+  }
+
+  void onMiss(int downloads, long nowNanos) {
+    watch.onMiss(downloads, nowNanos);
+  }
+
+  /** Notes the Kafka batches of a read, and removes those after the acquired offsets. */
+  void scan(BufferPool.Loan records, int storedBytes) {
+    List<BatchSpan> all = BatchSpan.of(records.buffer().limit(records.length()));
+    batches.clear();
+    int keptBytes = 0;
+    for (BatchSpan batch : all) {
+      if (batch.first() >= end) {
+        coveredEnd = batch.first();
+        break;
+      }
+      if (batch.hasRecords()) {
+        batches.add(batch);
+      }
+      coveredEnd = batch.end();
+      keptBytes += batch.bytes();
+    }
+    // An empty result would make the fetcher read on.
+    records.cutTo(Math.max(keptBytes, all.getFirst().bytes()));
+    watch.sizes =
+        new Sizes(
+            (double) storedBytes / (double) (all.getLast().end() - all.getFirst().first()),
+            all.stream().mapToInt(BatchSpan::bytes).max().orElseThrow());
+  }
+
+  /** Takes the fetcher's result, which may have dropped what {@link #scan} saw. */
+  void complete(Fetcher.PartitionData read) {
+    if (read.records().length() == 0) {
+      batches.clear();
+      coveredEnd = read.error() == BrokerError.NONE ? read.to() : first;
+    }
+  }
+
+  /** The acquired offsets that lie in batches with records. */
+  List<DeliveredRange> delivered() {
+    List<DeliveredRange> delivered = new ArrayList<>();
+    int next = 0;
+    for (DeliveredRange range : acquired) {
+      while (next < batches.size() && batches.get(next).end() <= range.first()) {
+        next++;
+      }
+      for (int i = next; i < batches.size() && batches.get(i).first() < range.end(); i++) {
+        long from = Math.max(range.first(), batches.get(i).first());
+        long to = Math.min(range.end(), batches.get(i).end());
+        append(delivered, new DeliveredRange(from, to, range.count()));
+      }
+    }
+    return delivered;
+  }
+
+  /** Adds a range, or extends the last one by it. */
+  static void append(List<DeliveredRange> ranges, DeliveredRange next) {
+    boolean continues =
+        !ranges.isEmpty()
+            && ranges.getLast().end() == next.first()
+            && ranges.getLast().count() == next.count();
+    long from = continues ? ranges.removeLast().first() : next.first();
+    ranges.add(new DeliveredRange(from, next.end(), next.count()));
+  }
+
+  /** What the coordinator must be told if the read has no result. */
+  Adjustment nothingSent() {
+    List<OffsetRange> unsent =
+        acquired.stream().map(range -> new OffsetRange(range.first(), range.end())).toList();
+    return new Adjustment(List.of(), unsent, Optional.empty());
+  }
+
+  /** Whether the read got past the first acquired offset. */
+  boolean madeProgress() {
+    return coveredEnd > first;
+  }
+
+  /**
+   * What the coordinator must be told; empty if exactly the acquired offsets are sent.
+   *
+   * @param wholeBatch if the acquired offsets end inside their first batch, ask for its rest
+   */
+  Optional<Adjustment> adjustment(boolean wholeBatch) {
+    List<OffsetRange> absent = new ArrayList<>();
+    long from = first;
+    for (BatchSpan batch : batches) {
+      if (batch.first() > from) {
+        absent.add(new OffsetRange(from, batch.first()));
+      }
+      from = Math.max(from, batch.end());
+    }
+    if (coveredEnd > from) {
+      absent.add(new OffsetRange(from, coveredEnd));
+    }
+    List<OffsetRange> unsent =
+        acquired.stream()
+            .filter(range -> range.end() > coveredEnd)
+            .map(range -> new OffsetRange(Math.max(range.first(), coveredEnd), range.end()))
+            .toList();
+    Optional<OffsetRange> rest =
+        batches.stream()
+            .findFirst()
+            .filter(batch -> wholeBatch && batch.end() > end && acquired.getLast().count() == 1)
+            .map(batch -> new OffsetRange(end, batch.end()));
+    return absent.isEmpty() && unsent.isEmpty() && rest.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Adjustment(absent, unsent, rest));
+  }
+}

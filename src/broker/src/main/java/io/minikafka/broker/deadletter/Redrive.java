@@ -1,0 +1,109 @@
+package io.minikafka.broker.deadletter;
+
+import io.minikafka.PartitionId;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.RawRecord;
+import io.minikafka.coordinator.Coordinator;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.share.OffsetRange;
+import io.minikafka.group.share.ShareRequest;
+import io.minikafka.partition.AppendResult;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Carries out the {@link RedrivePlan} for one partition of a dead-letter topic. */
+record Redrive(
+    Coordinator coordinator, Executor executor, String group, Target letters, long nowMs) {
+  /** The last copy of a write may exceed it. */
+  private static final int MAX_BYTES = 512 << 10;
+
+  /** The originals return atomically. A crash between copies and their mark can repeat them. */
+  CompletableFuture<Result<GroupResult>> run(RedrivePlan plan, LetterRange scanned) {
+    Map<PartitionId, Deque<RedrivePlan.Copy>> byPartition = new LinkedHashMap<>();
+    plan.copies.forEach(
+        copy ->
+            byPartition
+                .computeIfAbsent(copy.to().partition().id(), _ -> new ArrayDeque<>())
+                .add(copy));
+    var steps = mark(plan.done(letters.partition().snapshot().start(), scanned), plan.originals);
+    for (Deque<RedrivePlan.Copy> copies : byPartition.values()) {
+      steps = steps.thenCompose(result -> result.compose(_ -> append(copies)));
+    }
+    return steps;
+  }
+
+  /** Empties a queue of copies for one partition, or stops after the first write with an error. */
+  private CompletableFuture<Result<GroupResult>> append(Deque<RedrivePlan.Copy> due) {
+    List<RedrivePlan.Copy> added = new ArrayList<>();
+    List<Refusal> errors = new ArrayList<>();
+    Consumer<Appends> fill =
+        out -> {
+          while (!due.isEmpty() && errors.isEmpty() && out.bytes() < MAX_BYTES) {
+            RedrivePlan.Copy copy = due.removeFirst();
+            add(copy, out)
+                .ifPresentOrElse(why -> errors.add(error(copy, why)), () -> added.add(copy));
+          }
+        };
+    return Appends.durably(due.getFirst().to().partition(), executor, fill)
+        .thenCompose(results -> markAppended(added, results, errors))
+        .thenCompose(
+            marked -> {
+              if (!errors.isEmpty()) {
+                return Result.refusedFuture(errors.getFirst());
+              }
+              return due.isEmpty()
+                  ? CompletableFuture.completedFuture(marked)
+                  : marked.compose(_ -> append(due));
+            });
+  }
+
+  private CompletableFuture<Result<GroupResult>> markAppended(
+      List<RedrivePlan.Copy> copies, List<AppendResult> results, List<Refusal> errors) {
+    List<OffsetRange> done = new ArrayList<>();
+    for (int i = 0; i < results.size(); i++) {
+      long offset = copies.get(i).letter().offset();
+      if (results.get(i) instanceof AppendResult.Refused(Refusal why)) {
+        errors.add(error(copies.get(i), why));
+      } else {
+        done.add(new OffsetRange(offset, offset + 1));
+      }
+    }
+    return mark(done, Map.of());
+  }
+
+  private Refusal error(RedrivePlan.Copy copy, Refusal why) {
+    return Refusal.of(
+        why.error(),
+        "cannot append dead letter %d:%d to %s: %s"
+            .formatted(letters.number(), copy.letter().offset(), copy.to().text(), why.message()));
+  }
+
+  private Optional<Refusal> add(RedrivePlan.Copy copy, Appends out) {
+    long offset =
+        copy.renamed().isPresent() ? copy.letter().origin().offset() : copy.letter().offset();
+    return switch (RawRecord.read(
+        copy.renamed().orElse(letters),
+        offset,
+        record -> out.add(Origin.stripped(nowMs, record)))) {
+      case Result.Done<Optional<Refusal>>(var refusal) -> refusal;
+      case Result.Refused<Optional<Refusal>>(Refusal why) -> Optional.of(why);
+    };
+  }
+
+  private CompletableFuture<Result<GroupResult>> mark(
+      List<OffsetRange> done, Map<PartitionId, List<Long>> records) {
+    var request = new ShareRequest.Redrive(letters.partition().id(), done, records);
+    return coordinator.ask(ticket -> new GroupEvent.Kafka(ticket, group, request));
+  }
+}

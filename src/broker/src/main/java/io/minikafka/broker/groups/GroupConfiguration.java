@@ -1,0 +1,174 @@
+package io.minikafka.broker.groups;
+
+import io.minikafka.Caller;
+import io.minikafka.coordinator.Coordinator;
+import io.minikafka.group.Groups;
+import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
+import io.minikafka.security.ResourceType;
+import io.minikafka.text.Units;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads and changes group configs. The groups need not exist. Any thread; nothing blocks. */
+public final class GroupConfiguration {
+  private static final System.Logger LOG = System.getLogger(GroupConfiguration.class.getName());
+
+  /** The longest group id of Kafka's protocol. */
+  private static final int MAX_NAME_BYTES = Short.MAX_VALUE;
+
+  private final Coordinator coordinator;
+
+  GroupConfiguration(Coordinator coordinator) {
+    this.coordinator = coordinator;
+  }
+
+  public CompletableFuture<Result<GroupConfig>> describe(String name) {
+    return look(groups -> groups.config(name));
+  }
+
+  /** The configs of each group, by name. */
+  public CompletableFuture<Result<Map<String, GroupConfig>>> describe(Set<String> names) {
+    return look(groups -> names.stream().collect(Collectors.toMap(name -> name, groups::config)));
+  }
+
+  /** The sorted names of the groups that have configs of their own. */
+  public CompletableFuture<Result<List<String>>> list() {
+    return look(Groups::configured);
+  }
+
+  private <T> CompletableFuture<Result<T>> look(Function<Groups, T> look) {
+    return coordinator
+        .look(groups -> Result.done(look.apply(groups)))
+        .exceptionally(failure -> Result.refused(Coordinator.RefusedException.refusal(failure)));
+  }
+
+  /**
+   * Applies all changes or none, and returns the resulting configs.
+   *
+   * @param set values by config name; durations may have units
+   * @param reset names of the configs that return to their defaults
+   */
+  public CompletableFuture<Result<GroupConfig>> update(
+      Access access,
+      Caller caller,
+      String group,
+      Map<String, String> set,
+      Collection<String> reset,
+      boolean validateOnly) {
+    List<FieldError> errors = new ArrayList<>();
+    if (group.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+      errors.add(new FieldError("group", "group is longer than " + MAX_NAME_BYTES + " bytes"));
+    }
+    Map<GroupConfigKey, String> values = parse(set, errors);
+    Set<GroupConfigKey> defaults = EnumSet.noneOf(GroupConfigKey.class);
+    for (String name : reset) {
+      if (set.containsKey(name)) {
+        errors.add(new FieldError("reset", Echo.of(name) + " is both set and reset"));
+      }
+      key("reset", name, errors).ifPresent(defaults::add);
+    }
+    if (!errors.isEmpty()) {
+      return Result.refusedFuture(Refusal.invalid(errors));
+    }
+    String topic = values.getOrDefault(GroupConfigKey.DEAD_LETTER_TOPIC, "");
+    Optional<Refusal> denied =
+        topic.isEmpty()
+            ? Optional.empty()
+            : access.check(Operation.WRITE, ResourceType.TOPIC, topic);
+    if (denied.isPresent()) {
+      return Result.refusedFuture(denied.get());
+    }
+    Map<GroupConfigKey, String> stored = new HashMap<>(values);
+    if (Stream.concat(values.keySet().stream(), defaults.stream())
+        .anyMatch(GroupConfigKey::controlsDeadLetters)) {
+      // The group's future topics are unknown, so this user's ACLs are checked for each letter.
+      stored.put(
+          GroupConfigKey.DEAD_LETTER_USER,
+          access.isUnrestricted() ? "" : caller.principal() + "@" + caller.host());
+    }
+    return coordinator
+        .ask(ticket -> new AdminEvent.AlterConfig(ticket, group, stored, defaults, validateOnly))
+        .thenApply(
+            result -> {
+              if (result instanceof Result.Refused<?>(Refusal why)
+                  && why.error() == BrokerError.INVALID_REQUEST) {
+                return Result.refused(Refusal.invalid("set", why.message()));
+              }
+              if (result instanceof Result.Done<?> && !validateOnly) {
+                log(caller, group, values, defaults);
+              }
+              return result.map(done -> ((GroupResult.Configured) done).config());
+            });
+  }
+
+  private static Map<GroupConfigKey, String> parse(
+      Map<String, String> set, List<FieldError> errors) {
+    Map<GroupConfigKey, String> values = new EnumMap<>(GroupConfigKey.class);
+    for (var entry : new TreeMap<>(set).entrySet()) {
+      String value = Units.ungroup(Units.normalize(entry.getKey(), entry.getValue()));
+      key("set", entry.getKey(), errors)
+          .ifPresent(
+              key ->
+                  values.put(
+                      key,
+                      key == GroupConfigKey.DEAD_LETTER_TOPIC ? entry.getValue().strip() : value));
+    }
+    values.forEach(
+        (key, value) ->
+            key.valueError(value).ifPresent(error -> errors.add(new FieldError("set", error))));
+    return values;
+  }
+
+  private static Optional<GroupConfigKey> key(String field, String name, List<FieldError> errors) {
+    Optional<GroupConfigKey> key = GroupConfigKey.of(name);
+    // Only the first is reported, because the message is long and a request can have many.
+    if (key.isEmpty() && errors.isEmpty()) {
+      var known = GroupConfigKey.settable().stream().map(GroupConfigKey::key).toList();
+      errors.add(
+          new FieldError(
+              field,
+              "unknown group config '%s'; valid configs: %s"
+                  .formatted(Echo.of(name), String.join(", ", known))));
+    }
+    return key;
+  }
+
+  private static void log(
+      Caller caller, String group, Map<GroupConfigKey, String> set, Set<GroupConfigKey> reset) {
+    String changes =
+        Stream.concat(
+                set.entrySet().stream().map(one -> one.getKey().key() + "=" + one.getValue()),
+                reset.stream().map(key -> key.key() + " reset"))
+            .collect(Collectors.joining(", "));
+    if (!changes.isEmpty()) {
+      LOG.log(
+          Level.INFO,
+          "configs of group '%s' were changed by %s at %s: %s"
+              .formatted(Echo.of(group), caller.principal(), caller.host(), changes));
+    }
+  }
+}

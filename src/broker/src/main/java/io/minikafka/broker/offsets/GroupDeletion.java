@@ -1,0 +1,112 @@
+package io.minikafka.broker.offsets;
+
+import io.minikafka.Caller;
+import io.minikafka.coordinator.Coordinator;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.topic.Topics;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/**
+ * Deletes groups, or commits of them; only while nobody is in the group.
+ *
+ * <p>Any thread, event loops too: what is asked waits for its turn with the coordinator. With
+ * {@code validateOnly} the answer is the one the change would have had, and nothing changes.
+ */
+public final class GroupDeletion {
+  private final Topics topics;
+  private final Coordinator coordinator;
+
+  public GroupDeletion(Topics topics, Coordinator coordinator) {
+    this.topics = topics;
+    this.coordinator = coordinator;
+  }
+
+  /**
+   * Deletes a group with all that it has committed.
+   *
+   * @return what was committed
+   */
+  public CompletableFuture<Result<List<CommittedPartition>>> group(
+      Caller caller, String group, boolean validateOnly) {
+    return ask(
+        caller,
+        "group '%s' was deleted".formatted(Echo.of(group)),
+        validateOnly,
+        ticket -> new GroupEvent.DeleteGroup(ticket, group, validateOnly));
+  }
+
+  /**
+   * Deletes committed offsets.
+   *
+   * @param partitions of which; at least one
+   * @return those that were committed
+   */
+  public CompletableFuture<Result<List<CommittedPartition>>> offsets(
+      Caller caller, String group, List<PartitionSelection> partitions, boolean validateOnly) {
+    if (partitions.isEmpty()) {
+      return Result.refusedFuture(
+          Refusal.invalid("partitions", "At least one partition is required"));
+    }
+    String what = "offsets of group '%s' were deleted".formatted(Echo.of(group));
+    return ChosenPartition.named(topics, partitions)
+        .map(chosen -> chosen.stream().map(ChosenPartition::id).toList())
+        .compose(
+            ids ->
+                ask(
+                    caller,
+                    what,
+                    validateOnly,
+                    ticket -> new GroupEvent.DeleteOffsets(ticket, group, ids, validateOnly)));
+  }
+
+  private CompletableFuture<Result<List<CommittedPartition>>> ask(
+      Caller caller, String what, boolean validateOnly, LongFunction<GroupEvent> event) {
+    return coordinator
+        .ask(event)
+        .thenApply(
+            result ->
+                result.map(
+                    set -> deleted(caller, what, validateOnly, (GroupResult.OffsetsSet) set)));
+  }
+
+  private List<CommittedPartition> deleted(
+      Caller caller, String what, boolean validateOnly, GroupResult.OffsetsSet set) {
+    List<CommittedPartition> deleted = committed(set);
+    if (!validateOnly) {
+      var lines = deleted.stream().map(p -> p.topic() + "-" + p.partition() + " at " + p.offset());
+      GroupAudit.log(caller, what, lines.toList());
+    }
+    return deleted;
+  }
+
+  private List<CommittedPartition> committed(GroupResult.OffsetsSet set) {
+    return set.previous().stream()
+        .flatMap(
+            one -> {
+              Optional<String> topic = topics.nameOf(one.partition().topicId());
+              return one.commit()
+                  .map(
+                      commit ->
+                          Stream.of(
+                              new CommittedPartition(
+                                  topic.orElseGet(() -> one.partition().topicId().toString()),
+                                  one.partition().partition(),
+                                  commit.offset(),
+                                  commit.metadata())))
+                  .orElseGet(Stream::empty);
+            })
+        .sorted(
+            Comparator.comparing(CommittedPartition::topic)
+                .thenComparing(CommittedPartition::partition))
+        .toList();
+  }
+}
