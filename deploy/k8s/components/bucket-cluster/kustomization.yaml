@@ -1,5 +1,5 @@
 # Two brokers that keep all data in a bucket. Needs components/bucket and two machines; see
-# docs/operate/kubernetes.md#cluster-on-a-bucket.
+# docs/operate/kustomize.md#cluster-on-a-bucket.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components:

@@ -1,5 +1,5 @@
 # Lets a single broker or a cluster use an S3-compatible bucket. Needs the Secret minikafka-bucket and
-# the settings MINIKAFKA_BUCKET_URL and AWS_REGION; see docs/operate/kubernetes.md#bucket.
+# the settings MINIKAFKA_BUCKET_URL and AWS_REGION; see docs/operate/kustomize.md#bucket.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,5 +1,5 @@
 # Turns the single broker into a cluster. Needs three machines and the Secrets minikafka-storage-tls
-# and minikafka-broker-tls; see docs/operate/kubernetes.md#cluster.
+# and minikafka-broker-tls; see docs/operate/kustomize.md#cluster.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

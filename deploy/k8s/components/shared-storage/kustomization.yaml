@@ -1,5 +1,5 @@
 # Goes after components/cluster. Removes its storage nodes, and uses those of a cluster in another
-# namespace; see docs/operate/kubernetes.md#a-second-cluster.
+# namespace; see docs/operate/kustomize.md#a-second-cluster.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

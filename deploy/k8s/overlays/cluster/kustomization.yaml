@@ -1,4 +1,4 @@
-# Three storage nodes and two brokers, with mutual TLS between them; see docs/operate/kubernetes.md#cluster.
+# Three storage nodes and two brokers, with mutual TLS between them; see docs/operate/kustomize.md#cluster.
 # To secure clients too, use the same component with overlays/production.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,5 +1,5 @@
 # TLS, authentication, network isolation and monitoring. Needs the Prometheus Operator and the
-# Secrets minikafka-tls and minikafka-admin; see docs/operate/kubernetes.md#production.
+# Secrets minikafka-tls and minikafka-admin; see docs/operate/kustomize.md#production.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

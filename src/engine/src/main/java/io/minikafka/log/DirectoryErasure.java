@@ -109,7 +109,7 @@ public final class DirectoryErasure {
       places.add("the files of a running backup; repeat the command when it has ended");
     }
     if (replication != null && !replication.limitsFsyncRate()) {
-      places.add("the storage nodes' journals and entry logs; see docs/operate/history.md");
+      places.add("the storage nodes' journals and entry logs; see docs/reference/bucket.md");
     }
     return places;
   }

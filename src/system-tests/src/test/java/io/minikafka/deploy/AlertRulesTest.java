@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,11 @@ class AlertRulesTest {
   void eachAlertHasATestCaseAndARunbookEntry() throws IOException {
     List<String> alerts = matches(RULES, "alert: (\\w+)");
     assertEquals(alerts, matches(CASES, "ALERTS\\{alertname=\"(\\w+)"));
-    assertEquals(alerts, matches(Path.of("docs/recover/alerts.md"), "## (Minikafka\\w+)"));
+    List<String> critical = matches(RULES, "(?s)alert: (\\w+)(?>.*?severity: )critical");
+    assertEquals(
+        Stream.concat(critical.stream(), alerts.stream()).distinct().toList(),
+        matches(Path.of("docs/recover/alerts.md"), "## (Minikafka\\w+)"),
+        "the page has the order of the rules, with the critical ones first");
     assertEquals(
         alerts.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
         matches(RULES, "docs/recover/alerts.md#(\\w+)"));

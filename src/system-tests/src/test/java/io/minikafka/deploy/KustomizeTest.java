@@ -259,7 +259,7 @@ class KustomizeTest {
     Path root = dir.toRealPath().relativize(Path.of("").toRealPath());
     Files.writeString(
         dir.resolve("kustomization.yaml"),
-        ManualPage.block("operate/kubernetes", "Bucket", "yaml")
+        ManualPage.block("operate/kustomize", "Bucket", "yaml")
             .replace("../minikafka", root.toString()));
     List<HasMetadata> resources = Manifests.resources(build(dir));
     Map<String, String> settings = settings(broker(resources), resources);
@@ -277,7 +277,7 @@ class KustomizeTest {
     Path root = dir.toRealPath().relativize(Path.of("").toRealPath());
     Files.writeString(
         dir.resolve("kustomization.yaml"),
-        ManualPage.block("operate/kubernetes", "Cluster on a bucket", "yaml")
+        ManualPage.block("operate/kustomize", "Cluster on a bucket", "yaml")
             .replace("../minikafka", root.toString()));
     List<HasMetadata> resources = Manifests.resources(build(dir));
     List<StatefulSet> sets = only(StatefulSet.class, resources);

@@ -36,7 +36,7 @@ class BucketGuideIT {
   static final List<List<Path>> EXAMPLES =
       List.of(
           List.of(BUCKET, Path.of("docs/recover/lost-disk.md")),
-          List.of(Path.of("docs/operate/history.md"), Path.of("docs/recover/corruption.md")));
+          List.of(UndoGuideIT.PAGE, Path.of("docs/recover/corruption.md")));
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -50,7 +50,8 @@ class BucketGuideIT {
   void theCommandsPrintWhatThePageShows(List<Path> files) throws Exception {
     StringBuilder text = new StringBuilder();
     for (Path file : files) {
-      text.append(Files.readString(file));
+      // UndoGuideIT runs the earlier sections of its page.
+      text.append(Files.readString(file).replaceFirst("(?s)\\A.*## List the points", ""));
     }
     String page = text.toString().replace("my-bucket", S3Server.BUCKET);
     Likeness likeness = new Likeness();

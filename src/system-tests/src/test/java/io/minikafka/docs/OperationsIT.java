@@ -72,8 +72,6 @@ class OperationsIT {
     // These pages have tests that start their own brokers.
     BucketGuideIT.EXAMPLES.forEach(pages::removeAll);
     pages.remove(BucketClusterGuideIT.PAGE);
-
-    pages.remove(UndoGuideIT.PAGE);
     pages.remove(RetentionHoldGuideIT.PAGE);
     String only = System.getProperty("page");
     pages.removeIf(page -> only != null && !page.endsWith(only + ".md"));

@@ -87,8 +87,7 @@ class UndoGuideIT {
     String page = Files.readString(PAGE);
     String procedures =
         page.substring(
-            page.indexOf("## Restore a deleted topic"),
-            page.indexOf("## Limits of a topic restore"));
+            page.indexOf("## Restore a deleted topic"), page.indexOf("## Restore a deleted user"));
     try (Garage garage = Garage.start(dir.resolve("garage"));
         var broker =
             BrokerProcess.startBy(

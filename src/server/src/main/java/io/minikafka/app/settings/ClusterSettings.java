@@ -52,8 +52,8 @@ public interface ClusterSettings {
   int sessionTimeoutMs();
 
   /**
-   * A higher value than the cluster's lets this broker [force a
-   * change](../operate/cluster.md#force-a-change) of the shared settings.
+   * A higher value than the cluster's lets this broker [force a change](cluster.md#force-a-change)
+   * of the shared settings.
    */
   @Local
   @WithDefault("0")

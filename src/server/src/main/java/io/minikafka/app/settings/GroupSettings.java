@@ -32,7 +32,7 @@ public interface GroupSettings {
   int maxTopics();
 
   /**
-   * Heap for all group state. New groups [stop at three quarters](../develop/groups.md#limits). 0
+   * Heap for all group state. New groups [stop at three quarters](limits.md#consumer-groups). 0
    * uses the groups' whole share of the heap. Capped by memory.
    */
   @Local
@@ -76,10 +76,7 @@ public interface GroupSettings {
   @KafkaProperty("offsets.retention.minutes")
   long offsetsRetentionMs();
 
-  /**
-   * Whether offsets always [expire](../develop/groups.md#committed-offsets) after that time, as in
-   * Kafka.
-   */
+  /** Whether offsets always [expire](groups.md#committed-offsets) after that time, as in Kafka. */
   @Shared
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)

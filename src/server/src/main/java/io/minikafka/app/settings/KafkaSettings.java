@@ -49,8 +49,8 @@ public interface KafkaSettings {
   int maxReplicationFactor();
 
   /**
-   * Transactional ids that the broker keeps. [Memory](../develop/transactions.md#limits) can limit
-   * them earlier.
+   * Transactional ids that the broker keeps. [Memory](limits.md#transactions) can limit them
+   * earlier.
    */
   @Local
   @WithDefault("100000")

@@ -46,9 +46,8 @@ public interface SecuritySettings {
   long authenticationTimeoutMs();
 
   /**
-   * Time after which a SASL connection must [authenticate
-   * again](../operate/security.md#re-authentication). 0 limits only connections with a token, to
-   * its expiry.
+   * Time after which a SASL connection must [authenticate again](security.md#re-authentication). 0
+   * limits only connections with a token, to its expiry.
    */
   @Local
   @WithDefault("0")

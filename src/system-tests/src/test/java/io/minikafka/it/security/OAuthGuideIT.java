@@ -46,7 +46,7 @@ class OAuthGuideIT {
     try (var issuer = new TestIssuer()) {
       String page = Files.readString(Path.of("docs/operate/security.md"));
       String steps =
-          page.substring(page.indexOf("### OAuth"), page.indexOf("#### Claims"))
+          page.substring(page.indexOf("## OAuth"), page.indexOf("## Quotas"))
               .replace(TestKey.ISSUER + "/", issuer.url("/"));
       List<String> files = blocks(steps, "properties");
       Files.writeString(dir.resolve("client.properties"), files.get(1));
