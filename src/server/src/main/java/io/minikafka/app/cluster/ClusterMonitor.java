@@ -232,7 +232,7 @@ public final class ClusterMonitor implements ClusterAdministration {
     long snapshotTimeMs = member.replica().map(ReplicaStatus::snapshotTimeMs).orElse(0L);
     return new ClusterStatus(
         settings.clusterId(),
-        ClusterMode.isOnBucket(settings) ? 1 : settings.cluster().replicas(),
+        ClusterStorage.Traits.of(settings).replicas(),
         brokers,
         view,
         space,

@@ -1,8 +1,11 @@
 package io.minikafka.app.cluster;
 
 import io.minikafka.app.listener.AdvertisedAddress;
+import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.process.TimerThread;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.app.settings.ClusterSettings;
@@ -10,7 +13,13 @@ import io.minikafka.bookkeeper.StorageOptions;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
+import io.minikafka.cluster.LedgerReplica;
+import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaSettings;
+import io.minikafka.cluster.ledger.Ledgers;
+import io.minikafka.cluster.ledger.RootStore;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.net.relay.Route;
 import java.io.IOException;
@@ -19,8 +28,11 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 
 /** Turns the settings into what the packages of cluster mode take. */
 public final class ClusterSetup {
@@ -114,6 +126,24 @@ public final class ClusterSetup {
         cluster.deleteDelayMs(),
         MemoryBudget.replicaBytes(),
         settings.bucket().url().isPresent());
+  }
+
+  /** The replica has its own threads, because it outlasts those of the engine. Blocks. */
+  static Replica openReplica(
+      ReplicaSettings settings,
+      Ledgers ledgers,
+      RootStore rootStore,
+      InstantSource clock,
+      Consumer<String> onFailure)
+      throws IOException {
+    Disk local = new LocalDisk();
+    DataDirectory.prepare(local, settings.dataDir());
+    var timer = new TimerThread(work -> NodeThreads.daemon("minikafka-cluster-timer", work));
+    var snapshots =
+        Executors.newSingleThreadExecutor(work -> NodeThreads.daemon("minikafka-snapshots", work));
+    return LedgerReplica.open(
+        settings,
+        new Replica.Surroundings(ledgers, rootStore, local, clock, timer, snapshots, onFailure));
   }
 
   /** Not the advertised host, which all brokers of a cluster share. */

@@ -1,10 +1,14 @@
 package io.minikafka.app.cluster;
 
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.ClusterMode;
+import io.minikafka.app.settings.ClusterSettings;
 import io.minikafka.bookkeeper.StorageClient;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.cluster.member.BrokerRegistry;
 import io.minikafka.cluster.member.Election;
+import io.minikafka.cluster.member.bucket.BucketElection;
 import io.minikafka.membership.ClusterStatus;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,6 +19,35 @@ import java.util.SortedMap;
  * One broker's connection to its cluster's storage nodes or bucket. Any thread; calls may block.
  */
 interface ClusterStorage extends Closeable {
+  /**
+   * What is known of the storage before a connection exists.
+   *
+   * @param writeWaitMs how long a write may wait for its turn, or for BookKeeper to replace a
+   *     silent storage node
+   * @param connectTimeoutMs unlimited for a bucket, which rejects a wrong name or key at once
+   */
+  record Traits(
+      String name,
+      int replicas,
+      int renewalsPerSession,
+      long renewRetryMs,
+      long writeWaitMs,
+      long connectTimeoutMs) {
+    static Traits of(BrokerSettings settings) {
+      ClusterSettings cluster = settings.cluster();
+      return ClusterMode.isOnBucket(settings)
+          ? new Traits(
+              "the bucket",
+              1,
+              BucketElection.RENEWALS_PER_TIMEOUT,
+              200,
+              cluster.writeIntervalMs(),
+              Long.MAX_VALUE)
+          : new Traits(
+              "the storage nodes", cluster.replicas(), 6, 50, 30_000, cluster.connectTimeoutMs());
+    }
+  }
+
   Ledgers ledgers();
 
   RootStore rootStore();

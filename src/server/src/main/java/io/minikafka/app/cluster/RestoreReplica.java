@@ -2,19 +2,14 @@ package io.minikafka.app.cluster;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.process.DirectoryKind;
-import io.minikafka.app.process.NodeThreads;
-import io.minikafka.app.process.TimerThread;
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaSettings;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.Disk;
-import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
 import java.io.Closeable;
@@ -22,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 
 /** The replica through which a restore writes into a cluster. Blocks. */
@@ -38,16 +32,14 @@ final class RestoreReplica implements Closeable {
   RestoreReplica(BrokerSettings settings, Ledgers ledgers, RootStore rootStore, Path data)
       throws IOException {
     this.data = data;
-    Disk local = new LocalDisk();
     Optional<String> foreign = DirectoryKind.error(data, true);
     if (foreign.isPresent()) {
       throw new IOException(foreign.get());
     }
-    DataDirectory.prepare(local, data);
     ReplicaSettings ofBroker = ClusterSetup.replica(settings);
     try {
       replica =
-          LedgerReplica.open(
+          ClusterSetup.openReplica(
               new ReplicaSettings(
                   data,
                   // Nothing is read back, and every snapshot copies what is not archived.
@@ -57,16 +49,11 @@ final class RestoreReplica implements Closeable {
                   ofBroker.snapshotIntervalMs(),
                   ofBroker.deleteDelayMs(),
                   ofBroker.memoryBytes()),
-              new Replica.Surroundings(
-                  ledgers,
-                  rootStore,
-                  local,
-                  InstantSource.system(),
-                  new TimerThread(work -> NodeThreads.daemon("minikafka-cluster-timer", work)),
-                  Executors.newSingleThreadExecutor(
-                      work -> NodeThreads.daemon("minikafka-snapshots", work)),
-                  // The next call on the replica throws the reason.
-                  _ -> {}));
+              ledgers,
+              rootStore,
+              InstantSource.system(),
+              // The next call on the replica throws the reason.
+              _ -> {});
     } catch (AlreadyLockedException e) {
       throw new IOException("%s is in use; choose another --data-dir".formatted(data), e);
     }

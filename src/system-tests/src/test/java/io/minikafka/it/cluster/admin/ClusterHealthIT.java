@@ -162,7 +162,7 @@ class ClusterHealthIT {
   @Order(5)
   void aStandbyWhoseReplayHangsIsNotReady() throws Exception {
     String hang =
-        PatchAgent.delayOnce(root, "io.minikafka.app.cluster.ClusterMember#awaitWork", 600_000);
+        PatchAgent.delayOnce(root, "io.minikafka.app.cluster.StandbyLoop#awaitWork", 600_000);
     standby.node().kill();
     try (Node hung = standby.node().javaOptions(hang).start()) {
       hung.awaitOutput(" stands by: ");
