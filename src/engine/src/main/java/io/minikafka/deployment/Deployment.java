@@ -13,13 +13,15 @@ import java.util.Optional;
  * @param takeOver the {@link OwnerRecord#id IDs} of the owners that it may replace, with commas
  * @param scope the bucket's URL, or else the cluster ID; it makes those IDs useless for other data
  * @param onStorageNodes whether its latest records are on storage nodes
+ * @param pointIntervalMs between its recovery points; 0 for a command, which writes none
  */
 public record Deployment(
     String name,
     Optional<Path> fingerprintFile,
     String takeOver,
     String scope,
-    boolean onStorageNodes) {
+    boolean onStorageNodes,
+    long pointIntervalMs) {
   static final String NAME_SYNTAX = "[A-Za-z0-9][A-Za-z0-9._/:-]{0,252}";
 
   /**

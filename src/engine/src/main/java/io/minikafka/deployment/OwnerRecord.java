@@ -15,6 +15,7 @@ import java.util.TreeSet;
  *
  * @param name empty while the data has no identity
  * @param token changes with each new owner, so that a takeover setting works only once
+ * @param pointIntervalMs between the owner's recovery points; 0 if unknown
  * @param takenOver whether any owner has come by a takeover
  * @param barred hashes of the deployments that are known not to be the owner
  */
@@ -23,13 +24,14 @@ public record OwnerRecord(
     String token,
     Fingerprint fingerprint,
     boolean onStorageNodes,
+    long pointIntervalMs,
     boolean takenOver,
     Set<String> barred) {
   /** Not a valid name, so no broker has it. */
   private static final String CORRUPT = "_corrupt";
 
   static OwnerRecord unnamed(String scope) {
-    return new OwnerRecord("", hash(scope), Fingerprint.NONE, false, false, Set.of());
+    return new OwnerRecord("", hash(scope), Fingerprint.NONE, false, 0, false, Set.of());
   }
 
   /** The value of the setting that takes over from this owner. */
@@ -48,16 +50,18 @@ public record OwnerRecord(
   OwnerRecord barring(String otherName, Fingerprint other) {
     Set<String> all = new HashSet<>(barred);
     all.add(hash(otherName, other));
-    return new OwnerRecord(name, token, fingerprint, onStorageNodes, takenOver, all);
+    return new OwnerRecord(
+        name, token, fingerprint, onStorageNodes, pointIntervalMs, takenOver, all);
   }
 
-  /** The same owner, after a rotation of its CA or a conversion. */
+  /** The same owner, after a rotation of its CA, a conversion or a change of its interval. */
   OwnerRecord updated(Deployment self, Fingerprint own) {
     return new OwnerRecord(
         name,
         token,
         own.equals(Fingerprint.NONE) ? fingerprint : own,
         self.onStorageNodes(),
+        self.pointIntervalMs(),
         takenOver,
         barred);
   }
@@ -72,6 +76,7 @@ public record OwnerRecord(
         hash(token + " " + self.name(), own),
         own,
         self.onStorageNodes(),
+        self.pointIntervalMs(),
         takenOver || byTakeover,
         byTakeover ? Set.of(hash(name, fingerprint)) : Set.of());
   }
@@ -81,11 +86,19 @@ public record OwnerRecord(
         name=%s
         fingerprint=%s
         storage-nodes=%s
+        point-interval-ms=%s
         taken-over=%s
         barred=%s
         token=%s
         """
-        .formatted(name, join(fingerprint.hashes()), onStorageNodes, takenOver, join(barred), token)
+        .formatted(
+            name,
+            join(fingerprint.hashes()),
+            onStorageNodes,
+            pointIntervalMs,
+            takenOver,
+            join(barred),
+            token)
         .getBytes(UTF_8);
   }
 
@@ -99,16 +112,19 @@ public record OwnerRecord(
     }
     String name = fields.getProperty("name", CORRUPT);
     String token = fields.getProperty("token", "");
+    String interval = fields.getProperty("point-interval-ms", "0");
     if (!(name.isEmpty() || name.matches(Deployment.NAME_SYNTAX))
+        || !interval.matches("[0-9]{1,9}")
         || !token.matches("[0-9a-f]{12}")) {
       return new OwnerRecord(
-          CORRUPT, Fingerprint.hash(content), Fingerprint.NONE, false, false, Set.of());
+          CORRUPT, Fingerprint.hash(content), Fingerprint.NONE, false, 0, false, Set.of());
     }
     return new OwnerRecord(
         name,
         token,
         new Fingerprint(split(fields.getProperty("fingerprint", ""))),
         Boolean.parseBoolean(fields.getProperty("storage-nodes")),
+        Long.parseLong(interval),
         Boolean.parseBoolean(fields.getProperty("taken-over")),
         split(fields.getProperty("barred", "")));
   }

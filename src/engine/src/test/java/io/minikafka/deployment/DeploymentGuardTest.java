@@ -25,6 +25,7 @@ class DeploymentGuardTest {
       name=prod
       fingerprint=6bdb262b0201
       storage-nodes=false
+      point-interval-ms=60000
       taken-over=false
       barred=
       token=f0ae178e992c
@@ -152,7 +153,7 @@ class DeploymentGuardTest {
     lastFile = Files.writeString(Files.createTempFile(dir, "site", ""), site);
     Optional<Path> file = site.isEmpty() ? Optional.empty() : Optional.of(lastFile);
     return new DeploymentGuard(
-        new Deployment(name, file, takeOver, bucket.toString(), false),
+        new Deployment(name, file, takeOver, bucket.toString(), false, 60_000),
         new BucketOwnerStore(bucket));
   }
 }

@@ -32,6 +32,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -117,13 +119,33 @@ class EngineDeploymentTest {
     assertHasTopic(start("b", PROD));
   }
 
+  @Test
+  void theRestoreCommandWaitsForTheOwnersLongerInterval() throws Exception {
+    withTopic("a", PROD).stop();
+    EmbeddedBroker owner = start("a", PROD, "bucket.recovery-point-interval-ms=600000");
+    var waited = new AtomicReference<String>();
+    Consumer<String> writeHead =
+        line -> {
+          waited.set(line);
+          owner.stop();
+        };
+
+    assertThrows(ForeignDataException.class, () -> restoreAs("prod", "b", writeHead));
+    assertTrue(waited.get().matches("Waiting up to [67]\\d\\d s .*"), waited.get());
+  }
+
   private void restoreAs(String name, String directory) throws IOException {
+    restoreAs(name, directory, _ -> {});
+  }
+
+  private void restoreAs(String name, String directory, Consumer<String> progress)
+      throws IOException {
     var source =
         (RestoreSource) new BucketRestore(objects, Runnable::run, System::nanoTime).open(true);
     source.runAs(
-        new Deployment(name, Optional.empty(), "", source.location(), false),
+        new Deployment(name, Optional.empty(), "", source.location(), false, 0),
         InstantSource.system(),
-        _ -> {},
+        progress,
         () -> new Restore(new LocalDisk(), dir.resolve(directory)).run(source));
   }
 

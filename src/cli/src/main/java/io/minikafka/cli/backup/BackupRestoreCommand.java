@@ -198,7 +198,8 @@ final class BackupRestoreCommand extends BaseCommand {
           variable("MINIKAFKA_DEPLOYMENT_FINGERPRINT_FILE").map(Path::of),
           variable("MINIKAFKA_DEPLOYMENT_TAKE_OVER").orElse(""),
           url,
-          false);
+          false,
+          0);
     } catch (IllegalArgumentException e) {
       throw usageError(String.valueOf(e.getMessage()));
     }

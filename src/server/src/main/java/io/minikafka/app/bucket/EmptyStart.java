@@ -113,10 +113,11 @@ public final class EmptyStart {
     requireIdle();
   }
 
-  /** A copy of the owner's settings has the owner's interval. */
+  /** An owner without a name stores no interval, but a copy of its settings has the same one. */
   private void requireIdle() throws IOException {
-    if (OwnerActivity.isRunning(
-        prefix, settings.recoveryPointIntervalMs(), clock, line -> LOG.log(Level.INFO, line))) {
+    long intervalMs =
+        Math.max(deployment.read().pointIntervalMs(), settings.recoveryPointIntervalMs());
+    if (OwnerActivity.isRunning(prefix, intervalMs, clock, line -> LOG.log(Level.INFO, line))) {
       throw deployment.refuseAsCopy("another broker is running on it");
     }
   }

@@ -18,7 +18,8 @@ public final class DeploymentConfig {
         own.fingerprintFile().map(Path::of),
         own.takeOver().orElse(""),
         url.isPresent() ? S3Location.parse(url.get()).toString() : settings.clusterId(),
-        settings.cluster().peers().isPresent() && !ClusterMode.isOnBucket(settings));
+        settings.cluster().peers().isPresent() && !ClusterMode.isOnBucket(settings),
+        settings.bucket().recoveryPointIntervalMs());
   }
 
   /** Call it once the bucket's URL is known to be valid. */

@@ -106,10 +106,11 @@ public final class RestoreSource implements Restore.Source {
       InstantSource clock,
       Consumer<String> progress)
       throws IOException {
+    long intervalMs = Math.max(owner.pointIntervalMs(), OwnerActivity.DEFAULT_INTERVAL_MS);
     if (!owner.name().isEmpty()
         && !self.mayReplace(owner)
         && ClusterMarker.read(bucket).filter(ClusterMarker::isLive).isEmpty()
-        && OwnerActivity.isRunning(prefix, OwnerActivity.DEFAULT_INTERVAL_MS, clock, progress)) {
+        && OwnerActivity.isRunning(prefix, intervalMs, clock, progress)) {
       throw new ForeignDataException(
           "the deployment '%s' is still running on %s; stop it, or add --no-claim for a drill. If you cannot reach it, set MINIKAFKA_DEPLOYMENT_TAKE_OVER=%s"
               .formatted(owner.name(), bucket, owner.id()));
