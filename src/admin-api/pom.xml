@@ -29,6 +29,15 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- RequiredFields reads the comments, which the generated descriptors lack. -->
+      <resource>
+        <directory>../../proto</directory>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>io.quarkus</groupId>

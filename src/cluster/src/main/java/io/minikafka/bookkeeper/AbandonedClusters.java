@@ -56,14 +56,21 @@ public final class AbandonedClusters {
     this.options = options;
   }
 
+  static List<String> otherIds(Znodes znodes, StorageOptions options)
+      throws KeeperException, InterruptedException {
+    return znodes.children(StorageOptions.CLUSTERS_PATH).stream()
+        .filter(id -> !id.equals(options.clusterId()))
+        .sorted()
+        .toList();
+  }
+
   /** Starts or continues the deletion, or only reports what it would delete. */
   public Result<ClusterDeletion> delete(String clusterId, boolean validateOnly) {
     try {
       if (clusterId.equals(options.clusterId())) {
         return refused("'%s' is the cluster of this broker".formatted(clusterId));
       }
-      Set<String> others = new TreeSet<>(znodes.children(StorageOptions.CLUSTERS_PATH));
-      others.remove(options.clusterId());
+      List<String> others = otherIds(znodes, options);
       if (!others.contains(clusterId)) {
         return refused(
             "the storage nodes have no cluster '%s'; other cluster IDs: %s"

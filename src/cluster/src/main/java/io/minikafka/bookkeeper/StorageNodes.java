@@ -155,7 +155,7 @@ public final class StorageNodes {
       Map<String, Capacity> volumes,
       Optional<List<Peer>> voters,
       List<String> notices)
-      throws IOException {
+      throws IOException, KeeperException, InterruptedException {
     MissingCopies copies = missingCopies(states);
     List<StorageNodeStatus> nodes = new ArrayList<>();
     bookieIds.clear();
@@ -173,7 +173,12 @@ public final class StorageNodes {
                   copies.byBookie.getOrDefault(id, LedgerTotal.NONE)));
         });
     return new StorageStatus(
-        nodes, copies.underReplicated, copies.unavailable, copies.mostCopies, notices);
+        nodes,
+        copies.underReplicated,
+        copies.unavailable,
+        copies.mostCopies,
+        notices,
+        AbandonedClusters.otherIds(znodes, options));
   }
 
   private Map<String, State> registrations() throws KeeperException, InterruptedException {

@@ -16,7 +16,8 @@ public record StorageStatus(
     LedgerTotal underReplicated,
     LedgerTotal unavailable,
     int mostCopies,
-    List<String> notices) {
+    List<String> notices,
+    List<String> otherClusterIds) {
 
   public long count(State state) {
     return nodes.stream().filter(node -> node.state() == state).count();

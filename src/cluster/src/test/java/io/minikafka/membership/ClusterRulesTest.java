@@ -42,7 +42,8 @@ class ClusterRulesTest {
           new StorageNodeStatus("s" + (nodes.size() + 1), state, nodes.size() < 3, volume, own));
       underReplicated = underReplicated.plus(own);
     }
-    var storage = new StorageStatus(nodes, underReplicated, unavailable, mostCopies, List.of());
+    var storage =
+        new StorageStatus(nodes, underReplicated, unavailable, mostCopies, List.of(), List.of());
     var space = Optional.of(new Capacity(usableBytes, 1500));
     return new ClusterStatus("c", 2, brokers, new ClusterStatus.Connected(storage, 0), space, 0);
   }

@@ -5,23 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FileDescriptor;
-import io.minikafka.admin.v1.AclServiceProto;
-import io.minikafka.admin.v1.BrokerServiceProto;
-import io.minikafka.admin.v1.BucketServiceProto;
-import io.minikafka.admin.v1.ClusterServiceProto;
-import io.minikafka.admin.v1.GroupServiceProto;
-import io.minikafka.admin.v1.LogServiceProto;
-import io.minikafka.admin.v1.QuotaServiceProto;
-import io.minikafka.admin.v1.RecordServiceProto;
-import io.minikafka.admin.v1.SchemaServiceProto;
-import io.minikafka.admin.v1.TopicServiceProto;
-import io.minikafka.admin.v1.TransactionServiceProto;
-import io.minikafka.admin.v1.UserServiceProto;
+import io.minikafka.frontend.grpc.AdminDescriptors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -35,20 +22,6 @@ import org.junit.jupiter.api.Test;
  */
 class JsonNamesTest {
   private static final Path SOURCES = Path.of("src/cli/src/main/java/io/minikafka/cli");
-  private static final List<FileDescriptor> FILES =
-      List.of(
-          BrokerServiceProto.getDescriptor(),
-          BucketServiceProto.getDescriptor(),
-          ClusterServiceProto.getDescriptor(),
-          TopicServiceProto.getDescriptor(),
-          AclServiceProto.getDescriptor(),
-          GroupServiceProto.getDescriptor(),
-          LogServiceProto.getDescriptor(),
-          QuotaServiceProto.getDescriptor(),
-          RecordServiceProto.getDescriptor(),
-          SchemaServiceProto.getDescriptor(),
-          TransactionServiceProto.getDescriptor(),
-          UserServiceProto.getDescriptor());
 
   /** Calls that write a field of that name. */
   private static final Pattern WRITTEN =
@@ -60,7 +33,8 @@ class JsonNamesTest {
   void namesAreThoseOfGrpcOrAreInTheTable() throws IOException {
     Set<String> inTable = documented();
     Set<String> inGrpc = new TreeSet<>();
-    FILES.forEach(file -> file.getMessageTypes().forEach(type -> collect(type, inGrpc)));
+    AdminDescriptors.files()
+        .forEach(file -> file.getMessageTypes().forEach(type -> collect(type, inGrpc)));
     Set<String> unknown = new TreeSet<>(written());
     assertTrue(unknown.size() > 50, unknown::toString);
     unknown.removeAll(inGrpc);

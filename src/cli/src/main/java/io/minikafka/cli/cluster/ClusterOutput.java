@@ -77,6 +77,9 @@ final class ClusterOutput {
               "last snapshot",
               Formats.orDash(status.hasSnapshotAt(), Formats.instant(status.getSnapshotAt())));
     }
+    if (status.getOtherClusterIdsCount() > 0) {
+      facts.row("other cluster IDs", String.join(", ", status.getOtherClusterIdsList()));
+    }
     return facts;
   }
 
@@ -87,22 +90,7 @@ final class ClusterOutput {
   }
 
   static JsonObject json(ClusterServiceDescribeResponse status) {
-    return new JsonObject()
-        .put("clusterId", status.getClusterId())
-        .put("clustered", status.getClustered())
-        .putIf(!status.getBucket().isEmpty(), "bucket", status.getBucket())
-        .put("healthy", status.getHealthy())
-        .put("problems", status.getProblemsList())
-        .put("warnings", status.getWarningsList())
-        .put("replicas", status.getReplicas())
-        .put("brokers", status.getBrokersList(), ClusterOutput::json)
-        .put("storageNodes", status.getStorageNodesList(), ClusterOutput::json)
-        .putIf(status.hasUnderReplicated(), "underReplicated", json(status.getUnderReplicated()))
-        .putIf(status.hasUnavailable(), "unavailable", json(status.getUnavailable()))
-        .putIf(status.hasUsableBytes(), "usableBytes", status.getUsableBytes())
-        .putIf(status.hasCapacityBytes(), "capacityBytes", status.getCapacityBytes())
-        .putIf(status.hasFailoverCount(), "failoverCount", status.getFailoverCount())
-        .putIf(status.hasSnapshotAt(), "snapshotAt", status.getSnapshotAt());
+    return JsonObject.of(status).put("brokers", status.getBrokersList(), ClusterOutput::json);
   }
 
   private static JsonObject json(ClusterBroker broker) {
@@ -112,22 +100,6 @@ final class ClusterOutput {
         .put("lagSeconds", broker.getLagTime())
         .putIf(!broker.getVersion().isEmpty(), "version", broker.getVersion())
         .putIf(!broker.getReason().isEmpty(), "reason", broker.getReason());
-  }
-
-  private static JsonObject json(StorageNode node) {
-    return new JsonObject()
-        .put("address", node.getAddress())
-        .put("state", state(node))
-        .put("zookeeper", node.getZookeeper())
-        .putIf(node.hasFreeBytes(), "freeBytes", node.getFreeBytes())
-        .putIf(node.hasCapacityBytes(), "capacityBytes", node.getCapacityBytes())
-        .put("underReplicated", json(node.getUnderReplicated()));
-  }
-
-  private static JsonObject json(LedgerTotal total) {
-    return new JsonObject()
-        .put("ledgerCount", total.getLedgerCount())
-        .put("sizeBytes", total.getSizeBytes());
   }
 
   private static String role(ClusterBroker broker) {

@@ -4,7 +4,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Duration;
+import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +30,32 @@ public final class JsonObject {
   /** Starts an object that describes a partition. */
   public static JsonObject of(String topic, int partition) {
     return new JsonObject().put("topic", topic).put("partition", partition);
+  }
+
+  /**
+   * Every field under its gRPC name, including zeros, false and empty lists. Absent fields and
+   * empty strings are omitted. {@code BROKER_ROLE_TAKING_OVER} becomes {@code taking-over}.
+   */
+  public static JsonObject of(Message message) {
+    JsonObject json = new JsonObject();
+    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      Object value = message.getField(field);
+      json.putIf(
+          field.hasPresence() ? message.hasField(field) : !value.equals(""),
+          field.getJsonName(),
+          value);
+    }
+    return json;
+  }
+
+  /** An enum value without the name of its type, in lower case. */
+  private static String word(EnumValueDescriptor value) {
+    String prefix = value.getType().getName().replaceAll("\\B[A-Z]", "_$0") + "_";
+    return value
+        .getName()
+        .replaceFirst("(?i)^" + prefix, "")
+        .toLowerCase(Locale.ROOT)
+        .replace('_', '-');
   }
 
   /** A protobuf timestamp becomes RFC 3339, a duration becomes seconds, and bytes become base64. */
@@ -67,6 +98,10 @@ public final class JsonObject {
       case List<?> items -> node.arrayNode().addAll(items.stream().map(this::toNode).toList());
       case Timestamp time -> node.textNode(Formats.instant(time).toString());
       case Duration duration -> node.numberNode(Formats.seconds(duration));
+      case Message message -> of(message).node;
+      case EnumValueDescriptor choice -> node.textNode(word(choice));
+      case ByteString bytes -> node.binaryNode(bytes.toByteArray());
+      case Double number -> node.numberNode(number);
       default -> throw new IllegalArgumentException("no JSON form for " + value.getClass());
     };
   }

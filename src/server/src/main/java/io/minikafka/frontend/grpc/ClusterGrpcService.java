@@ -92,7 +92,8 @@ public class ClusterGrpcService implements ClusterService {
       storage.nodes().forEach(node -> message.addStorageNodes(message(node)));
       message
           .setUnderReplicated(message(storage.underReplicated()))
-          .setUnavailable(message(storage.unavailable()));
+          .setUnavailable(message(storage.unavailable()))
+          .addAllOtherClusterIds(storage.otherClusterIds());
     }
     status.failovers().ifPresent(message::setFailoverCount);
     status.bucket().ifPresent(message::setBucket);

@@ -23,7 +23,7 @@ public final class AdminDescriptors {
   private AdminDescriptors() {}
 
   /** The files of proto/, by name. */
-  static List<FileDescriptor> files() {
+  public static List<FileDescriptor> files() {
     try (Stream<Path> found = Files.walk(PROTO)) {
       return found
           .map(path -> String.valueOf(path.getFileName()))

@@ -71,49 +71,6 @@ class EveryServiceTest extends TopicServiceBench {
           "LogService/Flush",
           "forcing what is written changes nothing that anybody sees");
 
-  /** What requests cannot do without; a name before a dot is that of a choice. */
-  private static final Map<String, Set<String>> NEEDED =
-      Map.ofEntries(
-          Map.entry("BrokerService/CloseConnection", Set.of("id")),
-          Map.entry("ClusterService/Decommission", Set.of("address")),
-          Map.entry("ClusterService/Delete", Set.of("cluster_id")),
-          Map.entry("GroupService/Describe", Set.of("group")),
-          Map.entry("GroupService/DescribeConfig", Set.of("group")),
-          Map.entry("GroupService/UpdateConfig", Set.of("group")),
-          Map.entry("GroupService/Delete", Set.of("group")),
-          Map.entry("GroupService/DeleteOffsets", Set.of("group", "partitions")),
-          Map.entry("GroupService/PlanOffsetReset", Set.of("group", "target")),
-          Map.entry("GroupService/ApplyOffsetReset", Set.of("token")),
-          Map.entry("GroupService/ListDeadLetters", Set.of("group")),
-          Map.entry("GroupService/RedriveDeadLetters", Set.of("group")),
-          Map.entry("GroupService/UndoOffsetReset", Set.of("group")),
-          Map.entry("LogService/ListSegments", Set.of("topic")),
-          Map.entry("LogService/RepairPartition", Set.of("topic", "action")),
-          Map.entry("LogService/Tail", Set.of("topic")),
-          Map.entry("LogService/Append", Set.of("topic", "records")),
-          Map.entry("RecordService/Search", Set.of("topic")),
-          Map.entry("RecordService/Read", Set.of("topic")),
-          Map.entry("RecordService/Produce", Set.of("topic", "source")),
-          Map.entry("RecordService/Resend", Set.of("topic", "search")),
-          Map.entry("SchemaService/Describe", Set.of("subject")),
-          Map.entry("SchemaService/Verify", Set.of("subject")),
-          Map.entry("SchemaService/Register", Set.of("subject")),
-          Map.entry("SchemaService/Delete", Set.of("subject")),
-          Map.entry("SchemaService/Encode", Set.of("topic")),
-          Map.entry("TransactionService/Describe", Set.of("transactional_id")),
-          Map.entry("TransactionService/Abort", Set.of("transactional_id")),
-          Map.entry("QuotaService/Set", Set.of("user")),
-          Map.entry("UserService/Create", Set.of("name", "password")),
-          Map.entry("UserService/SetPassword", Set.of("name", "password")),
-          Map.entry("UserService/Delete", Set.of("name")),
-          Map.entry("TopicService/Create", Set.of("name", "partition_count")),
-          Map.entry("TopicService/Describe", Set.of("name")),
-          Map.entry("TopicService/Delete", Set.of("name")),
-          Map.entry("TopicService/UpdateConfig", Set.of("name")),
-          Map.entry("TopicService/AddPartitions", Set.of("name", "partition_count")),
-          Map.entry("TopicService/Restore", Set.of("name")),
-          Map.entry("TopicService/DeleteRecords", Set.of("name", "targets")));
-
   /** What no message may show: a class, a line of code, Java's word for nothing. */
   private static final Pattern INSIDES =
       Pattern.compile("Exception|\\.java|\\bjava\\.|io\\.minikafka|\\bnull\\b|\\bat \\w+\\.");
@@ -122,6 +79,9 @@ class EveryServiceTest extends TopicServiceBench {
   void thereAreServicesToBeLookedAt() {
     assertTrue(
         AdminDescriptors.methods().size() >= 17, () -> AdminDescriptors.methods().toString());
+    int needed =
+        AdminDescriptors.methods().stream().mapToInt(method -> needed(method).size()).sum();
+    assertTrue(needed >= 50, "required fields: " + needed);
   }
 
   @Test
@@ -453,7 +413,8 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   private static Set<String> needed(MethodDescriptor method) {
-    return NEEDED.getOrDefault(method.getService().getName() + "/" + method.getName(), Set.of());
+    // A service checks the second kind itself, together with the value.
+    return Set.copyOf(RequiredFields.marked(method.getInputType(), "(?:Required|[Mm]ust be set)"));
   }
 
   /** With something in all that is needed but for one of it. */

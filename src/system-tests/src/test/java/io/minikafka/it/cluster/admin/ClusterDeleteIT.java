@@ -38,6 +38,9 @@ class ClusterDeleteIT {
           "is the cluster of this broker", operator.run(1, "cluster delete staging2 --yes"));
       assertContains(
           "other cluster IDs: staging", operator.run(1, "cluster delete ../ledgers --yes"));
+      assertContains("other cluster IDs  staging", operator.run(0, "cluster status"));
+      assertContains(
+          "\"otherClusterIds\":[\"staging\"]", operator.run(0, "cluster status --output json"));
       assertContains(abandoned.adminAddress(), operator.run(1, "cluster delete staging --yes"));
       abandoned.node().terminate();
       assertContains("pass --yes", operator.run(2, "cluster delete staging"));
