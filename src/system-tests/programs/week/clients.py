@@ -94,6 +94,8 @@ def consume(client: dict, stop: threading.Event) -> None:
         else:
             value = message.value()
             report("received", client["name"], retry(lambda: codec.decode(value)) if codec else value.decode())
+    # Otherwise close() can commit past unread transactions, also on Kafka (librdkafka issue 3400).
+    consumer.pause(consumer.assignment())
     consumer.close()
 
 
