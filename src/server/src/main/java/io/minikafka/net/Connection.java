@@ -86,8 +86,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   private long seenFailedSpills;
   private boolean awaitingHeap;
 
-  /** Stays reserved for the results of a split request's earlier parts, until its last part. */
-  private long partsHeapBytes;
+  /** The latest part of an incomplete request. It keeps its heap for the next part. */
+  private @Nullable Request previousPart;
 
   /** Of the last request; −1 before the first. */
   private int version = -1;
@@ -257,6 +257,10 @@ final class Connection extends ChannelInboundHandlerAdapter
   public void channelRead(ChannelHandlerContext context, Object message) {
     OversizedFrame oversized = decoder.oversized();
     Request request = new Request(this, (ByteBuf) message, room.handOver(), oversized);
+    if (previousPart != null) {
+      request.earlierHeapBytes = previousPart.takeHeap();
+    }
+    previousPart = request.hasNextPart() ? request : null;
     if (oversized != null && oversized.hasDiscarded()) {
       logOversized(request.oversizedBytes());
     }
@@ -353,13 +357,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     inFlightBytes -= request.bytes;
     inFlight--;
     largeResponses -= request.largeResponse ? 1 : 0;
-    if (request.hasNextPart() && decoder.awaitsPart()) {
-      partsHeapBytes += request.heapBytes;
-    } else if (request.splitBy() != null) {
-      partsHeapBytes += request.heapBytes;
-      releasePartsHeap();
-    } else if (request.heapBytes > 0) {
-      memory.heap().release(request.heapBytes);
+    if (!request.equals(previousPart)) {
+      releaseHeap(request);
     }
     memory.release(request.bytes + request.batchBytes);
     if (!closed) {
@@ -368,9 +367,11 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  private void releasePartsHeap() {
-    memory.heap().release(partsHeapBytes);
-    partsHeapBytes = 0;
+  private void releaseHeap(Request request) {
+    long bytes = request.takeHeap();
+    if (bytes > 0) {
+      memory.heap().release(bytes);
+    }
   }
 
   @Override
@@ -545,7 +546,10 @@ final class Connection extends ChannelInboundHandlerAdapter
     try {
       session.close();
     } finally {
-      releasePartsHeap();
+      if (previousPart != null) {
+        releaseHeap(previousPart);
+        previousPart = null;
+      }
       admission.end();
       room.end();
       port.ended(this);

@@ -18,7 +18,7 @@ public final class Request {
   private final Connection connection;
   final ByteBuf frame;
   private final int oversizedBytes;
-  private final boolean hasEarlierPart;
+
   private final boolean hasNextPart;
   private final @Nullable FrameFilter splitBy;
 
@@ -32,6 +32,10 @@ public final class Request {
   long batchBytes;
 
   long heapBytes;
+
+  /** Reserved for the results of the earlier parts of a split request. */
+  long earlierHeapBytes;
+
   boolean largeResponse;
   boolean ordered;
 
@@ -43,9 +47,10 @@ public final class Request {
 
   Request(Connection connection, ByteBuf frame, long bytes, @Nullable OversizedFrame oversized) {
     this.oversizedBytes = oversized == null ? 0 : oversized.declaredBytes;
-    this.hasEarlierPart = oversized != null && oversized.isLaterPart();
+
     this.hasNextPart = oversized != null && oversized.isSplitting();
-    this.splitBy = oversized != null && (hasEarlierPart || hasNextPart) ? oversized.filter : null;
+    this.splitBy =
+        oversized != null && (oversized.isLaterPart() || hasNextPart) ? oversized.filter : null;
     this.connection = connection;
     this.frame = frame;
     this.bytes = bytes;
@@ -105,15 +110,32 @@ public final class Request {
    */
   public boolean awaitHeap(long needed, long wanted, boolean mayPark, Runnable start) {
     RequestHeap heap = connection.memory.heap();
-    long maxBytes = heap.maxWaitBytes(kind(mayPark));
-    // Earlier parts keep their heap, so waiting for more could deadlock.
-    if (needed > maxBytes || hasEarlierPart) {
+    long earlier = earlierHeapBytes;
+    long maxBytes = heap.maxWaitBytes(kind(mayPark)) - earlier;
+    if (needed > maxBytes) {
       return false;
     }
-    heap.release(heapBytes);
-    heapBytes = 0;
-    connection.awaitHeap(this, kind(mayPark), Math.clamp(wanted, needed, maxBytes), start);
+    // Requests that kept the heap of their earlier parts could wait for each other.
+    heap.release(takeHeap());
+    long own = Math.clamp(wanted, needed, maxBytes);
+    connection.awaitHeap(
+        this,
+        kind(mayPark),
+        earlier + own,
+        () -> {
+          earlierHeapBytes = earlier;
+          heapBytes = own;
+          start.run();
+        });
     return true;
+  }
+
+  /** Passes all of its reserved heap to the caller. */
+  long takeHeap() {
+    long taken = heapBytes + earlierHeapBytes;
+    heapBytes = 0;
+    earlierHeapBytes = 0;
+    return taken;
   }
 
   private RequestHeap.Kind kind(boolean mayPark) {

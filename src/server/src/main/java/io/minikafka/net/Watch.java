@@ -97,6 +97,12 @@ final class Watch {
     if (!seen.memoryContended) {
       return Optional.empty();
     }
+    if (decoder.awaitsPart()) {
+      // The client's retry would duplicate the stored parts, so only its own long delay counts.
+      return unfinished >= nanos(FRAME_MS)
+          ? Optional.of(CloseReason.SLOW_SENDER)
+          : Optional.empty();
+    }
     if (paused >= nanos(SLOW_MS)) {
       return Optional.of(CloseReason.PAUSED);
     }
