@@ -10,6 +10,9 @@ import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.Answer;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.group.result.Step;
 import io.minikafka.group.share.ShareRequest;
 import java.util.HashMap;
@@ -95,6 +98,40 @@ final class EarlyResponses {
       }
     }
     return false;
+  }
+
+  /**
+   * Raises fetched offsets to the log start if their group can lose commits. Retention can pass the
+   * older offset at any time after the crash, so no order of writes prevents a reset.
+   */
+  Answer withinLog(Answer answer, GroupEvent request, Groups groups) {
+    if (!(answer.result() instanceof GroupResult.Offsets(var offsets, var pending))) {
+      return answer;
+    }
+    String group =
+        switch (request) {
+          case GroupEvent.Kafka fetch -> fetch.group();
+          case GroupEvent.FetchOffsets fetch -> fetch.group();
+          default -> null;
+        };
+    return group != null && groups.config(group).acknowledgesWrittenCommits()
+        ? new Answer(
+            answer.ticket(),
+            new GroupResult.Offsets(offsets.stream().map(this::withinLog).toList(), pending))
+        : answer;
+  }
+
+  private FetchedOffset withinLog(FetchedOffset fetched) {
+    long start = starts.start(fetched.partition()).orElse(0);
+    return new FetchedOffset(
+        fetched.partition(),
+        fetched
+            .commit()
+            .map(
+                old ->
+                    old.isPosition() && old.offset() < start
+                        ? new CommittedOffset(start, 0, old.committedAtMs(), old.metadata())
+                        : old));
   }
 
   boolean isIndependentHeartbeat(GroupEvent request) {

@@ -277,7 +277,7 @@ final class Runner implements Mailbox.Handler<Mail> {
                       (isEarlyCommit && request.equals(event))
                           || early.isIndependentHeartbeat(request))
               .isPresent();
-      (isEarly ? round.early : round.answers).add(answer);
+      (isEarly ? round.early : round.answers).add(early.withinLog(answer, event, groups));
       if (answer.result() instanceof GroupResult.Offsets fetched) {
         round.fetchedOffsets += fetched.offsets().size();
       }

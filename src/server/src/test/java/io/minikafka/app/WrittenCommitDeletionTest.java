@@ -16,11 +16,42 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A power loss that kept the deletion but not the commit would reset the group to the log end. */
 @Timeout(120)
 class WrittenCommitDeletionTest {
   private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
+
+  /** The state after a crash has lost a commit of 2, and retention has passed the commit of 1. */
+  @ParameterizedTest
+  @CsvSource({"written, 2", "flushed, 3"})
+  void onlyAGroupThatCanLoseCommitsResumesAtTheLogStart(
+      String durability, long expected, @TempDir Path data) throws Exception {
+    try (var broker =
+            EmbeddedBroker.start(data, "group.defaults", "commit.durability=" + durability);
+        var admin = broker.admin();
+        var producer = broker.producer();
+        var consumer = broker.consumer("group.id", "workers", "fetch.max.wait.ms", "20")) {
+      broker.createTopic(JOBS.topic(), 1);
+      for (int i = 0; i < 3; i++) {
+        producer.send(new ProducerRecord<>(JOBS.topic(), new byte[1])).get();
+      }
+      admin
+          .alterConsumerGroupOffsets("workers", Map.of(JOBS, new OffsetAndMetadata(1)))
+          .all()
+          .get();
+      admin.deleteRecords(Map.of(JOBS, RecordsToDelete.beforeOffset(2))).all().get();
+
+      consumer.assign(List.of(JOBS));
+      int received = 0;
+      while (consumer.position(JOBS) < 3) {
+        received += consumer.poll(Duration.ofMillis(50)).count();
+      }
+      assertEquals(expected, 3 - received);
+    }
+  }
 
   @Test
   void recordsAreDeletedOnlyAfterTheirCommitIsDurable(@TempDir Path data) throws Exception {
