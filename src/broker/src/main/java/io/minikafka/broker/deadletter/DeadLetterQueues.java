@@ -148,7 +148,9 @@ public final class DeadLetterQueues {
               destinations
                   .topics()
                   .topic(name)
-                  .map(topic -> LetterPage.read(group, topic, ranges, state.redriven, signingKey()))
+                  .map(
+                      topic ->
+                          LetterPage.read(group, topic, ranges, state.redriven, Optional.empty()))
                   .orElse(Result.done(LetterPage.EMPTY));
           return CompletableFuture.completedFuture(
               read.map(

@@ -37,6 +37,7 @@ public record LetterPage(
    *
    * @param wanted empty for the whole topic
    * @param redriven see {@link ShareProtocol#redriven}
+   * @param signingKey empty to treat all letters as unsigned; only a redrive needs their signatures
    */
   static Result<LetterPage> read(
       String group,
