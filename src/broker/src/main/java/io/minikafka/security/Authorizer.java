@@ -107,14 +107,16 @@ public final class Authorizer {
         .copy();
   }
 
-  /**
-   * The principals that an ACL lets read topic {@code copy}, but that may not read the original.
-   */
-  public List<String> additionalReaders(String original, String copy) {
-    return list().stream()
-        .filter(acl -> !acl.deny() && acl.type() == TOPIC && acl.operation().implies(READ))
-        .filter(acl -> acl.matches(copy) && !acl.matches(original))
-        .filter(acl -> !allows(new Caller(0, acl.user(), "", acl.host()), READ, TOPIC, original))
+  /** The principals that may read the copy, but not the original. */
+  public List<String> additionalReaders(TopicOrigin original, TopicOrigin copy) {
+    AclSet acls = acls();
+    return acls.matching(TOPIC, copy.name())
+        .filter(
+            acl -> {
+              var user = new Caller(0, acl.user(), "", acl.host());
+              return copy.allows(acls, openWithoutAcls, user, READ)
+                  && !original.allows(acls, openWithoutAcls, user, READ);
+            })
         .map(Acl::principal)
         .distinct()
         .toList();

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *   <li>{@code TOPIC-record.Name} follows its topic, and the ACLs that name the subject.
  *   <li>A record name or an imported file does not say which topics use it. It follows the ACLs
  *       that match its name, and the topics of the producers that have sent its text.
+ *   <li>{@code hr-types} can be of either kind, so it needs the rights of both.
  * </ol>
  *
  * <p>A subject's topic comes from its name alone, so that deleting a topic exposes no schema.
@@ -54,10 +55,8 @@ public record SubjectAcls(Access access, Topics topics, String name) implements 
     if (subject.isEmpty() || isDenied(operation, subject)) {
       return false;
     }
-    if (topic.isPresent()) {
-      return allowsRecordOf(topic.get(), operation, subject);
-    }
-    return access.allows(operation, TOPIC, subject);
+    return passesTopic(operation, subject)
+        && (isRecordOfTopic(subject) || access.allows(operation, TOPIC, subject));
   }
 
   @Override
@@ -90,6 +89,18 @@ public record SubjectAcls(Access access, Topics topics, String name) implements 
     return access.topicsWrittenBy(producer, () -> topics.topics().stream().map(Topic::name));
   }
 
+  /** A right on all topics does not show that the caller uses this one. */
+  private boolean isSharedWithinTopic(Operation operation, String subject) {
+    return !isKeyOrValue(subject)
+        && !isRecordOfTopic(subject)
+        && passesTopic(operation, subject)
+        && !access.allows(operation, TOPIC, Acl.ANY);
+  }
+
+  private boolean passesTopic(Operation operation, String subject) {
+    return topic(subject).map(topic -> allowsRecordOf(topic, operation, subject)).orElse(true);
+  }
+
   private boolean allowsRecordOf(String topic, Operation operation, String subject) {
     List<Acl> grants = grantsByName(operation, subject);
     if (grants.stream().anyMatch(acl -> !acl.prefixed())) {
@@ -104,9 +115,13 @@ public record SubjectAcls(Access access, Topics topics, String name) implements 
                     end ->
                         subject.charAt(end) == '-'
                             && isDenied(operation, subject.substring(0, end)));
+    // In permissive mode, a topic without ACLs must not open a subject that has some.
+    boolean onlySubjectHasAcls =
+        access.topicAcls(topic).findAny().isEmpty()
+            && access.topicAcls(subject).findAny().isPresent();
     return !denied
         && (grants.stream().anyMatch(acl -> !acl.matches(topic))
-            || access.allows(operation, TOPIC, topic));
+            || (!onlySubjectHasAcls && access.allows(operation, TOPIC, topic)));
   }
 
   /** A prefix such as "shop." often matches both topics and their records' names. */
@@ -125,11 +140,12 @@ public record SubjectAcls(Access access, Topics topics, String name) implements 
   @Override
   public boolean followsReferrers(Action action, String subject) {
     Operation operation = onTopic(action);
-    // A reference such as "hr-types" only looks as if it had a topic.
+    // A reference such as "hr-Types" only looks as if it had a topic.
     return !access.allowsCluster(onCluster(action))
         && !isKeyOrValue(subject)
         && grantsByName(operation, subject).isEmpty()
         && topic(subject)
+            .filter(_ -> isRecordOfTopic(subject))
             .filter(topic -> exists(topic) || !grantsByName(operation, topic).isEmpty())
             .isEmpty();
   }
@@ -138,7 +154,7 @@ public record SubjectAcls(Access access, Topics topics, String name) implements 
   public boolean mayPresent(Action action, String subject) {
     return (action == Action.READ || action == Action.REGISTER)
         && !subject.isEmpty()
-        && topic(subject).isEmpty()
+        && (topic(subject).isEmpty() || isSharedWithinTopic(onTopic(action), subject))
         && !isDenied(onTopic(action), subject)
         && access.allowsAny(onTopic(action), TOPIC);
   }
@@ -182,6 +198,14 @@ public record SubjectAcls(Access access, Topics topics, String name) implements 
     return isKeyOrValue(subject) || (hyphen > 0 && !isFile(subject))
         ? Optional.of(subject.substring(0, hyphen))
         : Optional.empty();
+  }
+
+  /** By convention, a record's name begins with a capital, after its namespace. */
+  private static boolean isRecordOfTopic(String subject) {
+    int name = Math.max(subject.lastIndexOf('-'), subject.lastIndexOf('.')) + 1;
+    return topic(subject).isPresent()
+        && name < subject.length()
+        && Character.isUpperCase(subject.charAt(name));
   }
 
   private static boolean isKeyOrValue(String subject) {

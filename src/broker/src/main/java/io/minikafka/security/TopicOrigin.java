@@ -11,6 +11,7 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * The other names whose ACLs protect the records of one topic.
  *
  * @param replaced whether a restore chose the name, so that a prefix can match it by accident
- * @param earlierNames all their ACLs apply
+ * @param earlierNames their ACLs apply; the first is the original
  * @param sources the topic has records from these, and only their denies of READ apply
  */
 public record TopicOrigin(
@@ -84,7 +85,8 @@ public record TopicOrigin(
     return new TopicOrigin(id, name, replaced, earlierNames, union(sources, source.names()));
   }
 
-  private List<String> names() {
+  /** Every name that some of its records have had. */
+  public List<String> names() {
     return union(union(earlierNames, sources), List.of(name));
   }
 
@@ -101,14 +103,22 @@ public record TopicOrigin(
     if (own.stream().anyMatch(acl -> acl.name().equals(name) && !acl.user().equals(Acl.ANY))) {
       return true;
     }
-    boolean allowed = own.stream().anyMatch(acl -> !replaced || acl.name().contains(REPLACED));
+    // The name of a copy can match a prefix by accident, so a prefix admits no new reader.
+    boolean readsOriginal =
+        earlierNames.isEmpty()
+            || acls.allows(caller, READ, TOPIC, earlierNames.getFirst())
+            || (openWithoutAcls && !acls.covers(TOPIC, earlierNames.getFirst()));
+    Predicate<Acl> applies =
+        acl -> readsOriginal || !acl.prefixed() || acl.matches(earlierNames.getFirst());
+    boolean allowed =
+        own.stream().anyMatch(replaced ? acl -> acl.name().contains(REPLACED) : applies);
     boolean open = openWithoutAcls && !acls.covers(TOPIC, name);
     for (String other : operation == READ ? union(earlierNames, sources) : earlierNames) {
       List<Acl> inherited = acls.onTopic(caller, operation, other);
       if (inherited.stream().anyMatch(Acl::deny)) {
         return false;
       }
-      allowed |= !inherited.isEmpty() && earlierNames.contains(other);
+      allowed |= inherited.stream().anyMatch(applies) && earlierNames.contains(other);
       open = open && (!inherited.isEmpty() || !acls.covers(TOPIC, other));
     }
     return allowed || open;

@@ -8,6 +8,8 @@ import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
 import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
+import io.minikafka.topic.Topics;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -111,6 +113,27 @@ public final class TopicOrigins {
         : update(
             old -> exists(old) || TopicIds.isRestored(old.id()),
             () -> List.of(of(id, name).withRecordsOf(source)));
+  }
+
+  /**
+   * Links the copies of release 0.5.0, which stored no origins, to the topics that their IDs are
+   * derived from. Call before the first request; blocks.
+   */
+  public void linkEarlierCopies(Topics topics) {
+    for (Topic copy : topics.topics()) {
+      Topic original = topics.topic(TopicIds.original(copy.id())).orElse(copy);
+      if (!of(copy.id(), copy.name()).names().contains(original.name())
+          && addSource(copy.id(), copy.name(), of(original.id(), original.name())).join()
+              instanceof Result.Refused<?>(var why)) {
+        System.getLogger(TopicOrigins.class.getName())
+            .log(
+                System.Logger.Level.WARNING,
+                "The denies of topic {0} do not apply to its copy {1} until the next start: {2}",
+                original.name(),
+                copy.name(),
+                why.message());
+      }
+    }
   }
 
   private CompletableFuture<Result<Boolean>> update(

@@ -4,6 +4,7 @@ import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.recoverypoint.restore.SavedTopic;
 import io.minikafka.log.recoverypoint.store.RecoveryPoint;
 import io.minikafka.log.recoverypoint.store.StoredPoints;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Authorizer;
 import io.minikafka.security.Security;
@@ -21,11 +22,14 @@ import java.util.Optional;
 record RestoredAccess(Security security, StoredPoints points) {
   private static final int MAX_NAMED = 10;
 
+  /** The origin of a restored topic, and a note that names the readers that it gains. */
+  record Decision(TopicOrigin origin, Optional<String> note) {}
+
   /**
    * @param live the topic that has the target's name now
    * @param wasInUse whether the history has an ordinary topic of the target's name
    */
-  TopicOrigin origin(SavedTopic point, String target, Optional<Topic> live, boolean wasInUse)
+  Decision decide(SavedTopic point, String target, Optional<Topic> live, boolean wasInUse)
       throws IOException {
     // A copy that is refreshed keeps following its original.
     boolean inUse =
@@ -37,7 +41,17 @@ record RestoredAccess(Security security, StoredPoints points) {
                         .earlierNames()
                         .contains(point.name()))
             .orElse(wasInUse);
-    return saved(point).restoredAs(target, inUse);
+    TopicOrigin original = saved(point);
+    TopicOrigin copy = original.restoredAs(target, inUse);
+    Optional<String> note = note(original, copy);
+    // These ACLs were written for other records, and ignoring them would stop their users.
+    if (note.isPresent() && inUse && !original.names().contains(target)) {
+      throw new RefusedException(
+          BrokerError.NOT_POSSIBLE,
+          "%s; choose a new name with --as, or allow them to read %s"
+              .formatted(note.get(), point.name()));
+    }
+    return new Decision(copy, note);
   }
 
   /** Read from the point, because the broker forgets the origins of deleted topics. */
@@ -52,16 +66,15 @@ record RestoredAccess(Security security, StoredPoints points) {
         point.name());
   }
 
-  /** Tells the operator whom the chosen name admits. */
-  Optional<String> note(String original, String target) {
+  private Optional<String> note(TopicOrigin original, TopicOrigin copy) {
     List<String> readers =
         security.authorizer() instanceof Result.Done<Authorizer>(Authorizer acls)
-            ? acls.additionalReaders(original, target)
+            ? acls.additionalReaders(original, copy)
             : List.of();
     return readers.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "ACLs on the name %s allow readers that %s does not have: %s"
-                .formatted(target, original, Listing.of(readers, MAX_NAMED)));
+                .formatted(copy.name(), original.name(), Listing.of(readers, MAX_NAMED)));
   }
 }

@@ -118,7 +118,8 @@ final class TopicRestore {
             });
     SavedTopic point = choice.choose(request, points);
     Optional<Topic> live = choice.replaced(request, point);
-    TopicOrigin origin = access.origin(point, request.target(), live, targetWasInUse);
+    RestoredAccess.Decision decision = access.decide(point, request.target(), live, targetWasInUse);
+    TopicOrigin origin = decision.origin();
     TopicDownload download = history.open(point);
     SavedCatalog catalog = SavedCatalog.decode(download.catalog());
     TopicEntry saved = catalog.topic(point.id());
@@ -140,6 +141,7 @@ final class TopicRestore {
               .formatted(Counted.grouped(unsaved, "offset")));
     }
     List<String> notes = notes(point, points, live);
+    decision.note().ifPresent(notes::addFirst);
     requireAccepted();
     if (request.validateOnly()) {
       feed.expect(download.bytes());
@@ -196,7 +198,7 @@ final class TopicRestore {
 
   private List<String> notes(SavedTopic point, List<SavedTopic> points, Optional<Topic> live) {
     List<String> notes = new ArrayList<>();
-    access.note(point.name(), request.target()).ifPresent(notes::add);
+
     int before = live.map(topic -> topic.partitions().size()).orElse(point.partitions());
     if (before != point.partitions()) {
       notes.add(

@@ -120,8 +120,8 @@ class SubjectAclsTest {
     }
   }
 
-  private void restart() throws IOException {
-    broker.restart();
+  private void restart(String... settings) throws IOException {
+    broker.restart(settings);
     security = broker.controls().security();
     registry = broker.controls().registry().orElseThrow();
   }
@@ -180,6 +180,49 @@ class SubjectAclsTest {
         200 admin POST /subjects/payroll-value/versions typed
         403 eve GET /subjects/hr-types/versions/1
         200 hr GET /subjects/hr-types/versions/1
+        """);
+  }
+
+  @Test
+  void aReferenceDoesNotBelongToTheTopicBeforeItsHyphen() {
+    broker.createTopic("hr", 1);
+    add("allow staff all topic hr");
+    run(
+        """
+        200 admin POST /subjects/hr-types/versions money
+        200 admin POST /subjects/payroll-value/versions typed
+        403 staff GET /subjects/hr-types/versions/1
+        404 staff GET /schemas/ids/1
+        403 staff PUT /config/hr-types none
+        403 staff DELETE /subjects/hr-types
+        403 eve GET /subjects/hr-types/versions/1
+        200 hr GET /subjects/hr-types/versions/1
+        """);
+  }
+
+  @Test
+  void theRightsOnATopicAreEnoughForARecordNameInLowerCase() {
+    run(
+        """
+        403 hr POST /subjects/orders-money/versions money
+        200 shop POST /subjects/orders-money/versions money
+        200 shop POST /subjects/orders-money/versions money2
+        200 reader GET /schemas/ids/2
+        200 hr POST /subjects/payroll-money/versions guess
+        404 eve GET /schemas/ids/3
+        403 eve DELETE /subjects/payroll-money
+        """);
+  }
+
+  @Test
+  void aTopicWithoutAclsDoesNotOpenASubjectThatHasOne() throws IOException {
+    restart("security.acl-mode", "permissive");
+    TestAcls.set(security, "allow hr all topic hr-...", "allow ops all cluster kafka-cluster");
+    run(
+        """
+        200 hr POST /subjects/hr-Salary/versions money
+        403 eve GET /subjects/hr-Salary/versions/1
+        200 eve POST /subjects/orders-Money/versions money2
         """);
   }
 

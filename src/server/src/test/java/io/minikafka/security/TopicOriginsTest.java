@@ -28,12 +28,20 @@ class TopicOriginsTest {
   private static final TopicOrigin PAY = TopicOrigin.implied(ID, "pay");
   private static final Map<String, TopicOrigin> ORIGINS =
       Map.of(
-          "replaced", PAY.replacedAs("pay-replaced"),
-          "by 0.5.0", TopicOrigin.implied(ID, "pay-replaced-2"),
-          "copy", PAY.restoredAs("old-pay", false),
-          "overwritten", PAY.restoredAs("prod", true),
-          "returned", PAY.restoredAs("old-pay", false).restoredAs("pay", true),
-          "letters", TopicOrigin.implied(ID, "dlq").withRecordsOf(PAY.replacedAs("pay-replaced")));
+          "replaced",
+          PAY.replacedAs("pay-replaced"),
+          "by 0.5.0",
+          TopicOrigin.implied(ID, "pay-replaced-2"),
+          "copy",
+          PAY.restoredAs("old-pay", false),
+          "second copy",
+          PAY.restoredAs("old-pay", false).restoredAs("again", false),
+          "overwritten",
+          PAY.restoredAs("prod", true),
+          "returned",
+          PAY.restoredAs("old-pay", false).restoredAs("pay", true),
+          "letters",
+          TopicOrigin.implied(ID, "dlq").withRecordsOf(PAY.replacedAs("pay-replaced")));
 
   private final MetaStore meta = new FakeStores().meta();
   private final Security security = TestSecurity.of(true, meta, new HandTimers());
@@ -48,7 +56,11 @@ class TopicOriginsTest {
     "replaced, READ, false, true, allow bob read topic other",
     "by 0.5.0, READ, false, false, allow alice read topic *;deny alice read topic pay",
     "by 0.5.0, READ, true, true, allow alice read topic *",
-    "copy, READ, true, true, allow alice read topic old-...",
+    "copy, READ, false, true, allow alice read topic old-...",
+    "copy, DESCRIBE, false, false, allow alice read topic old-...;allow bob read topic pay",
+    "copy, DELETE, true, true, allow alice all topic old-...;allow alice read topic pay",
+    "second copy, READ, false, false, allow alice read topic old-...;allow bob read topic pay",
+    "second copy, READ, true, true, allow alice read topic old-pay;allow bob read topic pay",
     "copy, READ, true, true, allow alice read topic old-pay;deny alice read topic pay",
     "copy, READ, false, false, allow * read topic old-pay;deny alice read topic pay",
     "copy, READ, false, false, allow alice read topic pay;deny alice read topic old-pay",

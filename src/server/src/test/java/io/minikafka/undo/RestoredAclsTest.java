@@ -19,6 +19,7 @@ import io.minikafka.result.Result;
 import io.minikafka.security.Security;
 import io.minikafka.security.SubjectAcls;
 import io.minikafka.security.TestAcls;
+import io.minikafka.security.TopicOrigins;
 import io.minikafka.suite.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,13 +119,36 @@ class RestoredAclsTest extends UndoRig {
   }
 
   @Test
-  @Slow
-  void aTopicThatIsOverwrittenGainsNoUsers() throws Exception {
+  void theNameOfACopyAdmitsNoReaders() throws Exception {
+    restore(as("t-restored", false));
+    assertEquals(List.of("owner"), readers(broker, "t-restored"));
+  }
+
+  @Test
+  void aCopyWithoutAStoredOriginFollowsTheDeniesOfItsOriginal() throws Exception {
+    produce("other", "", 1);
+    delete("other");
+    restore(
+        new TopicHistory.Request(
+            "t", OptionalLong.of(Long.MAX_VALUE), "t-restored", false, false, false));
+    broker.stop();
+    // Release 0.5.0 does not write this file.
+    Files.delete(root.resolve("data").resolve(TopicOrigins.FILE));
+    broker.restart();
+    assertEquals(List.of("neighbor"), readers(broker, "t-restored"));
+  }
+
+  @Test
+  void aTopicIsOverwrittenOnlyIfItsReadersMayReadTheOriginal() throws Exception {
     broker.createTopic("t-reports", 1);
+    var refused = assertThrows(RefusedException.class, () -> restore(as("t-reports", true)));
+    assertTrue(refused.getMessage().contains("User:neighbor"), refused::getMessage);
+
+    TestAcls.set(
+        broker.controls().security(), "allow owner all topic t", "allow neighbor read topic t...");
     for (int round = 0; round < 2; round++) {
-      List<String> notes = restore(as("t-reports", true)).notes();
+      restore(as("t-reports", true));
       assertEquals(List.of("neighbor"), readers(broker, "t-reports"));
-      assertTrue(notes.toString().contains("User:neighbor"), notes::toString);
     }
   }
 
