@@ -2,6 +2,7 @@ package io.minikafka.undo;
 
 import io.minikafka.PartitionId;
 import io.minikafka.directory.EpochStore;
+import io.minikafka.directory.RecentLosses.Loss;
 import io.minikafka.log.recoverypoint.restore.SavedTopic;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;
@@ -43,6 +44,13 @@ record RestoredEpochs(BucketTopicHistory.Engine engine, SavedTopic point, List<S
           store
               .epochs()
               .endOfLogEpoch(new PartitionId(point.id(), number), partition.snapshot().epoch() - 1);
+      // A consumer may not have noticed an earlier loss yet.
+      for (UUID topic : List.of(point.id(), live.map(Topic::id).orElse(point.id()))) {
+        shared =
+            Math.min(
+                shared,
+                store.recentLoss(new PartitionId(topic, number)).map(Loss::from).orElse(end));
+      }
       // Native consumers notice the new topic ID.
       reused.put(
           partition.id(), new EpochStore.Reuse(unrelated ? 0 : Math.min(shared, end), end, 0));

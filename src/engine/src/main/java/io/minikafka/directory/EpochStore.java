@@ -2,14 +2,17 @@ package io.minikafka.directory;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.BufferSink;
+import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
+import io.minikafka.directory.RecentLosses.Loss;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -25,8 +28,8 @@ public final class EpochStore {
 
   private final MetaStore meta;
   private final LongSupplier nanoTime;
-  private final Map<PartitionId, Loss> losses = new ConcurrentHashMap<>();
-  private volatile OptionalLong lastLossNanos = OptionalLong.empty();
+  private volatile RecentLosses losses;
+  private volatile Runnable onLoss = () -> {};
   private volatile LeaderEpochs epochs;
 
   /**
@@ -38,19 +41,30 @@ public final class EpochStore {
    */
   public record Reuse(long from, long end, int logEpoch) {}
 
-  /** A reuse in this process that is known, or likely, to have invalidated positions. */
-  public record Loss(int epoch, long from, long end, long atNanos) {}
-
-  /** {@code stored} is the value of {@link #NAME}. */
+  /**
+   * {@code stored} is the value of {@link #NAME}, and {@code storedLosses} of {@link
+   * RecentLosses#NAME}.
+   */
   public EpochStore(
-      MetaStore meta, LeaderEpochs restores, Optional<ByteBuffer> stored, LongSupplier nanoTime)
+      MetaStore meta,
+      LeaderEpochs restores,
+      Optional<ByteBuffer> stored,
+      Optional<ByteBuffer> storedLosses,
+      LongSupplier nanoTime)
       throws IOException {
     this.meta = meta;
     this.nanoTime = nanoTime;
+    this.epochs = restores.with(decode(NAME, Truncations.FORMAT, stored).orElse(Truncations.NONE));
+    this.losses =
+        decode(RecentLosses.NAME, RecentLosses.FORMAT, storedLosses).orElse(RecentLosses.NONE);
+  }
+
+  private <T> Optional<T> decode(String name, Codec<T> format, Optional<ByteBuffer> value)
+      throws IOException {
     try {
-      this.epochs = restores.with(stored.map(Truncations.FORMAT::readAll).orElse(Truncations.NONE));
+      return value.map(bytes -> format.readAll(bytes.slice().order(ByteOrder.LITTLE_ENDIAN)));
     } catch (MalformedException e) {
-      throw new IOException("%s is corrupt: %s".formatted(meta.place(NAME), e.getMessage()), e);
+      throw new IOException("%s is corrupt: %s".formatted(meta.place(name), e.getMessage()), e);
     }
   }
 
@@ -84,39 +98,76 @@ public final class EpochStore {
     addLosses(epochs.truncations().highestEpoch(), reused);
   }
 
+  /** Call it at the first start after a restore that may have lost records, before a log opens. */
+  public synchronized void confirmRestore() {
+    setLosses(losses.withRestore(epochs.current()));
+  }
+
   private void addLosses(int epoch, Map<PartitionId, Reuse> reused) {
-    long now = nanoTime.getAsLong();
-    reused.forEach((id, reuse) -> losses.put(id, new Loss(epoch, reuse.from, reuse.end, now)));
-    lastLossNanos = OptionalLong.of(now);
+    var now = OptionalLong.of(nanoTime.getAsLong());
+    setLosses(
+        losses.with(
+            reused.entrySet().stream()
+                .map(
+                    one ->
+                        new Loss(
+                            one.getKey(), epoch, one.getValue().from, one.getValue().end, now))));
+    onLoss.run();
   }
 
-  public Optional<Loss> lastLoss(PartitionId id) {
-    return Optional.ofNullable(losses.get(id));
+  /** Sets the listener that runs after each later loss. */
+  public void onLoss(Runnable listener) {
+    onLoss = listener;
   }
 
-  /** When any partition last had a {@link Loss}. */
-  public OptionalLong lastLossNanos() {
-    return lastLossNanos;
+  public RecentLosses recentLosses() {
+    return losses;
+  }
+
+  /** Also for a deleted topic, whose consumers continue if it is restored. */
+  public Optional<Loss> recentLoss(PartitionId id) {
+    return losses.of(id, epochs);
+  }
+
+  /** Forgets the recent losses and returns true, unless they have changed. */
+  public synchronized boolean forgetLosses(RecentLosses expected) {
+    if (losses.isEmpty() || !losses.equals(expected)) {
+      return false;
+    }
+    setLosses(RecentLosses.NONE);
+    return true;
+  }
+
+  public synchronized void storePositions(List<RecentLosses.Position> valid) {
+    setLosses(losses.withPositions(valid));
+  }
+
+  private void setLosses(RecentLosses next) {
+    losses = store(RecentLosses.NAME, RecentLosses.FORMAT, next);
   }
 
   public synchronized void forgetTopics(Predicate<UUID> deleted) {
     Predicate<PartitionId> gone = id -> deleted.test(id.topicId());
     if (epochs.truncations().partitions().keySet().stream().anyMatch(gone)) {
-      losses.keySet().removeIf(gone);
+
       epochs = epochs.with(store(epochs.truncations().without(gone)));
     }
   }
 
-  /** A full disk must not prevent a start or a deletion. The next change stores everything. */
   private Truncations store(Truncations next) {
+    return store(NAME, Truncations.FORMAT, next);
+  }
+
+  /** A full disk must not prevent a start or a deletion. The next change stores everything. */
+  private <T> T store(String name, Codec<T> format, T next) {
     try {
-      long version = meta.read(NAME).map(MetaStore.Versioned::version).orElse(0L);
-      meta.replaceFromReserve(NAME, BufferSink.encode(Truncations.FORMAT, next), version);
+      long version = meta.read(name).map(MetaStore.Versioned::version).orElse(0L);
+      meta.replaceFromReserve(name, BufferSink.encode(format, next), version);
     } catch (IOException e) {
       LOG.log(
           System.Logger.Level.WARNING,
           "Cannot write {0}; restart the Kafka clients after the next restart of the broker: {1}",
-          meta.place(NAME),
+          meta.place(name),
           e.getMessage());
     }
     return next;

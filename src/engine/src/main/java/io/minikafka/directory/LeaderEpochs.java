@@ -227,18 +227,13 @@ public final class LeaderEpochs {
     return end;
   }
 
-  private long endByRestore(PartitionId id, int epoch) {
+  long endByRestore(PartitionId id, int epoch) {
     for (int i = 0; i < epochs.size(); i++) {
       if (epochs.get(i) > epoch) {
         return start(id, i);
       }
     }
     return Long.MAX_VALUE;
-  }
-
-  /** The log end offset at the latest restore; 0 if there was none. */
-  public long restoredEnd(PartitionId id) {
-    return epochs.isEmpty() ? 0 : start(id, epochs.size() - 1);
   }
 
   private long start(PartitionId id, int index) {

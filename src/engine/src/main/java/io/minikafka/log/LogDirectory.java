@@ -9,6 +9,7 @@ import io.minikafka.directory.FormatGate;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.directory.RecentLosses;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.disk.Replication;
@@ -277,6 +278,7 @@ public final class LogDirectory implements PartitionStores {
             meta,
             restore.leaderEpochs().orElse(LeaderEpochs.INITIAL),
             meta.readOrDiscard(EpochStore.NAME),
+            meta.readOrDiscard(RecentLosses.NAME),
             around.timers()::nanoTime);
     new RollbackDetector(meta, epochs).onStart(loaded.entries().values().stream());
     this.crashLosses = new CrashLosses(meta, epochs);

@@ -35,13 +35,14 @@ record RollbackDetector(LocalMeta meta, EpochStore epochs) {
           System.Logger.Level.INFO,
           "An earlier release has run on this data; continuing with its leader epochs");
       epochs.forgetTopics(_ -> true);
+      epochs.forgetLosses(epochs.recentLosses());
     }
     meta.delete(NAME);
   }
 
   /** Call it after all logs are closed. Blocks. */
   void onStop(Stream<CheckpointEntry> logs) {
-    if (epochs.hasTruncations()) {
+    if (epochs.hasTruncations() || !epochs.recentLosses().isEmpty()) {
       store(Integer.toString(highestEpoch(logs)));
     }
   }

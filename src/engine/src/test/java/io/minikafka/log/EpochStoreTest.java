@@ -8,8 +8,10 @@ import io.minikafka.PartitionId;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.directory.RecentLosses;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.golden.HexText;
+import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Reserve;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The leader epochs of single partitions, beside those of restores. */
 class EpochStoreTest {
-  private MetaStore meta;
+  private LocalMeta meta;
 
   @BeforeEach
   void createMeta(@TempDir Path data) {
@@ -46,6 +49,38 @@ class EpochStoreTest {
     assertEquals(
         ByteBuffer.wrap(HexText.golden("truncations")),
         meta.read(EpochStore.NAME).orElseThrow().value());
+  }
+
+  @Test
+  void storesTheGoldenBytesOfRecentLosses() throws IOException {
+    restore(1002, 30);
+    open().startAfterLoss(Map.of(ID, new EpochStore.Reuse(3, 9, 0)));
+    var positions =
+        List.of(new RecentLosses.Position(new RecentLosses.Client("::1", 97), ID, 1003, 12));
+    open().storePositions(positions);
+    assertEquals(
+        ByteBuffer.wrap(HexText.golden("recent-losses")),
+        meta.read(RecentLosses.NAME).orElseThrow().value());
+    assertEquals(positions, open().recentLosses().positions());
+  }
+
+  @Test
+  void storesTheGoldenBytesOfTheStopEpoch() throws IOException {
+    truncate(9, 5);
+    new RollbackDetector(meta, open())
+        .onStop(Stream.of(new CheckpointEntry(ID, 1005, 0, 0, 0, 0, 0, 0)));
+    assertEquals(
+        ByteBuffer.wrap(HexText.golden("stop-epoch")),
+        meta.read("stop-epoch").orElseThrow().value());
+  }
+
+  @Test
+  void aSecondRestoreKeepsTheFirstReusedOffset() throws IOException {
+    restore(1002, 30);
+    restore(2004, 50);
+    assertEquals(
+        Optional.of(new RecentLosses.Loss(ID, 2004, 30, 30, OptionalLong.empty())),
+        open().recentLoss(ID));
   }
 
   @Test
@@ -83,6 +118,11 @@ class EpochStoreTest {
     assertEquals(2, open().epochs().current(ID));
   }
 
+  private void restore(int epoch, long end) throws IOException {
+    open().epochs().storeRestore(meta, epoch, Map.of(ID, end));
+    open().confirmRestore();
+  }
+
   private void truncate(long end, int logEpoch) throws IOException {
     open().startAfterCrash(Map.of(ID, new EpochStore.Reuse(end, end, logEpoch)));
   }
@@ -92,6 +132,7 @@ class EpochStoreTest {
         meta,
         LeaderEpochs.load(meta).orElse(LeaderEpochs.INITIAL),
         meta.read(EpochStore.NAME).map(MetaStore.Versioned::value),
+        meta.read(RecentLosses.NAME).map(MetaStore.Versioned::value),
         () -> 0);
   }
 }

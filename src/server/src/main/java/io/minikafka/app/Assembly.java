@@ -301,8 +301,7 @@ final class Assembly {
             resources.groupClients(),
             core.security,
             resources.observers(),
-            new StalePositions(
-                logs.epochs(), logs.restoreState().hasNewLeaderEpoch(), threads.timers()),
+            new StalePositions(logs.epochs(), threads.timers(), threads.worker()),
             storage.writeSchedule(settings.cluster()));
     RequestDispatcher dispatcher =
         new RequestDispatcher(data, core.administration, resources.identity(port));

@@ -184,6 +184,9 @@ final class Engine {
     StartupFormat.raise(openedLogs, settings);
     warnOfDroppedBucket(openedLogs);
     continueFromCleanStop(openedLogs);
+    if (openedLogs.restoreState().hasNewLeaderEpoch()) {
+      openedLogs.epochs().confirmRestore();
+    }
     Security security = assembly.loadSecurity(openedLogs);
     Topics madeTopics = assembly.makeTopics(openedLogs, () -> coordinator);
     topics = Optional.of(madeTopics);
@@ -197,6 +200,7 @@ final class Engine {
     if (bucket != null) {
       bucket.checkPrefix(openedLogs, resources.threads().timers(), this::deposed);
     }
+    security.origins().linkEarlierCopies(madeTopics);
     assembly.startRetention(madeTopics, openedLogs);
     Coordinator madeCoordinator = assembly.makeCoordinator(madeTopics, openedLogs);
     coordinator = Optional.of(madeCoordinator);
@@ -449,6 +453,9 @@ final class Engine {
           coordinator
               .map(c -> await("the group coordinator", c.stop(), drainMs + GRACE_MS))
               .orElse(true);
+      if (drained && failure.isEmpty()) {
+        server.ifPresent(s -> await("the position check", s.data().positions().stop(), GRACE_MS));
+      }
       stopBucket(drained);
       flush();
       resources.threads().close();

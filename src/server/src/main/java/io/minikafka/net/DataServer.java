@@ -225,4 +225,8 @@ public final class DataServer {
   long nextConnectionId() {
     return connectionIds.incrementAndGet();
   }
+
+  public DataPlane data() {
+    return data;
+  }
 }

@@ -131,9 +131,13 @@ public final class TestBroker implements AutoCloseable {
             observer,
             new StalePositions(
                 new EpochStore(
-                    stores.meta(), LeaderEpochs.INITIAL, Optional.empty(), timers::nanoTime),
-                false,
-                timers),
+                    stores.meta(),
+                    LeaderEpochs.INITIAL,
+                    Optional.empty(),
+                    Optional.empty(),
+                    timers::nanoTime),
+                timers,
+                worker),
             Optional.empty());
     dispatcher =
         new RequestDispatcher(

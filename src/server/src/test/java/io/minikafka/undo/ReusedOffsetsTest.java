@@ -2,6 +2,7 @@ package io.minikafka.undo;
 
 import static io.minikafka.app.EngineBench.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,6 +52,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +69,7 @@ class ReusedOffsetsTest extends UndoRig {
   private Path segment;
   private long keptBytes;
   private List<String> kept;
+  private Executable beforeReading = () -> {};
 
   enum Event {
     POWER_LOSS,
@@ -124,6 +127,103 @@ class ReusedOffsetsTest extends UndoRig {
   void aNewBootIsEnoughEvidenceOfALoss() throws Exception {
     addUnvalidating();
     runThrough(Event.POWER_LOSS);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CUT", "RESTORE"})
+  void theCheckOutlastsACrash(Event event) throws Exception {
+    addUnvalidating();
+    beforeReading =
+        () -> {
+          kill();
+          broker.restart();
+        };
+    runThrough(event);
+  }
+
+  @Interop
+  @Test
+  void librdkafkaAndKafkaJsSkipNothingInACrashDuringTheCheck() throws Exception {
+    librdkafkaAndKafkaJsSkipNothing(Event.CUT);
+    signalPrograms("-STOP");
+    kill();
+    broker.restart();
+    List<String> added = produce("t", "later", 3);
+    signalPrograms("-CONT");
+    readAll(added);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestartResetsOnlyTheStaleConsumer(boolean withoutVolume) throws Exception {
+    List<String> added = cutAndGrow();
+    var healthy = addUnvalidating();
+    readAll(added);
+    broker.stop();
+    if (withoutVolume) {
+      Disk.deleteTree(new LocalDisk(), data);
+    }
+    broker.restart("bucket.restore", "true");
+    List<String> later = produce("t", "later", 1);
+    assertEquals(List.of(), healthy.poll(), "it reconnects");
+    assertEquals(later, healthy.poll());
+    assertStalePositionReturnsTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"POWER_LOSS", "UNDELETE"})
+  void aSecondEventKeepsTheFirstReusedOffset(Event second) throws Exception {
+    cutAndGrow();
+    if (second == Event.UNDELETE) {
+      delete("t");
+      restore(UNDELETE);
+    } else {
+      kill();
+      Files.deleteIfExists(data.resolve("meta/boot-id"));
+      broker.restart();
+    }
+    assertStalePositionReturnsTo(3);
+  }
+
+  @Test
+  void aResetContinuesAfterARestart() throws Exception {
+    cutAndGrow();
+    var topic = new DataRequests("t", Uuid.ZERO_UUID);
+    try (var wire = new KafkaWire(broker.port())) {
+      assertEquals(Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(wire.call(topic.fetch(7), 11)));
+      broker.restart();
+    }
+    try (var wire = new KafkaWire(broker.port())) {
+      assertEquals(3, DataRequests.listed(wire.call(topic.listOffsets(-1), 3)).offset());
+      assertEquals(13, DataRequests.listed(wire.call(topic.listOffsets(-1), 3)).offset());
+    }
+  }
+
+  @Test
+  void aMemberWhoseGroupTheRestoreLacksSkipsNothing() throws Exception {
+    produce("other", "", 1);
+    delete("other");
+    bucketIs(MemoryBucket.Fault.UNAVAILABLE);
+    var member = addJava("late", "heartbeat.interval.ms", "100", "enable.auto.commit", "false");
+    member.subscribe(List.of("t"));
+    readAll(kept);
+    member.pause(List.of(T0));
+    restoreBroker();
+    List<String> added = produce("t", "new", 3);
+    readAll(added);
+  }
+
+  private List<String> cutAndGrow() throws Exception {
+    produce("t", "lost", 4);
+    cut();
+    return produce("t", "new", 10);
+  }
+
+  private void assertStalePositionReturnsTo(long offset) throws IOException {
+    var stale = addUnvalidating();
+    stale.position = 7;
+    assertEquals(List.of(), stale.poll());
+    assertEquals(offset, stale.position);
   }
 
   @Test
@@ -188,9 +288,7 @@ class ReusedOffsetsTest extends UndoRig {
   /** KafkaJS and franz-go keep one connection for fetches alone. */
   @Test
   void aResetOnAnotherConnectionSkipsNothing() throws Exception {
-    produce("t", "lost", 4);
-    cut();
-    produce("t", "new", 10);
+    cutAndGrow();
     var topic = new DataRequests("t", Uuid.ZERO_UUID);
     try (var fetches = new KafkaWire(broker.port());
         var lookups = new KafkaWire(broker.port())) {
@@ -210,6 +308,7 @@ class ReusedOffsetsTest extends UndoRig {
     // Release 0.5.0 neither reads nor changes these files.
     moveEpochFiles(data.resolve("meta"), root);
     broker.restart();
+    addUnvalidating();
     addJava("assigned").assign(List.of(T0));
     List<String> before = concat(kept, produce("t", "old", 4));
     readAll(before);
@@ -219,11 +318,11 @@ class ReusedOffsetsTest extends UndoRig {
     broker.restart();
     List<String> all = concat(before, produce("t", "new", 2));
     readAll(all);
-    assertEquals(all, seen.get("assigned"));
+    assertEquals(Set.of(all), Set.copyOf(seen.values()));
   }
 
   private static void moveEpochFiles(Path from, Path to) throws IOException {
-    try (var files = Files.newDirectoryStream(from, "{truncations,stop-epoch}")) {
+    try (var files = Files.newDirectoryStream(from, "{truncations,stop-epoch,recent-losses}")) {
       for (Path file : files) {
         Files.move(file, to.resolve(file.getFileName()));
       }
@@ -302,17 +401,20 @@ class ReusedOffsetsTest extends UndoRig {
         broker.restart();
       }
       case CUT -> cut();
-      case RESTORE -> {
-        broker.stopWithoutRecoveryPoint();
-        Disk.deleteTree(new LocalDisk(), data);
-        bucketIs(MemoryBucket.Fault.NONE);
-        broker.restart("bucket.restore", "true");
-      }
+      case RESTORE -> restoreBroker();
       case UNDELETE, REPLACE -> restore(replace);
     }
     List<String> added = produce("t", "new", 30);
+    assertDoesNotThrow(beforeReading);
     signalPrograms("-CONT");
     readAll(added);
+  }
+
+  private void restoreBroker() throws Exception {
+    broker.stopWithoutRecoveryPoint();
+    Disk.deleteTree(new LocalDisk(), data);
+    bucketIs(MemoryBucket.Fault.NONE);
+    broker.restart("bucket.restore", "true");
   }
 
   /** A consumer that resets to the end of the re-created topic receives only later records. */

@@ -1,8 +1,9 @@
 package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
-import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.LeaderEpochs;
+import io.minikafka.directory.RecentLosses.Client;
+import io.minikafka.directory.RecentLosses.Loss;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,9 +16,6 @@ public final class ConnectionPositions {
   /** The libraries that validate leader epochs, by their names in ApiVersions. */
   private static final Pattern VALIDATING =
       Pattern.compile("apache-kafka-java|kgo|confluent-kafka.*|.*rdkafka.*");
-
-  /** A process, as far as its requests tell. Several consumers can share a client ID. */
-  record Client(String host, int clientIdHash) {}
 
   /**
    * A position that is valid in a leader epoch.
@@ -61,8 +59,10 @@ public final class ConnectionPositions {
    * False if an unexplained offset is probably a new consumer's seek. Even a validating library
    * validates only a position that follows a record.
    */
-  boolean mayBeStale(EpochStore.Loss loss) {
-    return !validatingLibrary || lackedEpoch || firstFetchNanos - loss.atNanos() < 0;
+  boolean mayBeStale(Loss loss) {
+    return !validatingLibrary
+        || lackedEpoch
+        || firstFetchNanos - loss.atNanos().orElse(firstFetchNanos) < 0;
   }
 
   Optional<Verified> verified(PartitionId id, int epoch) {

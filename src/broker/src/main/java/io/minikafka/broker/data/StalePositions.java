@@ -2,19 +2,26 @@ package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
-import io.minikafka.broker.data.ConnectionPositions.Client;
 import io.minikafka.directory.EpochStore;
-import io.minikafka.directory.EpochStore.Loss;
 import io.minikafka.directory.LeaderEpochs;
+import io.minikafka.directory.RecentLosses;
+import io.minikafka.directory.RecentLosses.Client;
+import io.minikafka.directory.RecentLosses.Loss;
+import io.minikafka.directory.RecentLosses.Position;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /**
  * Detects consumers whose position is in a history that was lost. They would skip the records that
@@ -24,6 +31,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * comes from the metadata, and sarama, for one, sends it without validating its position. But a
  * running consumer fetches soon. For {@link #WATCH_TIME} after a loss, a fetch or commit among the
  * reused offsets is therefore accepted only if this broker gave the client that position.
+ *
+ * <p>Another loss or a restart begins that time again. A clean stop stores the valid positions. A
+ * crash forgets them, so their consumers are reset and repeat records.
  */
 public final class StalePositions {
   static final Duration WATCH_TIME = Duration.ofMinutes(10);
@@ -34,10 +44,13 @@ public final class StalePositions {
   /** By then, a refused client has looked up its new position, unless it has stopped reading. */
   private static final Duration RESET_TIME = Duration.ofMinutes(1);
 
-  /** About 2 MiB. With more positions than this, the watch ends early. */
+  /** About 2 MiB. Beyond this, the oldest positions are forgotten. */
   private static final int MAX_KNOWN = 20_000;
 
   private static final long ANY_OFFSET = -1;
+
+  /** The offset of a refused client that has disconnected before its reset. */
+  private static final long RESETTING = -2;
 
   /** How to respond to a Kafka fetch. */
   public enum Verdict {
@@ -50,33 +63,59 @@ public final class StalePositions {
     STALE
   }
 
-  /** A position that a client may use on any of its connections. */
-  private record Known(Client client, PartitionId partition, int epoch, long offset) {}
-
   private final EpochStore store;
-  private final boolean justRestored;
+  private final Executor worker;
   private final Timers timers;
   private final long startNanos;
-  private final Set<Known> known = ConcurrentHashMap.newKeySet();
+  private final Set<Position> known = Collections.newSetFromMap(boundedMap());
+
+  /** The clients that were told that their group does not know them. */
+  private final Set<Client> unknownMembers = Collections.newSetFromMap(boundedMap());
 
   /** How many members are about to apply auto.offset.reset; they can share a client ID. */
-  private final Map<Known, Integer> uncommitted = new ConcurrentHashMap<>();
+  private final Map<Position, Integer> uncommitted = boundedMap();
 
   /** Clients commit on another connection than they fetch on. */
   private final Map<Client, Set<ConnectionPositions>> fetching = new ConcurrentHashMap<>();
 
-  /** Losses up to this time are no longer watched. */
-  private volatile long endedNanos;
-
-  /**
-   * @param justRestored whether this is the first start since the latest restore
-   */
-  public StalePositions(EpochStore store, boolean justRestored, Timers timers) {
+  public StalePositions(EpochStore store, Timers timers, Executor worker) {
     this.store = store;
-    this.justRestored = justRestored;
     this.timers = timers;
+    this.worker = worker;
     this.startNanos = timers.nanoTime();
-    this.endedNanos = startNanos - WATCH_TIME.toNanos();
+    known.addAll(store.recentLosses().positions());
+    store.onLoss(this::scheduleEnd);
+    if (isWatching()) {
+      scheduleEnd();
+    }
+  }
+
+  private static <K, V> Map<K, V> boundedMap() {
+    return Collections.synchronizedMap(
+        new LinkedHashMap<>() {
+          @Override
+          protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
+            return size() > MAX_KNOWN;
+          }
+        });
+  }
+
+  private void scheduleEnd() {
+    RecentLosses watched = store.recentLosses();
+    timers.after(WATCH_TIME.toNanos(), () -> worker.execute(() -> end(watched)));
+  }
+
+  private void end(RecentLosses watched) {
+    if (store.forgetLosses(watched)) {
+      List.of(known, unknownMembers, uncommitted.keySet()).forEach(Set::clear);
+    }
+  }
+
+  /** Stores the valid positions for the next start. Call it when all connections are closed. */
+  public CompletableFuture<Void> stop() {
+    return isWatching() && !known.isEmpty()
+        ? CompletableFuture.runAsync(() -> store.storePositions(List.copyOf(known)), worker)
+        : CompletableFuture.completedFuture(null);
   }
 
   public LeaderEpochs epochs() {
@@ -109,34 +148,11 @@ public final class StalePositions {
 
   /** Whether any partition has had a loss lately. */
   public boolean isWatching() {
-    OptionalLong last = store.lastLossNanos();
-    long since = last.orElse(startNanos);
-    if ((last.isEmpty() && !justRestored) || since - endedNanos <= 0) {
-      return false;
-    }
-    if (isWithin(WATCH_TIME, since) && known.size() + uncommitted.size() <= MAX_KNOWN) {
-      return true;
-    }
-    endedNanos = since;
-    known.clear();
-    uncommitted.clear();
-    return false;
+    return !store.recentLosses().isEmpty();
   }
 
   private Optional<Loss> watched(PartitionId id) {
-    return isWatching()
-        ? store
-            .lastLoss(id)
-            .or(() -> lossByRestore(id))
-            .filter(loss -> loss.atNanos() - endedNanos > 0 && isWithin(WATCH_TIME, loss.atNanos()))
-        : Optional.empty();
-  }
-
-  private Optional<Loss> lossByRestore(PartitionId id) {
-    long end = epochs().restoredEnd(id);
-    return justRestored && end < Long.MAX_VALUE
-        ? Optional.of(new Loss(epochs().current(), end, end, startNanos))
-        : Optional.empty();
+    return store.recentLoss(id);
   }
 
   private boolean isWithin(Duration time, long sinceNanos) {
@@ -176,13 +192,17 @@ public final class StalePositions {
       Session session, String clientId, Partition partition, long offset, int epoch) {
     ConnectionPositions connection = session.positions();
     PartitionId id = partition.id();
-    if (epoch < epochs().current(id)) {
-      connection.lackedEpoch = true;
+    int current = epochs().current(id);
+    Loss loss = watched(id).orElse(null);
+    if (epoch < current) {
+      // The epoch of a crash that lost nothing does not count.
+      if (epoch < (loss == null ? 0 : loss.epoch())) {
+        connection.lackedEpoch = true;
+      }
       if (epoch >= 0) {
         return Verdict.FENCED;
       }
     }
-    Loss loss = watched(id).orElse(null);
     if (loss == null) {
       return Verdict.VALID;
     }
@@ -222,6 +242,10 @@ public final class StalePositions {
           remember(client, id, last.epoch(), last.offset());
           remember(client, id, last.epoch(), last.next());
         });
+    if (isWithin(RESET_TIME, connection.refusedNanos)) {
+      connection.resetting.forEach(
+          id -> watched(id).ifPresent(loss -> known.add(resetOf(client, loss))));
+    }
     fetching.computeIfPresent(
         client, (_, all) -> all.remove(connection) && all.isEmpty() ? null : all);
   }
@@ -237,7 +261,7 @@ public final class StalePositions {
   }
 
   private boolean isRejoining(Session session, String clientId, Loss loss) {
-    return isWithin(REJOIN_TIME, loss.atNanos())
+    return isWithin(REJOIN_TIME, loss.atNanos().orElse(startNanos))
         && session.data().coordinator().removedMembers().containsClient(clientId);
   }
 
@@ -279,7 +303,21 @@ public final class StalePositions {
       Session session, String clientId, Partition partition, Loss loss, long offset) {
     return offset <= Math.max(loss.from(), partition.snapshot().start())
         || known.contains(
-            new Known(client(session, clientId), partition.id(), loss.epoch(), offset));
+            new Position(client(session, clientId), partition.id(), loss.epoch(), offset));
+  }
+
+  /** Notes a member that a restore lacks, or that was removed before this start. */
+  public void onUnknownMember(Session session, String clientId) {
+    if (isWatching()) {
+      unknownMembers.add(client(session, clientId));
+    }
+  }
+
+  /** Whether a recent loss may have removed this client from its group. */
+  public boolean wasRemoved(Session session, String clientId, String group) {
+    return isWatching()
+        && (unknownMembers.contains(client(session, clientId))
+            || session.data().coordinator().removedMembers().contains(group, clientId));
   }
 
   /** Notes that a removed member has found no commit to resume from. */
@@ -300,7 +338,8 @@ public final class StalePositions {
       return end;
     }
     long resume = end;
-    if (isResetting(session, clientId, id)) {
+    if (isResetting(session, clientId, id)
+        || known.contains(resetOf(client(session, clientId), loss))) {
       resume = loss.from();
     } else if (uncommitted.containsKey(anyOffset(session, clientId, id, loss))) {
       resume = loss.end();
@@ -330,21 +369,29 @@ public final class StalePositions {
 
   /** Notes an offset that a Kafka client has looked up, and may fetch from. */
   public void onLookup(Session session, String clientId, PartitionId id, long offset) {
-    if (isWatching()) {
+    Loss loss = watched(id).orElse(null);
+    // KafkaJS commits a negative offset during its reset.
+    if (loss != null && offset >= 0) {
+      Client client = client(session, clientId);
       // sarama rejects a commit that is above the end offset that it looks up next.
       session.positions().resetting.remove(id);
-      remember(client(session, clientId), id, epochs().current(id), offset);
+      known.remove(resetOf(client, loss));
+      remember(client, id, loss.epoch(), offset);
     }
   }
 
   private void remember(Client client, PartitionId id, int epoch, long offset) {
     if (watched(id).filter(loss -> offset > loss.from()).isPresent()) {
-      known.add(new Known(client, id, epoch, offset));
+      known.add(new Position(client, id, epoch, offset));
     }
   }
 
-  private static Known anyOffset(Session session, String clientId, PartitionId id, Loss loss) {
-    return new Known(client(session, clientId), id, loss.epoch(), ANY_OFFSET);
+  private static Position resetOf(Client client, Loss loss) {
+    return new Position(client, loss.partition(), loss.epoch(), RESETTING);
+  }
+
+  private static Position anyOffset(Session session, String clientId, PartitionId id, Loss loss) {
+    return new Position(client(session, clientId), id, loss.epoch(), ANY_OFFSET);
   }
 
   private static Client client(Session session, String clientId) {

@@ -277,6 +277,10 @@ public final class KafkaCall {
       return;
     }
     DataPlane data = connection.broker().data();
+    if (error == Errors.UNKNOWN_MEMBER_ID
+        || (error == Errors.GROUP_ID_NOT_FOUND && api.isCommitOrHeartbeat())) {
+      data.positions().onUnknownMember(session(), clientId());
+    }
     data.observer()
         .onKafkaRequest(
             api.name(),

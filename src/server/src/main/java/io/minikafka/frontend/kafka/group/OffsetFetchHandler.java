@@ -128,8 +128,7 @@ final class OffsetFetchHandler {
 
   private void noteMissingCommits(String group, List<FetchedOffset> offsets, KafkaCall call) {
     StalePositions positions = broker.data().positions();
-    if (positions.isWatching()
-        && broker.data().coordinator().removedMembers().contains(group, call.clientId())) {
+    if (positions.wasRemoved(call.session(), call.clientId(), group)) {
       offsets.stream()
           .filter(one -> one.commit().isEmpty())
           .forEach(

@@ -1,0 +1,130 @@
+package io.minikafka.directory;
+
+import static io.minikafka.codec.Field.field;
+
+import io.minikafka.PartitionId;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.Codecs;
+import io.minikafka.codec.Messages;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The reused offsets against which the broker still checks consumers. They are stored, so that the
+ * check continues after a restart or failover. Immutable.
+ *
+ * @param firstRestore the epoch of the first restore among them; 0 if there is none
+ * @param lastRestore the epoch of the last
+ * @param positions those that were valid at the last clean stop
+ */
+public record RecentLosses(
+    int firstRestore,
+    int lastRestore,
+    Map<PartitionId, Loss> partitions,
+    List<Position> positions) {
+  public static final String NAME = "recent-losses";
+
+  static final RecentLosses NONE = new RecentLosses(0, 0, Map.of(), List.of());
+
+  private static final Codec<PartitionId> PARTITION =
+      Messages.of(
+          PartitionId::new,
+          field("topic", Codecs.ID, PartitionId::topicId),
+          field("partition", Codecs.U32, PartitionId::partition));
+
+  private static final Codec<Loss> LOSS =
+      Messages.of(
+          (id, epoch, from, end) -> new Loss(id, epoch, from, end, OptionalLong.empty()),
+          field("partition", PARTITION, Loss::partition),
+          field("epoch", Codecs.U32, Loss::epoch),
+          field("from", Codecs.U64, Loss::from),
+          field("end", Codecs.U64, Loss::end));
+
+  private static final Codec<Client> CLIENT =
+      Messages.of(
+          Client::new,
+          field("host", Codecs.STR, Client::host),
+          field("clientIdHash", Codecs.I64, Client::clientIdHash));
+
+  private static final Codec<Position> POSITION =
+      Messages.of(
+          Position::new,
+          field("client", CLIENT, Position::client),
+          field("partition", PARTITION, Position::partition),
+          field("epoch", Codecs.U32, Position::epoch),
+          field("offset", Codecs.I64, Position::offset));
+
+  static final Codec<RecentLosses> FORMAT =
+      Messages.of(
+          (first, last, losses, positions) ->
+              new RecentLosses(first, last, byPartition(losses.stream()), positions),
+          field("firstRestore", Codecs.U32, RecentLosses::firstRestore),
+          field("lastRestore", Codecs.U32, RecentLosses::lastRestore),
+          field(
+              "losses",
+              Codecs.list(LOSS),
+              (RecentLosses all) -> List.copyOf(all.partitions.values())),
+          field("positions", Codecs.list(POSITION), RecentLosses::positions));
+
+  /**
+   * An {@link EpochStore.Reuse} that is known, or likely, to have invalidated positions.
+   *
+   * @param atNanos empty if it happened before this start
+   */
+  public record Loss(PartitionId partition, int epoch, long from, long end, OptionalLong atNanos) {
+    /** A consumer may have missed both. */
+    private Loss merge(Loss other) {
+      Loss last = epoch > other.epoch ? this : other;
+      return new Loss(
+          partition,
+          last.epoch,
+          Math.min(from, other.from),
+          Math.min(end, other.end),
+          last.atNanos);
+    }
+  }
+
+  /** A process, as far as its requests tell. Several consumers can share a client ID. */
+  public record Client(String host, long clientIdHash) {}
+
+  /** An offset that a client may use on any connection, after the loss with this epoch. */
+  public record Position(Client client, PartitionId partition, int epoch, long offset) {}
+
+  public boolean isEmpty() {
+    return firstRestore == 0 && partitions.isEmpty();
+  }
+
+  Optional<Loss> of(PartitionId id, LeaderEpochs epochs) {
+    Loss own = partitions.get(id);
+    long end = firstRestore == 0 ? Long.MAX_VALUE : epochs.endByRestore(id, firstRestore - 1);
+    if (end == Long.MAX_VALUE) {
+      return Optional.ofNullable(own);
+    }
+    var restore = new Loss(id, lastRestore, end, end, OptionalLong.empty());
+    return Optional.of(own == null ? restore : own.merge(restore));
+  }
+
+  RecentLosses with(Stream<Loss> added) {
+    return new RecentLosses(
+        firstRestore,
+        lastRestore,
+        byPartition(Stream.concat(partitions.values().stream(), added)),
+        List.of());
+  }
+
+  RecentLosses withRestore(int epoch) {
+    return new RecentLosses(firstRestore == 0 ? epoch : firstRestore, epoch, partitions, List.of());
+  }
+
+  RecentLosses withPositions(List<Position> valid) {
+    return new RecentLosses(firstRestore, lastRestore, partitions, valid);
+  }
+
+  private static Map<PartitionId, Loss> byPartition(Stream<Loss> losses) {
+    return losses.collect(Collectors.toMap(Loss::partition, loss -> loss, Loss::merge));
+  }
+}
