@@ -23,47 +23,51 @@ import io.minikafka.cli.topic.OffsetsCommand;
 import io.minikafka.cli.topic.TopicCommand;
 import io.minikafka.cli.transaction.TransactionCommand;
 import io.minikafka.cli.upgrade.UpgradeCommand;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import java.util.List;
 
 /** The commands {@code main} puts beside {@code serve}, in the order help shows them. */
 public final class Commands {
+  /** A heading of the help. */
+  public enum Group {
+    RUN,
+    RECORDS,
+    MANAGE,
+    RECOVER,
+    SECURE
+  }
+
   /**
-   * By the name each has on the command line: classes with picocli's {@code @Command}, each with a
-   * constructor without arguments. Named here as well, so that finding one needs none of the
-   * others.
+   * @param name repeats that of the type's {@code @Command}, because reading all annotations is
+   *     slow
    */
-  public static final SequencedMap<String, Class<?>> ALL = all();
+  public record Entry(Group group, String name, Class<?> type) {}
+
+  public static final List<Entry> ALL =
+      List.of(
+          new Entry(Group.RUN, "broker", BrokerCommand.class),
+          new Entry(Group.RUN, "cluster", ClusterCommand.class),
+          new Entry(Group.RUN, "upgrade", UpgradeCommand.class),
+          new Entry(Group.RUN, "bench", BenchCommand.class),
+          new Entry(Group.RUN, "completion", CompletionCommand.class),
+          new Entry(Group.RECORDS, "produce", ProduceCommand.class),
+          new Entry(Group.RECORDS, "consume", ConsumeCommand.class),
+          new Entry(Group.RECORDS, "search", SearchCommand.class),
+          new Entry(Group.RECORDS, "offsets", OffsetsCommand.class),
+          new Entry(Group.MANAGE, "topic", TopicCommand.class),
+          new Entry(Group.MANAGE, "group", GroupCommand.class),
+          new Entry(Group.MANAGE, "lag", LagCommand.class),
+          new Entry(Group.MANAGE, "schema", SchemaCommand.class),
+          new Entry(Group.MANAGE, "transaction", TransactionCommand.class),
+          new Entry(Group.MANAGE, "connections", ConnectionsCommand.class),
+          new Entry(Group.MANAGE, "apply", ApplyCommand.class),
+          new Entry(Group.MANAGE, "export", ExportCommand.class),
+          new Entry(Group.MANAGE, "import", ImportCommand.class),
+          new Entry(Group.RECOVER, "backup", BackupCommand.class),
+          new Entry(Group.RECOVER, "bucket", BucketCommand.class),
+          new Entry(Group.RECOVER, "log", LogCommand.class),
+          new Entry(Group.SECURE, "user", UserCommand.class),
+          new Entry(Group.SECURE, "acl", AclCommand.class),
+          new Entry(Group.SECURE, "quota", QuotaCommand.class));
 
   private Commands() {}
-
-  private static SequencedMap<String, Class<?>> all() {
-    SequencedMap<String, Class<?>> all = new LinkedHashMap<>();
-    all.put("topic", TopicCommand.class);
-    all.put("group", GroupCommand.class);
-    all.put("lag", LagCommand.class);
-    all.put("transaction", TransactionCommand.class);
-    all.put("log", LogCommand.class);
-    all.put("produce", ProduceCommand.class);
-    all.put("consume", ConsumeCommand.class);
-    all.put("search", SearchCommand.class);
-    all.put("offsets", OffsetsCommand.class);
-    all.put("schema", SchemaCommand.class);
-    all.put("apply", ApplyCommand.class);
-    all.put("export", ExportCommand.class);
-    all.put("backup", BackupCommand.class);
-    all.put("bucket", BucketCommand.class);
-    all.put("import", ImportCommand.class);
-    all.put("bench", BenchCommand.class);
-    all.put("broker", BrokerCommand.class);
-    all.put("cluster", ClusterCommand.class);
-    all.put("upgrade", UpgradeCommand.class);
-    all.put("connections", ConnectionsCommand.class);
-    all.put("user", UserCommand.class);
-    all.put("acl", AclCommand.class);
-    all.put("quota", QuotaCommand.class);
-    all.put("completion", CompletionCommand.class);
-    return Collections.unmodifiableSequencedMap(all);
-  }
 }

@@ -1,5 +1,7 @@
 package io.minikafka.main;
 
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
+
 import io.minikafka.cli.Commands;
 import io.minikafka.cli.command.Failures;
 import io.minikafka.cli.storage.StorageCommand;
@@ -37,7 +39,7 @@ final class CommandTree {
     all.put("serve", ServeCommand.class);
     all.put("storage", StorageCommand.class);
     all.put("train", TrainCommand.class);
-    all.putAll(Commands.ALL);
+    Commands.ALL.forEach(command -> all.put(command.name(), command.type()));
     return all;
   }
 
@@ -126,6 +128,7 @@ final class CommandTree {
       root.addSubcommand(command);
     }
     tellVersion(root);
+    root.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, RootCommand::commandList);
     return Failures.toldBy(root)
         // A shell does not expand the tilde in --data-dir=~/events.
         .registerConverter(Path.class, text -> Path.of(UserPath.expand(text)))

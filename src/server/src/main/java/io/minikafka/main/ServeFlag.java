@@ -18,9 +18,9 @@ enum ServeFlag {
       "Port for gRPC, metrics and health; 0 picks a free port. Default: 8080."),
   CLUSTER(
       "--cluster",
-      "HOST[:PORT],...",
+      "HOST[:PORT],...|s3://NAME/PREFIX",
       "minikafka.cluster.peers",
-      "Keep all data on these storage nodes, or in the bucket s3://NAME/PREFIX; the data directory becomes a cache."),
+      "Keep all data on these storage nodes, or in this bucket; the data directory becomes a cache."),
   BUCKET(
       "--bucket",
       "s3://NAME/PREFIX",

@@ -34,7 +34,14 @@ class CommandTreeTest {
   @Test
   void helpNamesTheCommands() {
     assertEquals(0, run("--help"));
-    assertTrue(out.toString().contains("serve"), out::toString);
+    assertTrue(
+        out.toString()
+            .matches(
+                "(?s).*\nRun:\n  serve .*\nRecords:\n  produce .*\nManage:\n  topic .*\nRecover:.*\n  backup .*\nSecure:\n  user .*\nExamples:.*"),
+        out::toString);
+    Commands.ALL.forEach(
+        command ->
+            assertTrue(out.toString().contains("\n  " + command.name() + " "), command::name));
   }
 
   @ParameterizedTest
@@ -216,8 +223,9 @@ class CommandTreeTest {
   @Test
   void commandsAreFoundByTheNameTheyCallThemselves() {
     Commands.ALL.forEach(
-        (name, type) ->
-            assertEquals(Set.of(name), new CommandLine(type).getCommandSpec().names(), name));
+        command ->
+            assertEquals(
+                Set.of(command.name()), new CommandLine(command.type()).getCommandSpec().names()));
   }
 
   @Test

@@ -41,6 +41,16 @@ import picocli.CommandLine.Parameters;
       "  minikafka backup restore monday.backup --cluster s1,s2,s3 -Dminikafka.cluster-id=eu"
     })
 final class BackupRestoreCommand extends BaseCommand {
+  /** The same words as in docs/recover/README.md. */
+  private static final String NEXT_STEPS =
+      """
+      Before you start the applications:
+        Repeat every later change of users, passwords and ACLs. Until then, revoked access works again.
+        Delete the local state of Kafka Streams applications.
+        Restart the producers that use transactions or the schema registry.
+        Check the result with 'minikafka topic list' and 'minikafka doctor'.\
+      """;
+
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
@@ -85,9 +95,9 @@ final class BackupRestoreCommand extends BaseCommand {
 
   @Option(
       names = "--cluster",
-      paramLabel = "HOST[:PORT],...",
+      paramLabel = "HOST[:PORT],...|s3://NAME/PREFIX",
       description =
-          "Restore into a cluster on these storage nodes or in the bucket s3://NAME/PREFIX, before its first broker starts.")
+          "Restore into a cluster on these storage nodes or in this bucket, before its first broker starts.")
   @Nullable String peers;
 
   @Option(
@@ -149,9 +159,8 @@ final class BackupRestoreCommand extends BaseCommand {
     try (ArchiveReport report = new ArchiveReport(out(), err(), output.isJson())) {
       target.restore(source, report);
       report.printSummary("Restored", name);
+      report.onWarning(NEXT_STEPS);
       if (at != null) {
-        report.onWarning(
-            "Users, passwords and ACLs are as they were at that time. Repeat any later change of them.");
         report.onWarning("Retention is paused until you run 'minikafka bucket resume-retention'.");
       } else if (file != null && report.hasProblems()) {
         // Released scripts rely on the exit code 0 for such an archive.

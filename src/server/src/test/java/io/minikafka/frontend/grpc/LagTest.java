@@ -13,7 +13,7 @@ import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.PartitionLag;
-import io.minikafka.cli.Commands;
+import io.minikafka.cli.group.LagCommand;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
@@ -39,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -231,7 +230,7 @@ class LagTest {
 
   private List<String> printed() {
     StringWriter out = new StringWriter();
-    Class<?> lag = Objects.requireNonNull(Commands.ALL.get("lag"));
+    Class<?> lag = LagCommand.class;
     int exit =
         new CommandLine(lag)
             .setCaseInsensitiveEnumValuesAllowed(true)

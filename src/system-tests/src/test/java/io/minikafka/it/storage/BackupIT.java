@@ -48,7 +48,9 @@ class BackupIT {
     }
     run(0, "backup verify " + file);
     run(1, "backup verify " + password);
-    run(0, "backup restore " + file + " --data-dir " + dir.resolve("restored"));
+    String steps =
+        run(0, "backup restore " + file + " --data-dir " + dir.resolve("restored")).err();
+    assertTrue(steps.contains("revoked access works again"), steps);
     try (var _ = BrokerProcess.startForCommands(dir.resolve("restored"), settings)) {
       assertTrue(run(0, "offsets t --output json" + admin).out().contains("\"recordCount\":3000"));
       run(0, "log verify" + admin);
