@@ -10,7 +10,7 @@ public enum StoredFormat {
   /** See {@link FormatVersion}. */
   DIRECTORY(FormatVersion.LATEST, FormatVersion.BASELINE),
   /** The topic catalog. Its version falls again when the configs that need it are removed. */
-  CATALOG(5, 5),
+  CATALOG(FormatVersion.LATEST, 5),
   /** A cluster's root record and ledgers. */
   LEDGERS(1, 1);
 

@@ -84,7 +84,6 @@ record CatalogContent(
     // Older builds treat every name with the prefix as internal, and would compact the topic.
     return topic.name().length() <= INITIAL_MAX_NAME_LENGTH
         && (topic.isInternal() || !topic.name().startsWith(Names.INTERNAL_PREFIX))
-        && topic.own().own().entrySet().stream()
-            .allMatch(own -> own.getKey().fitsInitialFormat(own.getValue()));
+        && topic.own().formatVersion() == FormatVersion.INITIAL;
   }
 }

@@ -9,6 +9,7 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.record.Crc32c;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *  0  u32 magic     "MKT1"
- *  4  u16 version   1; 2 with dynamic defaults; 3 to 5 with settings that earlier
+ *  4  u16 version   1; 2 with dynamic defaults; from 3 with settings that earlier
  *                   versions reject
  *  6  u16 flags     0
  *  8  u32 crc32c    of all that follows
@@ -123,19 +124,16 @@ public final class CatalogFormat {
   /** The lowest that holds the content, so removing a setting lets older builds start again. */
   static int version(CatalogContent content) {
     DynamicDefaults defaults = content.defaults();
-    List<Map.Entry<SettingKey, String>> settings = new ArrayList<>();
-    Stream.concat(
-            content.topics().values().stream().map(TopicEntry::own),
-            Stream.of(defaults.cluster(), defaults.node()))
-        .forEach(some -> some.own().forEach((key, value) -> settings.add(Map.entry(key, value))));
-    if (!settings.stream().allMatch(own -> own.getKey().fitsCatalogVersion4())) {
-      return 5;
-    }
-    if (!settings.stream().allMatch(own -> own.getKey().fitsCatalogVersion3(own.getValue()))) {
-      return 4;
-    }
-    if (!settings.stream().allMatch(own -> own.getKey().fitsCatalogVersion2(own.getValue()))) {
-      return 3;
+    int needed =
+        Stream.concat(
+                content.topics().values().stream().map(TopicEntry::own),
+                Stream.of(defaults.cluster(), defaults.node()))
+            .mapToInt(TopicSettings::formatVersion)
+            .max()
+            .orElseThrow();
+    // Up to this version, the directory's own version guards the settings.
+    if (needed > FormatVersion.KAFKA) {
+      return needed;
     }
     return defaults.isEmpty() ? 1 : 2;
   }

@@ -1,5 +1,10 @@
 package io.minikafka.topic;
 
+import static io.minikafka.topic.SettingSpec.atLeast;
+import static io.minikafka.topic.SettingSpec.choice;
+import static io.minikafka.topic.SettingSpec.flag;
+import static io.minikafka.topic.SettingSpec.range;
+
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
@@ -8,304 +13,331 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * The one table of what a topic can be told: name, unit, bounds, where its default comes from, and
- * what it does. Immutable; any thread.
- */
+/** Declares every topic config. Their order is only that of listings. Immutable; any thread. */
 public enum SettingKey {
   SEGMENT_BYTES(
       "segment.bytes",
-      Unit.BYTES,
-      1 << 10,
-      1 << 30,
-      defaults -> String.valueOf(defaults.store().segmentBytes()),
+      1,
+      range(Unit.BYTES, 1 << 10, 1 << 30)
+          .readFrom(s -> s.store().segmentBytes())
+          .brokerConfig("log.segment.bytes"),
       "Size at which the active segment rolls. Smaller segments make retention and "
           + "recovery finer-grained but need more files. Larger values are capped."),
   SEGMENT_MS(
       "segment.ms",
-      Unit.MS,
       1,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.store().segmentMs()),
+      atLeast(Unit.MS, 1).readFrom(s -> s.store().segmentMs()).brokerConfig("log.roll.ms"),
       "Age at which the active segment rolls even if it is not full. Records can outlive "
           + "retention.ms by up to this long."),
   INDEX_INTERVAL_BYTES(
       "index.interval.bytes",
-      Unit.BYTES,
       1,
-      1 << 30,
-      defaults -> String.valueOf(defaults.store().indexIntervalBytes()),
+      range(Unit.BYTES, 1, 1 << 30)
+          .readFrom(s -> s.store().indexIntervalBytes())
+          .brokerConfig("log.index.interval.bytes"),
       "Log bytes between index entries. Larger values give smaller indexes and longer scans."
           + " 0 acts as 1, and values above the range are capped."),
   RETENTION_BYTES(
       "retention.bytes",
-      Unit.BYTES,
-      0,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.store().retentionBytes()),
+      1,
+      atLeast(Unit.BYTES, 0)
+          .readFrom(s -> s.store().retentionBytes())
+          .orMinusOne()
+          .brokerConfig("log.retention.bytes")
+          .imported(Import.ALWAYS),
       "Size limit per partition; any negative value for no limit. Only whole segments are deleted, so up "
           + "to one more segment is kept."),
   RETENTION_MS(
       "retention.ms",
-      Unit.MS,
-      0,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.store().retentionMs()),
+      1,
+      atLeast(Unit.MS, 0)
+          .readFrom(s -> s.store().retentionMs())
+          .orMinusOne()
+          .brokerConfig("log.retention.ms")
+          .imported(Import.ALWAYS),
       "Minimum time to keep a record; -1 for no limit."),
   FLUSH_POLICY(
       "flush.policy",
-      Unit.CHOICE,
-      0,
-      0,
-      defaults -> defaults.store().flushPolicy().text(),
+      1,
+      choice(Arrays.stream(FlushPolicy.values()).map(FlushPolicy::text).toList())
+          .readFrom(s -> s.store().flushPolicy().text())
+          .kafka(Kafka.LISTED_EXTENSION),
       "commit: acknowledge after fsync. interval: acknowledge at once and fsync every "
           + "flush.interval.ms. none: acknowledge at once and fsync in the background. Changing"
           + " to commit first fsyncs existing data."),
   FLUSH_INTERVAL_MS(
       "flush.interval.ms",
-      Unit.MS,
       1,
-      24 * 60 * 60 * 1000L,
-      defaults -> String.valueOf(defaults.store().flushIntervalMs()),
+      range(Unit.MS, 1, 24 * 60 * 60 * 1000L)
+          .readFrom(s -> s.store().flushIntervalMs())
+          .kafka(Kafka.LISTED_EXTENSION),
       "Time between fsyncs when flush.policy is interval. A power failure can lose the "
           + "records written since the last one."),
   MAX_MESSAGE_BYTES(
       "max.message.bytes",
-      Unit.BYTES,
       1,
-      60 << 20,
-      defaults -> String.valueOf(defaults.maxMessageBytes()),
+      range(Unit.BYTES, 1, 60 << 20)
+          .readFrom(s -> s.maxMessageBytes())
+          .brokerConfig("message.max.bytes")
+          .imported(Import.ALWAYS),
       "Maximum size of a produced batch, including its header. 0 rejects every batch. Larger"
           + " values are capped."),
   CLEANUP_POLICY(
       "cleanup.policy",
-      Unit.CHOICE,
-      0,
-      0,
-      defaults -> defaults.store().cleanup().policy().text(),
+      1,
+      choice(Arrays.stream(CleanupPolicy.values()).map(CleanupPolicy::text).toList())
+          .readFrom(s -> s.store().cleanup().policy().text())
+          .brokerConfig("log.cleanup.policy")
+          .imported(Import.ALWAYS),
       "delete: remove old segments by retention.bytes and retention.ms. compact: keep the"
           + " newest record of each key, and reject records without a key. compact,delete: "
           + "both. Empty: neither."),
   DELETE_RETENTION_MS(
       "delete.retention.ms",
-      Unit.MS,
-      0,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.store().cleanup().deleteRetentionMs()),
+      1,
+      atLeast(Unit.MS, 0)
+          .readFrom(s -> s.store().cleanup().deleteRetentionMs())
+          .brokerConfig("log.cleaner.delete.retention.ms")
+          .imported(Import.ALWAYS),
       "Time to keep a tombstone after its first compaction. A consumer that lags by more "
           + "can miss the deletion."),
   MIN_CLEANABLE_DIRTY_RATIO(
       "min.cleanable.dirty.ratio",
-      Unit.RATIO,
-      0,
       1,
-      defaults -> String.valueOf(defaults.store().cleanup().minDirtyRatio()),
+      range(Unit.RATIO, 0, 1)
+          .readFrom(s -> s.store().cleanup().minDirtyRatio())
+          .brokerConfig("log.cleaner.min.cleanable.ratio"),
       "Fraction of sealed bytes that must be uncompacted before compaction runs. Higher "
           + "values mean fewer rewrites and more obsolete records."),
   MIN_COMPACTION_LAG_MS(
       "min.compaction.lag.ms",
-      Unit.MS,
-      0,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.store().cleanup().minLagMs()),
+      1,
+      atLeast(Unit.MS, 0)
+          .readFrom(s -> s.store().cleanup().minLagMs())
+          .brokerConfig("log.cleaner.min.compaction.lag.ms")
+          .imported(Import.ALWAYS),
       "Minimum age of a record before compaction may remove it."),
   MAX_COMPACTION_LAG_MS(
       "max.compaction.lag.ms",
-      Unit.MS,
-      1,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.store().cleanup().maxLagMs()),
+      2,
+      atLeast(Unit.MS, 1)
+          .readFrom(s -> s.store().cleanup().maxLagMs())
+          .brokerConfig("log.cleaner.max.compaction.lag.ms")
+          .imported(Import.ALWAYS),
       "Age at which an uncompacted record triggers a segment roll and a compaction, regardless of"
           + " min.cleanable.dirty.ratio. Must be at least min.compaction.lag.ms."),
   MESSAGE_TIMESTAMP_TYPE(
       "message.timestamp.type",
-      Unit.CHOICE,
-      0,
-      0,
-      defaults -> defaults.timestamps().logAppendTime() ? "LogAppendTime" : "CreateTime",
+      2,
+      choice(List.of("CreateTime", "LogAppendTime"))
+          .readFrom(s -> s.timestamps().logAppendTime() ? "LogAppendTime" : "CreateTime")
+          .brokerConfig("log.message.timestamp.type")
+          .imported(Import.ALWAYS),
       "Whether records keep their timestamp or get the broker's time."),
   MESSAGE_TIMESTAMP_BEFORE_MAX_MS(
       "message.timestamp.before.max.ms",
-      Unit.MS,
-      0,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.timestamps().beforeMaxMs()),
+      2,
+      atLeast(Unit.MS, 0)
+          .readFrom(s -> s.timestamps().beforeMaxMs())
+          .brokerConfig("log.message.timestamp.before.max.ms")
+          .imported(Import.ALWAYS),
       "How far in the past a Kafka producer's timestamp may be under CreateTime."),
   MESSAGE_TIMESTAMP_AFTER_MAX_MS(
       "message.timestamp.after.max.ms",
-      Unit.MS,
-      0,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.timestamps().afterMaxMs()),
+      2,
+      atLeast(Unit.MS, 0)
+          .readFrom(s -> s.timestamps().afterMaxMs())
+          .brokerConfig("log.message.timestamp.after.max.ms")
+          .imported(Import.ALWAYS),
       "How far in the future a Kafka producer's timestamp may be under CreateTime."),
-
-  // Kafka's fsync limits. They can only make flush.policy stricter.
   FLUSH_MS(
       "flush.ms",
-      Unit.MS,
-      0,
-      Long.MAX_VALUE,
-      String.valueOf(Long.MAX_VALUE),
+      2,
+      atLeast(Unit.MS, 0).byDefault(Long.MAX_VALUE),
       "Any value below the default (2^63-1) raises flush.policy to at least interval and caps"
           + " flush.interval.ms. 0 raises it to commit."),
   FLUSH_MESSAGES(
       "flush.messages",
-      Unit.COUNT,
-      1,
-      Long.MAX_VALUE,
-      String.valueOf(Long.MAX_VALUE),
+      2,
+      atLeast(Unit.COUNT, 1).byDefault(Long.MAX_VALUE),
       "Any value below the default (2^63-1) raises flush.policy to commit."),
-
-  // Most of the rest are only validated and stored, so that topic definitions written for Kafka
-  // work unchanged.
   COMPRESSION_TYPE(
       "compression.type",
-      Unit.CHOICE,
-      0,
-      0,
-      "producer",
+      2,
+      choice(List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"))
+          .brokerConfig("compression.type")
+          .noEffect(),
       "No effect: batches keep the producer's compression."),
   MIN_INSYNC_REPLICAS(
       "min.insync.replicas",
-      Unit.COUNT,
-      1,
-      Integer.MAX_VALUE,
-      "1",
+      2,
+      range(Unit.COUNT, 1, Integer.MAX_VALUE)
+          .byDefault(1)
+          .brokerConfig("min.insync.replicas")
+          .noEffect(),
       "No effect. In a cluster, minikafka.cluster.replicas sets the number of copies."),
   UNCLEAN_LEADER_ELECTION_ENABLE(
       "unclean.leader.election.enable",
-      Unit.CHOICE,
-      0,
-      0,
-      "false",
+      2,
+      flag().brokerConfig("unclean.leader.election.enable").noEffect(),
       "No effect. In a cluster, minikafka.cluster.replicas sets the number of copies."),
   LEADER_REPLICATION_THROTTLED_REPLICAS(
       "leader.replication.throttled.replicas",
-      Unit.REPLICAS,
-      0,
-      0,
-      "",
+      2,
+      range(Unit.REPLICAS, 0, 0).noEffect(),
       "No effect. Only the first 1024 characters are stored."),
   FOLLOWER_REPLICATION_THROTTLED_REPLICAS(
       "follower.replication.throttled.replicas",
-      Unit.REPLICAS,
-      0,
-      0,
-      "",
+      2,
+      range(Unit.REPLICAS, 0, 0).noEffect(),
       "No effect. Only the first 1024 characters are stored."),
   SEGMENT_INDEX_BYTES(
       "segment.index.bytes",
-      Unit.BYTES,
-      4,
-      Integer.MAX_VALUE,
-      "10485760",
+      2,
+      range(Unit.BYTES, 4, Integer.MAX_VALUE)
+          .byDefault(10485760)
+          .brokerConfig("log.index.size.max.bytes")
+          .noEffect(),
       "No effect: indexes grow as needed."),
-  SEGMENT_JITTER_MS("segment.jitter.ms", Unit.MS, 0, Long.MAX_VALUE, "0", "No effect."),
-  PREALLOCATE("preallocate", Unit.CHOICE, 0, 0, "false", "No effect."),
-  FILE_DELETE_DELAY_MS("file.delete.delay.ms", Unit.MS, 0, Long.MAX_VALUE, "60000", "No effect."),
+  SEGMENT_JITTER_MS(
+      "segment.jitter.ms",
+      2,
+      atLeast(Unit.MS, 0).byDefault(0).brokerConfig("log.roll.jitter.ms").noEffect(),
+      "No effect."),
+  PREALLOCATE("preallocate", 2, flag().brokerConfig("log.preallocate").noEffect(), "No effect."),
+  FILE_DELETE_DELAY_MS(
+      "file.delete.delay.ms",
+      2,
+      atLeast(Unit.MS, 0).byDefault(60000).brokerConfig("log.segment.delete.delay.ms").noEffect(),
+      "No effect."),
   REMOTE_STORAGE_ENABLE(
       "remote.storage.enable",
-      Unit.CHOICE,
-      0,
-      0,
-      "false",
+      2,
+      flag(),
       "Whether sealed segments move to the bucket; true requires one. With a bucket, the default is"
           + " true unless the topic is compacted. Segments that are already there stay readable."),
-
-  // The rest need catalog version 3.
   LOCAL_RETENTION_MS(
       "local.retention.ms",
-      Unit.MS,
-      -2,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.store().localRetentionMs()),
+      3,
+      atLeast(Unit.MS, -2)
+          .readFrom(s -> s.store().localRetentionMs())
+          .brokerConfig("log.local.retention.ms"),
       "How long a sealed segment stays on the local disk before it moves to the bucket. -2: no"
           + " delay. -1: no limit by time."),
   LOCAL_RETENTION_BYTES(
       "local.retention.bytes",
-      Unit.BYTES,
-      -2,
-      Long.MAX_VALUE,
-      defaults -> String.valueOf(defaults.store().localRetentionBytes()),
+      3,
+      atLeast(Unit.BYTES, -2)
+          .readFrom(s -> s.store().localRetentionBytes())
+          .brokerConfig("log.local.retention.bytes"),
       "How many of a partition's newest bytes stay on the local disk instead of moving to the"
           + " bucket. -2: no delay. -1: no limit by size."),
-  REMOTE_COPY_LAG_MS("remote.copy.lag.ms", Unit.MS, -1, Long.MAX_VALUE, "0", "No effect."),
+  REMOTE_COPY_LAG_MS(
+      "remote.copy.lag.ms",
+      3,
+      atLeast(Unit.MS, -1).byDefault(0).brokerConfig("log.remote.copy.lag.ms").noEffect(),
+      "No effect."),
   REMOTE_COPY_LAG_BYTES(
-      "remote.copy.lag.bytes", Unit.BYTES, -1, Long.MAX_VALUE, "-1", "No effect."),
+      "remote.copy.lag.bytes",
+      3,
+      atLeast(Unit.BYTES, -1).byDefault(-1).brokerConfig("log.remote.copy.lag.bytes").noEffect(),
+      "No effect."),
   REMOTE_LOG_COPY_DISABLE(
       "remote.log.copy.disable",
-      Unit.CHOICE,
-      0,
-      0,
-      "false",
+      3,
+      flag().imported(Import.NEVER),
       "If true, no further segments move to the bucket."),
-  REMOTE_LOG_DELETE_ON_DISABLE(
-      "remote.log.delete.on.disable", Unit.CHOICE, 0, 0, "false", "No effect."),
-  COMPRESSION_GZIP_LEVEL("compression.gzip.level", Unit.COUNT, 1, 9, "-1", "No effect."),
-  COMPRESSION_LZ4_LEVEL("compression.lz4.level", Unit.COUNT, 1, 17, "9", "No effect."),
-  COMPRESSION_ZSTD_LEVEL("compression.zstd.level", Unit.COUNT, -131_072, 22, "3", "No effect."),
+  REMOTE_LOG_DELETE_ON_DISABLE("remote.log.delete.on.disable", 3, flag().noEffect(), "No effect."),
+  COMPRESSION_GZIP_LEVEL(
+      "compression.gzip.level",
+      3,
+      range(Unit.COUNT, 1, 9)
+          .byDefault(-1)
+          .orMinusOne()
+          .brokerConfig("compression.gzip.level")
+          .noEffect(),
+      "No effect."),
+  COMPRESSION_LZ4_LEVEL(
+      "compression.lz4.level",
+      3,
+      range(Unit.COUNT, 1, 17).byDefault(9).brokerConfig("compression.lz4.level").noEffect(),
+      "No effect."),
+  COMPRESSION_ZSTD_LEVEL(
+      "compression.zstd.level",
+      3,
+      range(Unit.COUNT, -131_072, 22)
+          .byDefault(3)
+          .brokerConfig("compression.zstd.level")
+          .noEffect(),
+      "No effect."),
   MAX_DECOMPRESSED_MESSAGE_BYTES(
       "max.decompressed.message.bytes",
-      Unit.BYTES,
-      1,
-      Integer.MAX_VALUE - 8,
-      "2147483639",
+      3,
+      range(Unit.BYTES, 1, Integer.MAX_VALUE - 8)
+          .byDefault(2147483639)
+          .brokerConfig("max.decompressed.message.bytes")
+          .noEffect(),
       "No effect: a record is limited to 16 MiB."),
   ERRORS_DEADLETTERQUEUE_GROUP_ENABLE(
       "errors.deadletterqueue.group.enable",
-      Unit.CHOICE,
-      0,
-      0,
-      "false",
+      3,
+      flag(),
       "Whether share groups may write their dead letters to this topic."),
   INTERNAL_SEGMENT_BYTES(
       "internal.segment.bytes",
-      Unit.BYTES,
-      Integer.MIN_VALUE,
-      Integer.MAX_VALUE,
-      "0",
+      3,
+      range(Unit.BYTES, Integer.MIN_VALUE, Integer.MAX_VALUE)
+          .byDefault(0)
+          .noEffect()
+          .kafka(Kafka.INTERNAL),
       "No effect."),
-
-  // The rest need catalog version 5.
   DELETION_PROTECTION_ENABLE(
       "deletion.protection.enable",
-      Unit.CHOICE,
-      0,
-      0,
-      "false",
+      5,
+      flag().kafka(Kafka.EXTENSION),
       "If true, the topic cannot be deleted. Retention and the deletion of records still apply."),
   KEY_SCHEMA_VALIDATION(
       "confluent.key.schema.validation",
-      Unit.CHOICE,
-      0,
-      0,
-      "false",
+      5,
+      flag().kafka(Kafka.EXTENSION),
       "If true, a key must be null or have a schema ID that is registered under TOPIC-key."),
   VALUE_SCHEMA_VALIDATION(
       "confluent.value.schema.validation",
-      Unit.CHOICE,
-      0,
-      0,
-      "false",
+      5,
+      flag().kafka(Kafka.EXTENSION),
       "If true, a value must be null or have a schema ID that is registered under TOPIC-value."),
   KEY_SUBJECT_NAME_STRATEGY(
       "confluent.key.subject.name.strategy",
-      Unit.CHOICE,
-      0,
-      0,
-      SettingKey.TOPIC_NAME_STRATEGY,
+      5,
+      choice(List.of(SettingKey.TOPIC_NAME_STRATEGY)).noEffect().kafka(Kafka.EXTENSION),
       "How validation finds the subject of a key. Strategies that use the record name are refused."),
   VALUE_SUBJECT_NAME_STRATEGY(
       "confluent.value.subject.name.strategy",
-      Unit.CHOICE,
-      0,
-      0,
-      SettingKey.TOPIC_NAME_STRATEGY,
+      5,
+      choice(List.of(SettingKey.TOPIC_NAME_STRATEGY)).noEffect().kafka(Kafka.EXTENSION),
       "How validation finds the subject of a value. Strategies that use the record name are refused.");
+
+  /** Whether {@code minikafka import} copies a config. */
+  public enum Import {
+    /** Even the source's default, because it decides what is accepted and kept. */
+    ALWAYS,
+    IF_SET,
+    NEVER
+  }
+
+  /** Whether Apache Kafka accepts a config, and how the Kafka API shows it. */
+  public enum Kafka {
+    STANDARD,
+    /** Accepted by Kafka, and listed only if set. */
+    INTERNAL,
+    /** Unknown to Kafka. It is listed only if set, and stays if AlterConfigs omits it. */
+    EXTENSION,
+    /** Unknown to Kafka, but listed and reset like a standard config. */
+    LISTED_EXTENSION
+  }
 
   /** What the value of a setting is. */
   public enum Unit {
@@ -345,26 +377,23 @@ public enum SettingKey {
   private final Unit unit;
   private final long min;
   private final long max;
-  private final Function<PartitionSettings, String> defaultOf;
+  private final int since;
   private final String doc;
 
-  SettingKey(
-      String key,
-      Unit unit,
-      long min,
-      long max,
-      Function<PartitionSettings, String> defaultOf,
-      String doc) {
-    this.key = key;
-    this.unit = unit;
-    this.min = min;
-    this.max = max;
-    this.defaultOf = defaultOf;
-    this.doc = doc;
-  }
+  @SuppressWarnings("ImmutableEnumChecker") // Not changed after the declaration.
+  private final SettingSpec spec;
 
-  SettingKey(String key, Unit unit, long min, long max, String byDefault, String doc) {
-    this(key, unit, min, max, _ -> byDefault, doc);
+  /**
+   * @param since the first {@code FormatVersion} whose builds know the name
+   */
+  SettingKey(String key, int since, SettingSpec spec, String doc) {
+    this.key = key;
+    this.since = since;
+    this.spec = spec;
+    this.unit = spec.unit;
+    this.min = spec.min;
+    this.max = spec.max;
+    this.doc = doc;
   }
 
   public static Optional<SettingKey> of(String key) {
@@ -375,7 +404,7 @@ public enum SettingKey {
   public static String unknownError(String key) {
     String known =
         Arrays.stream(values())
-            .filter(SettingKey::isPrimary)
+            .filter(SettingKey::hasEffect)
             .map(SettingKey::key)
             .collect(Collectors.joining(", "));
     return "unknown topic config '%s'; valid configs: %s".formatted(Echo.of(key), known);
@@ -399,9 +428,22 @@ public enum SettingKey {
     };
   }
 
-  /** False for the settings that are only stored, or that act through another setting. */
-  public boolean isPrimary() {
-    return compareTo(FLUSH_MS) < 0;
+  /** False if it is only stored, so that topic definitions written for Kafka work unchanged. */
+  public boolean hasEffect() {
+    return spec.hasEffect;
+  }
+
+  public Import imported() {
+    return spec.imported;
+  }
+
+  public Kafka kafka() {
+    return spec.kafka;
+  }
+
+  /** Kafka's name for the default, if that can change at run time. */
+  public Optional<String> brokerConfig() {
+    return spec.brokerConfig;
   }
 
   /** Whether the value is a comma-separated list. */
@@ -409,36 +451,25 @@ public enum SettingKey {
     return this == CLEANUP_POLICY || unit == Unit.REPLICAS;
   }
 
-  /** Whether a build that knows only the initial data format accepts this stored value. */
-  boolean fitsInitialFormat(String value) {
-    return compareTo(MAX_COMPACTION_LAG_MS) < 0
-        && fitsCatalogVersion2(value)
-        && switch (unit) {
-          case BYTES, MS -> value.equals("-1") || Long.parseLong(value) >= staticMin();
-          case RATIO -> !value.contains("E");
-          default -> true;
+  /** The first {@code FormatVersion} whose builds accept this stored value. */
+  int formatVersion(String value) {
+    if (this == REMOTE_STORAGE_ENABLE && value.equals("true")) {
+      return 4;
+    }
+    int ofValue =
+        switch (unit) {
+          case BYTES, MS, COUNT -> {
+            long number = Long.parseLong(value);
+            if (!isInRange(number)) {
+              yield 3;
+            }
+            yield number == -1 || number >= staticMin() ? 1 : 2;
+          }
+          case CHOICE -> value.isEmpty() ? 3 : 1;
+          case RATIO -> value.contains("E") ? 2 : 1;
+          case REPLICAS -> 1;
         };
-  }
-
-  /** Whether a build that knows only catalog versions 1 and 2 accepts this stored value. */
-  boolean fitsCatalogVersion2(String value) {
-    return compareTo(REMOTE_STORAGE_ENABLE) <= 0
-        && fitsCatalogVersion3(value)
-        && switch (unit) {
-          case BYTES, MS, COUNT -> isInRange(Long.parseLong(value));
-          case CHOICE -> !value.isEmpty();
-          case RATIO, REPLICAS -> true;
-        };
-  }
-
-  /** Whether a build that knows only catalog versions 1 to 3 accepts this stored value. */
-  boolean fitsCatalogVersion3(String value) {
-    return this != REMOTE_STORAGE_ENABLE || value.equals("false");
-  }
-
-  /** Whether a build that knows only catalog versions 1 to 4 accepts this setting. */
-  boolean fitsCatalogVersion4() {
-    return compareTo(DELETION_PROTECTION_ENABLE) < 0;
+    return Math.max(since, ofValue);
   }
 
   private boolean isInRange(long number) {
@@ -462,25 +493,7 @@ public enum SettingKey {
 
   /** The valid values of a choice; empty for other units. */
   public List<String> choices() {
-    return switch (this) {
-      case CLEANUP_POLICY ->
-          Arrays.stream(CleanupPolicy.values()).map(CleanupPolicy::text).toList();
-      case FLUSH_POLICY -> Arrays.stream(FlushPolicy.values()).map(FlushPolicy::text).toList();
-      case MESSAGE_TIMESTAMP_TYPE -> List.of("CreateTime", "LogAppendTime");
-      case KEY_SUBJECT_NAME_STRATEGY, VALUE_SUBJECT_NAME_STRATEGY -> List.of(TOPIC_NAME_STRATEGY);
-      case COMPRESSION_TYPE -> List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd");
-      case UNCLEAN_LEADER_ELECTION_ENABLE,
-          PREALLOCATE,
-          REMOTE_STORAGE_ENABLE,
-          REMOTE_LOG_COPY_DISABLE,
-          REMOTE_LOG_DELETE_ON_DISABLE,
-          KEY_SCHEMA_VALIDATION,
-          VALUE_SCHEMA_VALIDATION,
-          DELETION_PROTECTION_ENABLE,
-          ERRORS_DEADLETTERQUEUE_GROUP_ENABLE ->
-          List.of("false", "true");
-      default -> List.of();
-    };
+    return spec.choices;
   }
 
   /** Largest effective value; 0 for a choice. */
@@ -490,9 +503,7 @@ public enum SettingKey {
 
   /** The one value below {@link #min} that switches the thing off. */
   public OptionalLong off() {
-    return this == RETENTION_BYTES || this == RETENTION_MS || this == COMPRESSION_GZIP_LEVEL
-        ? OptionalLong.of(-1)
-        : OptionalLong.empty();
+    return spec.off;
   }
 
   /** The value that sets no limit, if there is one. */
@@ -509,7 +520,12 @@ public enum SettingKey {
 
   /** The value a topic has that says nothing itself. */
   public String defaultIn(PartitionSettings defaults) {
-    return defaultOf.apply(defaults);
+    return readFrom(defaults).orElse(spec.byDefault);
+  }
+
+  /** Empty if partitions do not hold this config. */
+  Optional<String> readFrom(PartitionSettings settings) {
+    return spec.reader.map(reader -> reader.apply(settings).toString());
   }
 
   /** What values are legal, in words. */
@@ -543,7 +559,7 @@ public enum SettingKey {
   /** The stored form. Lists keep their order, because declarative tools compare the text. */
   String canonical(String legal) {
     return switch (unit) {
-      case CHOICE -> choice(legal).orElseThrow();
+      case CHOICE -> parseChoice(legal).orElseThrow();
       case RATIO -> String.valueOf(Double.parseDouble(legal));
       case REPLICAS -> truncate(String.join(",", items(legal)));
       case BYTES, MS, COUNT -> String.valueOf(Long.parseLong(legal));
@@ -570,7 +586,7 @@ public enum SettingKey {
         : Optional.of("%s is '%s', must be %s".formatted(key, Echo.of(value), bounds()));
   }
 
-  private Optional<String> choice(String value) {
+  private Optional<String> parseChoice(String value) {
     if (this != CLEANUP_POLICY) {
       return choices().stream().filter(value::equalsIgnoreCase).findFirst();
     }
@@ -582,7 +598,7 @@ public enum SettingKey {
   }
 
   private Optional<String> choiceError(String value) {
-    return choice(value).isPresent()
+    return parseChoice(value).isPresent()
         ? Optional.empty()
         : Optional.of("%s is '%s', must be one of %s".formatted(key, Echo.of(value), bounds()));
   }

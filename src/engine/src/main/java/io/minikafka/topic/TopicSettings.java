@@ -105,20 +105,43 @@ public final class TopicSettings {
   }
 
   /**
-   * The effective settings in table order. Those that are not primary are listed only if set.
+   * The effective settings in table order. Those without effect are listed only if set.
    *
    * @param effective what the topic's partitions use
    */
-  List<InForce> inForce(PartitionSettings effective) {
+  List<InForce> inForce(PartitionSettings effective, boolean hasBucket) {
     return Arrays.stream(SettingKey.values())
-        .filter(key -> key.isPrimary() || values.containsKey(key))
+        .filter(key -> key.hasEffect() || values.containsKey(key))
         .map(
             key ->
                 new InForce(
                     key,
-                    key.isPrimary() ? key.defaultIn(effective) : value(key, effective),
+                    effectiveValue(key, effective, hasBucket),
                     values.containsKey(key) ? Source.TOPIC : Source.BROKER_DEFAULT))
         .toList();
+  }
+
+  private String effectiveValue(SettingKey key, PartitionSettings effective, boolean hasBucket) {
+    if (key == SettingKey.REMOTE_STORAGE_ENABLE && !values.containsKey(key)) {
+      StoreSettings store = effective.store();
+      return String.valueOf(
+          hasBucket && Tiering.byDefault(store.cleanup(), store.internal()).enabled());
+    }
+    return key.readFrom(effective).orElseGet(() -> value(key, effective));
+  }
+
+  /** The first {@code FormatVersion} whose builds accept all these values. */
+  int formatVersion() {
+    int version = 1;
+    for (var own : values.entrySet()) {
+      version = Math.max(version, own.getKey().formatVersion(own.getValue()));
+    }
+    return version;
+  }
+
+  /** Whether the topic itself sets this flag. */
+  public boolean isTrue(SettingKey flag) {
+    return Boolean.parseBoolean(values.get(flag));
   }
 
   /** What is in force, as partitions want it. */
@@ -155,7 +178,7 @@ public final class TopicSettings {
   private Tiering tiering(StoreSettings store, PartitionSettings defaults) {
     String own = values.get(SettingKey.REMOTE_STORAGE_ENABLE);
     boolean wanted = own == null ? store.remoteStorage() : Boolean.parseBoolean(own);
-    boolean paused = Boolean.parseBoolean(values.get(SettingKey.REMOTE_LOG_COPY_DISABLE));
+    boolean paused = isTrue(SettingKey.REMOTE_LOG_COPY_DISABLE);
     return new Tiering(
         wanted && !paused && !store.internal(),
         number(SettingKey.LOCAL_RETENTION_MS, defaults),
@@ -164,16 +187,16 @@ public final class TopicSettings {
 
   /** Whether deletion.protection.enable is set to true. */
   public boolean forbidsDeletion() {
-    return Boolean.parseBoolean(values.get(SettingKey.DELETION_PROTECTION_ENABLE));
+    return isTrue(SettingKey.DELETION_PROTECTION_ENABLE);
   }
 
   /** The parts of a record that need a registered schema ID. */
   Set<Role> validatedRoles() {
     Set<Role> roles = EnumSet.noneOf(Role.class);
-    if (Boolean.parseBoolean(values.get(SettingKey.KEY_SCHEMA_VALIDATION))) {
+    if (isTrue(SettingKey.KEY_SCHEMA_VALIDATION)) {
       roles.add(Role.KEY);
     }
-    if (Boolean.parseBoolean(values.get(SettingKey.VALUE_SCHEMA_VALIDATION))) {
+    if (isTrue(SettingKey.VALUE_SCHEMA_VALIDATION)) {
       roles.add(Role.VALUE);
     }
     return roles;
@@ -181,7 +204,7 @@ public final class TopicSettings {
 
   /** Whether remote.storage.enable is set to true. */
   boolean requiresBucket() {
-    return Boolean.parseBoolean(values.get(SettingKey.REMOTE_STORAGE_ENABLE));
+    return isTrue(SettingKey.REMOTE_STORAGE_ENABLE);
   }
 
   /** Whether flush.ms or flush.messages asks for an fsync before the response, even with acks=1. */

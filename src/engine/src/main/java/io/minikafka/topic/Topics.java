@@ -336,7 +336,10 @@ public final class Topics {
     PartitionSettings wanted = settings(entry);
     // A cluster's partitions fsync every append, whatever flush.policy says.
     Optional<Partition> live = topic(entry.id()).flatMap(topic -> topic.partition(0));
-    return entry.own().inForce(live.map(first -> first.effective(wanted)).orElse(wanted));
+    return entry
+        .own()
+        .inForce(
+            live.map(first -> first.effective(wanted)).orElse(wanted), coldReader().isPresent());
   }
 
   /**

@@ -6,6 +6,7 @@ import static io.minikafka.topic.Fixtures.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.kafkabatch.TimestampPolicy;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
@@ -19,8 +20,10 @@ import io.minikafka.topic.SettingKey.Unit;
 import io.minikafka.topic.TopicSettings.InForce;
 import io.minikafka.topic.TopicSettings.Source;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,14 +140,15 @@ class TopicSettingsTest {
     Refusal error =
         refused(TopicSettings.NONE.with(List.of(SettingChange.set("retention.hours", "1"))));
     assertEquals("settings.retention.hours", error.fields().getFirst().field());
-    assertEquals(
-        "unknown topic config 'retention.hours'; valid configs: segment.bytes, segment.ms, "
-            + "index.interval.bytes, retention.bytes, retention.ms, flush.policy, "
-            + "flush.interval.ms, max.message.bytes, cleanup.policy, delete.retention.ms, "
-            + "min.cleanable.dirty.ratio, min.compaction.lag.ms, max.compaction.lag.ms, "
-            + "message.timestamp.type, message.timestamp.before.max.ms, "
-            + "message.timestamp.after.max.ms",
-        error.message());
+    assertTrue(
+        error
+            .message()
+            .startsWith("unknown topic config 'retention.hours'; valid configs: segment.bytes, "));
+    List<String> listed = List.of(error.message().split("[:,] "));
+    for (SettingKey key : SettingKey.values()) {
+      boolean inert = key.doc().startsWith("No effect") || key.choices().size() == 1;
+      assertEquals(!inert, listed.contains(key.key()), key::key);
+    }
   }
 
   @Test
@@ -154,7 +158,8 @@ class TopicSettingsTest {
             TopicSettings.NONE.with(
                 List.of(SettingChange.set("a\n\u001b" + "b".repeat(5000), ""))));
     assertTrue(error.message().startsWith("unknown topic config 'a??bbb"), error.message());
-    assertTrue(error.message().length() < 500, error.message());
+    assertTrue(
+        error.message().length() <= SettingKey.unknownError("").length() + 65, error.message());
   }
 
   @Test
@@ -217,7 +222,7 @@ class TopicSettingsTest {
         new PartitionSettings(new StoreSettings(2048, 7, 8, 9, 10, FlushPolicy.INTERVAL, 11), 4096);
     assertEquals(other, TopicSettings.NONE.over(other));
     assertTrue(
-        TopicSettings.NONE.inForce(other).stream()
+        TopicSettings.NONE.inForce(other, false).stream()
             .allMatch(line -> line.source() == Source.BROKER_DEFAULT));
   }
 
@@ -250,7 +255,12 @@ class TopicSettingsTest {
             4096,
             new TimestampPolicy(true, 15, 16)),
         own.over(DEFAULTS));
-    assertTrue(own.inForce(DEFAULTS).stream().allMatch(line -> line.source() == Source.TOPIC));
+    assertEquals(
+        own.own().keySet(),
+        own.inForce(DEFAULTS, false).stream()
+            .filter(line -> line.source() == Source.TOPIC)
+            .map(InForce::key)
+            .collect(Collectors.toSet()));
   }
 
   @Test
@@ -259,7 +269,7 @@ class TopicSettingsTest {
         done(TopicSettings.NONE.with(List.of(SettingChange.set("segment.bytes", "67108864"))));
     assertEquals(
         new InForce(SettingKey.SEGMENT_BYTES, "67108864", Source.TOPIC),
-        own.inForce(DEFAULTS).getFirst());
+        own.inForce(DEFAULTS, false).getFirst());
   }
 
   @Test
@@ -350,6 +360,40 @@ class TopicSettingsTest {
     assertEquals(expectedIntervalMs, store.flushIntervalMs());
     assertEquals(
         List.of(new InForce(key(key), value, Source.TOPIC)),
-        settings.inForce(DEFAULTS).stream().filter(line -> line.key() == key(key)).toList());
+        settings.inForce(DEFAULTS, false).stream().filter(line -> line.key() == key(key)).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "delete, false, deletion.protection.enable, false",
+    "delete, true, local.retention.ms, -2",
+    "delete, true, remote.storage.enable, true",
+    "delete, false, remote.storage.enable, false",
+    "compact, true, remote.storage.enable, false"
+  })
+  void configWithAnEffectIsListedBeforeItIsSet(
+      String policy, boolean hasBucket, String key, String value) {
+    TopicSettings own =
+        done(TopicSettings.NONE.with(List.of(SettingChange.set("cleanup.policy", policy))));
+    assertTrue(
+        own.inForce(own.over(DEFAULTS), hasBucket)
+            .contains(new InForce(key(key), value, Source.BROKER_DEFAULT)));
+  }
+
+  /** A release cannot open a catalog that has its version and a name that it does not know. */
+  @Test
+  void newConfigNeedsAnUnreleasedFormatVersion() {
+    List<Integer> released = List.of(12, 16, 12, 0, 5);
+    List<Integer> versions =
+        Arrays.stream(SettingKey.values())
+            .map(key -> key.formatVersion(key.defaultIn(DEFAULTS)))
+            .toList();
+    for (int version = 1; version <= released.size(); version++) {
+      assertEquals(
+          released.get(version - 1),
+          Collections.frequency(versions, version),
+          "configs of the released version " + version);
+    }
+    assertTrue(Collections.max(versions) <= FormatVersion.LATEST, "add the FormatVersion");
   }
 }

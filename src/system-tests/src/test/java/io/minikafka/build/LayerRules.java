@@ -52,6 +52,7 @@ final class LayerRules {
               "registry.format broker.schema",
               "org.apache.avro com.google.protobuf com.google.type com.fasterxml.jackson com.squareup.wire com.networknt.schema kotlin"),
           entry("registry.rest", "com.fasterxml.jackson"),
+          entry("registry.client", "javax com.fasterxml.jackson"),
           entry("frontend.registry", "jakarta io.vertx"),
           entry("console.schemas", "com.github.difflib"),
           entry("console", GRPC + " jakarta io.vertx io.quarkus.qute com.fasterxml.jackson"),
@@ -79,6 +80,10 @@ final class LayerRules {
           entry(
               "frontend.grpc monitoring app cli main",
               "log.segment log.recovery log.journal log.state log.flush log.producer log.read log.write log.compact log.repair"));
+
+  /** Declarations and decoders, which no ban covers. */
+  private static final Pattern NEVER_BANNED =
+      Pattern.compile(".*\\.topic\\.(SettingKey.*|SavedCatalog)");
 
   /** These receive their threads and clocks through constructors. */
   private static final String ENGINE =
@@ -126,7 +131,8 @@ final class LayerRules {
   private boolean allows(String from, JavaClass type) {
     Optional<String> own = ownName(type);
     if (own.isPresent()) {
-      return layer(own.get()) <= layer(from) && !matches(BANS, from, own.get());
+      return layer(own.get()) <= layer(from)
+          && (!matches(BANS, from, own.get()) || NEVER_BANNED.matcher(type.getName()).matches());
     }
     String to = type.getPackageName();
     boolean accessesFiles =

@@ -1,5 +1,7 @@
 package io.minikafka.cli.importer;
 
+import io.minikafka.topic.SettingKey;
+import io.minikafka.topic.SettingKey.Import;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,36 +25,6 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
   private static final String CLEANUP_POLICY = "cleanup.policy";
   private static final String RETENTION_MS = "retention.ms";
   static final String RETENTION_BYTES = "retention.bytes";
-
-  /** They decide what is accepted and kept, so the source broker's defaults are copied too. */
-  private static final Set<String> ALWAYS =
-      Set.of(
-          CLEANUP_POLICY,
-          RETENTION_MS,
-          RETENTION_BYTES,
-          "delete.retention.ms",
-          "min.compaction.lag.ms",
-          "max.compaction.lag.ms",
-          "max.message.bytes",
-          "message.timestamp.type",
-          "message.timestamp.before.max.ms",
-          "message.timestamp.after.max.ms");
-
-  /** For these, the target's defaults are better than the source's. */
-  private static final Set<String> IF_SET =
-      Set.of(
-          "segment.bytes",
-          "segment.ms",
-          "index.interval.bytes",
-          "min.cleanable.dirty.ratio",
-          "local.retention.ms",
-          "local.retention.bytes",
-          "flush.ms",
-          "flush.messages",
-          "flush.policy",
-          "flush.interval.ms",
-          "deletion.protection.enable",
-          "errors.deadletterqueue.group.enable");
 
   static final Set<String> VALIDATIONS =
       Set.of("confluent.key.schema.validation", "confluent.value.schema.validation");
@@ -95,9 +67,10 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
     List<String> ignored = new ArrayList<>();
     for (ConfigEntry entry : config.entries()) {
       boolean set = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+      Import rule = SettingKey.of(entry.name()).map(SettingKey::imported).orElse(Import.NEVER);
       if (entry.value() != null
-          && (ALWAYS.contains(entry.name())
-              || (set && (isCopiedIfSet(entry) || validatesByTopicName(entry, config))))) {
+          && (rule == Import.ALWAYS
+              || (rule == Import.IF_SET && set && suitsTarget(entry, config)))) {
         copied.put(entry.name(), entry.value());
       } else if (set) {
         ignored.add(entry.name());
@@ -106,18 +79,17 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
     return new TopicConfig(copied, ignored.stream().sorted().toList());
   }
 
-  /** A target with a bucket tiers by default, and one without rejects {@code true}. */
-  private static boolean isCopiedIfSet(ConfigEntry entry) {
-    return IF_SET.contains(entry.name())
-        || (entry.name().equals("remote.storage.enable") && "false".equals(entry.value()));
-  }
-
-  /** Under another strategy, the target would refuse every record. */
-  private static boolean validatesByTopicName(ConfigEntry entry, Config config) {
+  private static boolean suitsTarget(ConfigEntry entry, Config config) {
+    if (entry.name().equals(SettingKey.REMOTE_STORAGE_ENABLE.key())) {
+      // A target with a bucket tiers by default, and one without rejects true.
+      return "false".equals(entry.value());
+    }
+    // Under another strategy, validation would refuse every record.
     ConfigEntry strategy =
         config.get(entry.name().replace("schema.validation", "subject.name.strategy"));
-    return VALIDATIONS.contains(entry.name())
-        && (strategy == null || String.valueOf(strategy.value()).endsWith(".TopicNameStrategy"));
+    return !VALIDATIONS.contains(entry.name())
+        || strategy == null
+        || String.valueOf(strategy.value()).endsWith(".TopicNameStrategy");
   }
 
   /** For a target that does not get the source's schemas. */

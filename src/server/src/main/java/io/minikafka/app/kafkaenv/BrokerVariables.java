@@ -9,7 +9,6 @@ import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.topic.BrokerConfigNames;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.TopicSettings;
@@ -120,9 +119,9 @@ final class BrokerVariables {
   private TopicSettings topicDefaults() {
     TopicSettings defaults = TopicSettings.NONE;
     for (SettingKey config : SettingKey.values()) {
-      String key = BrokerConfigNames.of(config).orElse("");
+      String key = config.brokerConfig().orElse("");
       Optional<String> value =
-          config.isPrimary() && variables.isUnread(key) ? variables.get(key) : Optional.empty();
+          config.hasEffect() && variables.isUnread(key) ? variables.get(key) : Optional.empty();
       if (value.isPresent()) {
         defaults =
             switch (defaults.with(List.of(SettingChange.set(config.key(), value.get())))) {

@@ -22,6 +22,10 @@ public final class Statuses {
   private static final int MAX_FIELDS = 5;
 
   private static final int MAX_MESSAGE_CHARS = 600;
+  private static final int MAX_FIELD_CHARS = 400;
+
+  /** For a message that needs no percent-encoding, such as the list of topic configs. */
+  private static final int MAX_PLAIN_CHARS = 1000;
 
   private Statuses() {}
 
@@ -73,15 +77,18 @@ public final class Statuses {
       request
           .addFieldViolationsBuilder()
           .setField(path.apply(field.field()))
-          .setDescription(cut(field.message()));
+          .setDescription(cut(field.message(), MAX_FIELD_CHARS));
     }
     return request.build();
   }
 
   private static String cut(String message) {
-    return message.length() <= MAX_MESSAGE_CHARS
-        ? message
-        : message.substring(0, MAX_MESSAGE_CHARS) + "…";
+    boolean plain = message.chars().allMatch(c -> c >= ' ' && c < '~' && c != '%');
+    return cut(message, plain ? MAX_PLAIN_CHARS : MAX_MESSAGE_CHARS);
+  }
+
+  private static String cut(String message, int maxChars) {
+    return message.length() <= maxChars ? message : message.substring(0, maxChars) + "…";
   }
 
   private static String reasonOf(BrokerError error) {

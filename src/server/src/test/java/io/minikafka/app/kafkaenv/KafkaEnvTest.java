@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
-import io.minikafka.topic.BrokerConfigNames;
 import io.minikafka.topic.SettingKey;
 import io.vertx.core.http.ClientAuth;
 import java.io.IOException;
@@ -263,8 +262,8 @@ class KafkaEnvTest {
     for (SettingKey key : SettingKey.values()) {
       String value =
           key.choices().isEmpty() ? "" + Math.max(1, key.staticMin()) : key.choices().getFirst();
-      BrokerConfigNames.of(key)
-          .filter(_ -> key.isPrimary())
+      key.brokerConfig()
+          .filter(_ -> key.hasEffect())
           .ifPresent(name -> environment.put(variable(name), value));
     }
     assertEquals(List.of(), KafkaEnv.of(environment, root, _ -> Optional.empty()).warnings());

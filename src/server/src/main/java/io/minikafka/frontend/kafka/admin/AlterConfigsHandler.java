@@ -239,7 +239,7 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
       Set<String> given = changes.stream().map(SettingChange::key).collect(Collectors.toSet());
       Arrays.stream(SettingKey.values())
           // A tool that does not know these configs must not remove them by omission.
-          .filter(key -> key != SettingKey.DELETION_PROTECTION_ENABLE && !Configs.isConfluents(key))
+          .filter(key -> key.kafka() != SettingKey.Kafka.EXTENSION)
           .map(SettingKey::key)
           .filter(key -> !given.contains(key))
           .forEach(key -> changes.add(SettingChange.reset(key)));

@@ -4,9 +4,9 @@ import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.partition.CleanupPolicy;
-import io.minikafka.topic.BrokerConfigNames;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingKey;
+import io.minikafka.topic.SettingKey.Kafka;
 import io.minikafka.topic.TopicSettings;
 import io.minikafka.topic.Topics;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class Configs {
 
   static Optional<SettingKey> ofDynamicName(String name) {
     return Arrays.stream(SettingKey.values())
-        .filter(key -> BrokerConfigNames.of(key).filter(name::equals).isPresent())
+        .filter(key -> key.brokerConfig().filter(name::equals).isPresent())
         .findFirst();
   }
 
@@ -81,13 +81,7 @@ final class Configs {
 
   /** As Kafka lists its internal configs. */
   private static boolean isListedOnlyIfSet(SettingKey key) {
-    return key == SettingKey.INTERNAL_SEGMENT_BYTES
-        || key == SettingKey.DELETION_PROTECTION_ENABLE
-        || isConfluents(key);
-  }
-
-  static boolean isConfluents(SettingKey key) {
-    return key.key().startsWith("confluent.");
+    return key.kafka() == Kafka.INTERNAL || key.kafka() == Kafka.EXTENSION;
   }
 
   /**
@@ -95,11 +89,9 @@ final class Configs {
    * would get none of its configs. The flag is only reported: these configs can still be changed.
    */
   private static boolean kafkaRejects(SettingKey key, String value) {
-    return switch (key) {
-      case FLUSH_POLICY, FLUSH_INTERVAL_MS, DELETION_PROTECTION_ENABLE -> true;
-      case SEGMENT_BYTES -> Long.parseLong(value) < KAFKA_MIN_SEGMENT_BYTES;
-      default -> isConfluents(key);
-    };
+    return key.kafka() == Kafka.EXTENSION
+        || key.kafka() == Kafka.LISTED_EXTENSION
+        || (key == SettingKey.SEGMENT_BYTES && Long.parseLong(value) < KAFKA_MIN_SEGMENT_BYTES);
   }
 
   /** Only the defaults that were set, as in Kafka. */
@@ -111,7 +103,7 @@ final class Configs {
         .own()
         .forEach(
             (key, value) -> {
-              String name = BrokerConfigNames.of(key).orElse(key.key());
+              String name = key.brokerConfig().orElse(key.key());
               configs.add(
                   config(
                       name,
@@ -125,7 +117,7 @@ final class Configs {
   List<Config> ofBroker(BrokerIdentity.Node node) {
     List<Config> configs = new ArrayList<>();
     for (SettingKey key : SettingKey.values()) {
-      BrokerConfigNames.of(key)
+      key.brokerConfig()
           .ifPresent(
               name -> configs.add(config(name, key, false, synonyms(key, TopicSettings.NONE))));
     }
@@ -146,7 +138,7 @@ final class Configs {
   }
 
   private List<DescribeConfigsSynonym> synonyms(SettingKey key, TopicSettings topic) {
-    String name = BrokerConfigNames.of(key).orElse(key.key());
+    String name = key.brokerConfig().orElse(key.key());
     DynamicDefaults dynamic = topics.dynamicDefaults();
     String startup =
         key == SettingKey.REMOTE_STORAGE_ENABLE

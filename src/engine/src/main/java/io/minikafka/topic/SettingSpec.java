@@ -1,0 +1,86 @@
+package io.minikafka.topic;
+
+import io.minikafka.partition.PartitionSettings;
+import io.minikafka.topic.SettingKey.Import;
+import io.minikafka.topic.SettingKey.Kafka;
+import io.minikafka.topic.SettingKey.Unit;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/** The properties of a {@link SettingKey}. Only its declaration changes them. */
+final class SettingSpec {
+  Unit unit = Unit.CHOICE;
+  long min;
+  long max;
+  OptionalLong off = OptionalLong.empty();
+  List<String> choices = List.of();
+  String byDefault = "";
+  Optional<Function<PartitionSettings, Object>> reader = Optional.empty();
+  Optional<String> brokerConfig = Optional.empty();
+  boolean hasEffect = true;
+  Import imported = Import.IF_SET;
+  Kafka kafka = Kafka.STANDARD;
+
+  static SettingSpec range(Unit unit, long min, long max) {
+    var spec = new SettingSpec();
+    spec.unit = unit;
+    spec.min = min;
+    spec.max = max;
+    return spec;
+  }
+
+  static SettingSpec atLeast(Unit unit, long min) {
+    return range(unit, min, Long.MAX_VALUE);
+  }
+
+  /** The first choice is the default. */
+  static SettingSpec choice(List<String> choices) {
+    var spec = new SettingSpec();
+    spec.choices = choices;
+    return spec.byDefault(choices.getFirst());
+  }
+
+  static SettingSpec flag() {
+    return choice(List.of("false", "true"));
+  }
+
+  SettingSpec orMinusOne() {
+    off = OptionalLong.of(-1);
+    return this;
+  }
+
+  SettingSpec byDefault(Object value) {
+    byDefault = value.toString();
+    return this;
+  }
+
+  /**
+   * For a config that {@link TopicSettings#over} applies: gives its default and effective value.
+   */
+  SettingSpec readFrom(Function<PartitionSettings, Object> field) {
+    reader = Optional.of(field);
+    return this;
+  }
+
+  SettingSpec brokerConfig(String name) {
+    brokerConfig = Optional.of(name);
+    return this;
+  }
+
+  SettingSpec noEffect() {
+    hasEffect = false;
+    return imported(Import.NEVER);
+  }
+
+  SettingSpec imported(Import rule) {
+    imported = rule;
+    return this;
+  }
+
+  SettingSpec kafka(Kafka support) {
+    kafka = support;
+    return this;
+  }
+}

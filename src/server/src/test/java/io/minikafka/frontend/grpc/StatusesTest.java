@@ -1,0 +1,16 @@
+package io.minikafka.frontend.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.result.Refusal;
+import io.minikafka.topic.SettingKey;
+import org.junit.jupiter.api.Test;
+
+class StatusesTest {
+  @Test
+  void listOfTopicConfigsIsNotTruncated() {
+    String error = SettingKey.unknownError("retention.hours");
+    assertEquals(
+        error, Statuses.of(Refusal.invalid("settings", error)).getStatus().getDescription());
+  }
+}
