@@ -6,13 +6,16 @@ import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.SchemaRegistrySettings;
+import io.minikafka.app.tls.PrivateCa;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.RegisteredIds;
+import io.minikafka.registry.client.RegistryClient;
 import io.minikafka.security.Security;
 import io.minikafka.security.SubjectAcls;
+import io.minikafka.text.BearerToken;
 import io.minikafka.text.PasswordFile;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
@@ -21,6 +24,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
+import javax.net.ssl.SSLSocketFactory;
 
 /** Builds the schema registry from its settings. Errors never quote them: they may hold secrets. */
 final class SchemaRegistrySetup {
@@ -40,15 +44,14 @@ final class SchemaRegistrySetup {
     if (settings.url().isEmpty()) {
       return Optional.empty();
     }
-    Optional<String> authorization = authorization(settings);
-    var options =
-        new SchemaRegistry.Options(
-            url(settings.url().get()),
-            () -> authorization,
-            settings.timeoutMs(),
+
+    return Optional.of(
+        new SchemaRegistry(
+            options(settings),
             budget.bytes(MemoryBudget.Share.SCHEMAS),
-            maxDecodedBytes(budget));
-    return Optional.of(new SchemaRegistry(options, threads.schemas(), threads.timers()));
+            maxDecodedBytes(budget),
+            threads.schemas(),
+            threads.timers()));
   }
 
   /** Empty with an outside registry. Its index takes up to a third of the topics' memory. */
@@ -99,6 +102,19 @@ final class SchemaRegistrySetup {
     return (int) Math.min(16 << 20, budget.heapBytes() / HEAP_BYTES_PER_DECODED_BYTE);
   }
 
+  static RegistryClient.Options options(SchemaRegistrySettings settings) {
+    var options =
+        new RegistryClient.Options(
+            url(settings.url().orElseThrow()),
+            credentials(settings),
+            settings.caFile().map(SchemaRegistrySetup::trusting),
+            settings.timeoutMs());
+    if (options.tls().isPresent() && !options.url().getScheme().equals("https")) {
+      throw new StartRefused(PREFIX + "ca-file needs an https URL");
+    }
+    return options;
+  }
+
   private static URI url(String text) {
     if (text.matches("[^/]*//[^/]*@.*")) {
       throw new StartRefused(
@@ -115,17 +131,40 @@ final class SchemaRegistrySetup {
     throw new StartRefused(PREFIX + "url must be one URL such as http://registry:8081");
   }
 
-  private static Optional<String> authorization(SchemaRegistrySettings settings) {
+  private static SSLSocketFactory trusting(String caFile) {
+    try {
+      return PrivateCa.trusting(Path.of(caFile)).getSocketFactory();
+    } catch (IOException e) {
+      throw new StartRefused(PREFIX + "ca-file: " + e.getMessage(), e);
+    }
+  }
+
+  /** Reads the file for each request, because tokens expire. */
+  private static RegistryClient.Credentials token(Path file) {
+    try {
+      BearerToken.read(file);
+    } catch (IOException _) {
+      // The cause quotes the setting, which may be the token itself.
+      throw new StartRefused(
+          PREFIX + "token-file must name a readable file that holds only the token");
+    }
+    return () -> Optional.of("Bearer " + BearerToken.read(file));
+  }
+
+  private static RegistryClient.Credentials credentials(SchemaRegistrySettings settings) {
     if (settings.user().isPresent() != settings.passwordFile().isPresent()) {
       throw new StartRefused(PREFIX + "user and " + PREFIX + "password-file must be set together");
     }
     if (settings.user().isEmpty()) {
-      return Optional.empty();
+      return settings.tokenFile().map(file -> token(Path.of(file))).orElse(Optional::empty);
+    }
+    if (settings.tokenFile().isPresent()) {
+      throw new StartRefused(PREFIX + "user and " + PREFIX + "token-file cannot be combined");
     }
     try {
       String password = PasswordFile.read(Path.of(settings.passwordFile().orElseThrow()));
       byte[] pair = (settings.user().get() + ":" + password).getBytes(UTF_8);
-      return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
+      return () -> Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
     } catch (IOException e) {
       throw new StartRefused(PREFIX + "password-file: " + e.getMessage(), e);
     }

@@ -1,15 +1,13 @@
 package io.minikafka.cli.importer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.minikafka.admin.v1.SchemaConfig;
 import io.minikafka.admin.v1.SchemaDefinition;
 import io.minikafka.admin.v1.SchemaVersion;
 import io.minikafka.cli.schema.VersionKey;
+import io.minikafka.registry.client.RegistryClient;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -118,8 +116,7 @@ final class SourceSchemas {
   }
 
   private void read(String subject) {
-    String segment =
-        subject.isEmpty() ? "" : "/" + URLEncoder.encode(subject, UTF_8).replace("+", "%20");
+    String segment = subject.isEmpty() ? "" : "/" + RegistryClient.escape(subject);
     try {
       readConfig(subject, segment);
       if (!subject.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.minikafka.broker.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.minikafka.registry.client.RegistryClient;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.minikafka.broker.schema;
 
-import static io.minikafka.broker.schema.RegistryClient.escape;
-import static io.minikafka.broker.schema.RegistryClient.versionPath;
+import static io.minikafka.registry.client.RegistryClient.escape;
+import static io.minikafka.registry.client.RegistryClient.versionPath;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;

@@ -4,10 +4,10 @@ import io.minikafka.Caller;
 import io.minikafka.Timers;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.SubjectAccess;
+import io.minikafka.registry.client.RegistryClient;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.io.IOException;
-import java.net.URI;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -45,17 +45,6 @@ public final class SchemaRegistry {
   private long cachedBytes;
   private @Nullable Lookup outage;
 
-  /**
-   * @param authorization the header's value; a supplier, so that it cannot appear in a log
-   * @param maxDecodedBytes limits a payload and its JSON
-   */
-  public record Options(
-      URI url,
-      Supplier<Optional<String>> authorization,
-      int timeoutMs,
-      long cacheBytes,
-      int maxDecodedBytes) {}
-
   /** The built-in registry, and what each caller may see of it. */
   public record BuiltIn(BuiltInRegistry registry, Function<Caller, SubjectAccess> access) {}
 
@@ -68,14 +57,20 @@ public final class SchemaRegistry {
   }
 
   /**
+   * @param maxDecodedBytes limits a payload and its JSON
    * @param fetcher runs the requests, which block
    */
-  public SchemaRegistry(Options options, Executor fetcher, Timers timers) {
+  public SchemaRegistry(
+      RegistryClient.Options options,
+      long cacheBytes,
+      int maxDecodedBytes,
+      Executor fetcher,
+      Timers timers) {
     this(
-        () -> new RegistryClient(options, timers),
+        () -> new RegistryClient(options, timers::nanoTime)::get,
         null,
-        options.cacheBytes(),
-        options.maxDecodedBytes(),
+        cacheBytes,
+        maxDecodedBytes,
         fetcher,
         timers);
   }

@@ -1,10 +1,11 @@
 package io.minikafka.broker.schema;
 
-import static io.minikafka.broker.schema.RegistryClient.escape;
+import static io.minikafka.registry.client.RegistryClient.escape;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import io.minikafka.Timers;
+import io.minikafka.registry.client.RegistryClient;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;

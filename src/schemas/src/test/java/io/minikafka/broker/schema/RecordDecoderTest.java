@@ -14,6 +14,7 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.Timestamps;
 import io.minikafka.Caller;
 import io.minikafka.HandTimers;
+import io.minikafka.registry.client.RegistryClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -74,9 +75,9 @@ class RecordDecoderTest {
 
   private void connect(int timeoutMs) {
     var options =
-        new SchemaRegistry.Options(
-            URI.create(fake.url()), Optional::empty, timeoutMs, 20_000, 100_000);
-    registry = new SchemaRegistry(options, Runnable::run, timers);
+        new RegistryClient.Options(
+            URI.create(fake.url()), Optional::empty, Optional.empty(), timeoutMs);
+    registry = new SchemaRegistry(options, 20_000, 100_000, Runnable::run, timers);
     decoder = registry.newDecoder(Caller.BROKER);
   }
 

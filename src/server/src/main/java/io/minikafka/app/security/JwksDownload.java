@@ -1,7 +1,7 @@
 package io.minikafka.app.security;
 
 import io.minikafka.app.process.NodeThreads;
-import io.minikafka.protocol.Pem;
+import io.minikafka.app.tls.PrivateCa;
 import io.minikafka.text.BearerToken;
 import io.minikafka.text.TextInput;
 import java.io.ByteArrayInputStream;
@@ -18,7 +18,6 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
@@ -81,7 +79,7 @@ record JwksDownload(URI url, Optional<Path> caFile, Optional<Path> tokenFile, Du
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(timeout.dividedBy(2));
     if (caFile.isPresent()) {
-      builder.sslContext(trusting(caFile.get()));
+      builder.sslContext(PrivateCa.trusting(caFile.get()));
     }
     HttpClient client = builder.build();
     try {
@@ -176,15 +174,5 @@ record JwksDownload(URI url, Optional<Path> caFile, Optional<Path> tokenFile, Du
           e.getMessage() + " (for a private CA, set minikafka.security.oauth-ca-file)";
       case null, default -> String.valueOf(failure.getMessage());
     };
-  }
-
-  static SSLContext trusting(Path caFile) throws IOException {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, Pem.read(caFile, Files::newInputStream).trust().getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("cannot use %s: %s".formatted(caFile, e.getMessage()), e);
-    }
   }
 }

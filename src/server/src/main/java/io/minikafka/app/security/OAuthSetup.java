@@ -3,6 +3,7 @@ package io.minikafka.app.security;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.OAuthRules;
 import io.minikafka.app.settings.SecuritySettings;
+import io.minikafka.app.tls.PrivateCa;
 import io.minikafka.security.BearerTokens;
 import io.minikafka.security.Security;
 import io.minikafka.security.SigningKeys;
@@ -27,7 +28,7 @@ final class OAuthSetup {
     Optional<Path> caFile = settings.oauthCaFile().map(Path::of);
     try {
       if (caFile.isPresent()) {
-        JwksDownload.trusting(caFile.get());
+        PrivateCa.trusting(caFile.get());
       }
     } catch (IOException e) {
       throw new StartRefused("minikafka.security.oauth-ca-file: " + e.getMessage(), e);

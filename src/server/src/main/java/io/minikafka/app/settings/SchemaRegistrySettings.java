@@ -23,6 +23,16 @@ public interface SchemaRegistrySettings {
   @WithDefault("")
   Optional<String> passwordFile();
 
+  /** File with a bearer token, instead of a user. It is read for each request. */
+  @Local
+  @WithDefault("")
+  Optional<String> tokenFile();
+
+  /** PEM file with the registry's private CA. */
+  @Local
+  @WithDefault("")
+  Optional<String> caFile();
+
   /** Limit for each request. */
   @Local
   @WithDefault("3000")

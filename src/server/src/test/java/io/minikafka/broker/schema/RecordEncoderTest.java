@@ -25,6 +25,7 @@ import io.minikafka.broker.schema.RecordEncoder.Selector;
 import io.minikafka.broker.schema.RecordEncoder.Target;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
+import io.minikafka.registry.client.RegistryClient;
 import io.minikafka.registry.format.SchemaText;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
@@ -91,9 +92,9 @@ class RecordEncoderTest {
   void start() throws IOException {
     fake = new FakeRegistry();
     var options =
-        new SchemaRegistry.Options(
-            URI.create(fake.url()), Optional::empty, 20_000, 1 << 20, 1 << 20);
-    registry = new SchemaRegistry(options, Runnable::run, new HandTimers());
+        new RegistryClient.Options(
+            URI.create(fake.url()), Optional::empty, Optional.empty(), 20_000);
+    registry = new SchemaRegistry(options, 1 << 20, 1 << 20, Runnable::run, new HandTimers());
   }
 
   @AfterEach
