@@ -125,6 +125,8 @@ record PointChoice(Topics topics) {
         point.timeMs(),
         point.partitions(),
         point.offsets(),
-        isDeleted(point));
+        isDeleted(point),
+        point.entry().problems(),
+        point.entry().lacksObjects());
   }
 }

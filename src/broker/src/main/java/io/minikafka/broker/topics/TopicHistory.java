@@ -23,7 +23,15 @@ public interface TopicHistory {
    *
    * @param offsets how many a restore would return
    */
-  record Point(String name, UUID id, long timeMs, int partitions, long offsets, boolean deleted) {}
+  record Point(
+      String name,
+      UUID id,
+      long timeMs,
+      int partitions,
+      long offsets,
+      boolean deleted,
+      int problems,
+      boolean lacksObjects) {}
 
   /**
    * @param atMs empty for the last point of the deleted topic

@@ -1,6 +1,5 @@
 package io.minikafka.cli.bucket;
 
-import io.minikafka.Counted;
 import io.minikafka.admin.v1.BucketPoint;
 import io.minikafka.admin.v1.BucketServiceListPointsRequest;
 import io.minikafka.bucket.Bucket;
@@ -9,10 +8,12 @@ import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
-import io.minikafka.log.recoverypoint.restore.PointListing;
+import io.minikafka.log.recoverypoint.restore.TopicPoints;
 import io.minikafka.partition.admin.PointSummary;
+import io.minikafka.topic.SavedCatalog;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
@@ -60,12 +61,13 @@ final class BucketPointsCommand extends AdminCommand {
       points.forEach(point -> table.row(point.time(), state(point), events(point)));
       table.print(out());
     } else {
-      Table table = new Table("TIME", "STATE", "OFFSETS", "EXPIRED", "BEFORE");
+      Table table = new Table("TIME", "STATE", "DELETED", "OFFSETS", "EXPIRED", "BEFORE");
       points.forEach(
           point ->
               table.row(
                   point.time(),
                   state(point),
+                  point.deleted().map(deleted -> deleted ? "yes" : "no").orElse("-"),
                   point.offsets(),
                   point.expiredOffsets(),
                   events(point)));
@@ -90,23 +92,22 @@ final class BucketPointsCommand extends AdminCommand {
             .map(event -> new PointSummary.Event(event.getKind(), event.getTopic()))
             .toList(),
         point.getOffsetCount(),
-        point.getExpiredOffsetCount());
+        point.getExpiredOffsetCount(),
+        point.hasDeleted() ? Optional.of(point.getDeleted()) : Optional.empty());
   }
 
   private List<PointSummary> fromBucket(String url) throws IOException {
     try (Bucket bucket = S3Bucket.open(url, System.getenv());
         ExecutorService reads = Executors.newCachedThreadPool()) {
-      return PointListing.list(bucket, reads, topic);
+      return new TopicPoints(bucket, reads, catalog -> SavedCatalog.decode(catalog).names())
+          .list(topic, _ -> false);
     } catch (IllegalArgumentException e) {
       throw usageError(String.valueOf(e.getMessage()));
     }
   }
 
   private static String state(PointSummary point) {
-    if (point.lacksObjects()) {
-      return "lacks objects";
-    }
-    return point.problems() == 0 ? "sound" : Counted.of(point.problems(), "problem");
+    return Formats.pointState(point.problems(), point.lacksObjects());
   }
 
   private static String events(PointSummary point) {
@@ -127,6 +128,7 @@ final class BucketPointsCommand extends AdminCommand {
             point.events(),
             event -> new JsonObject().put("kind", event.kind()).putNonEmpty("topic", event.topic()))
         .putIf(!topic.isEmpty(), "offsetCount", point.offsets())
-        .putIf(!topic.isEmpty(), "expiredOffsetCount", point.expiredOffsets());
+        .putIf(!topic.isEmpty(), "expiredOffsetCount", point.expiredOffsets())
+        .putIf(point.deleted().isPresent(), "deleted", point.deleted().orElse(false));
   }
 }

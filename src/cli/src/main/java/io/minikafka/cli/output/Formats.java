@@ -2,6 +2,7 @@ package io.minikafka.cli.output;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
+import io.minikafka.Counted;
 import io.minikafka.admin.v1.DamagedRange;
 import io.minikafka.admin.v1.Durability;
 import io.minikafka.admin.v1.GroupKind;
@@ -127,5 +128,13 @@ public final class Formats {
     return unit < 0
         ? bytes + " B"
         : String.format(Locale.ROOT, "%.1f %ciB", size, SIZE_UNITS.charAt(unit));
+  }
+
+  /** Whether a recovery point can be restored in full. */
+  public static String pointState(int problems, boolean lacksObjects) {
+    if (lacksObjects) {
+      return "lacks objects";
+    }
+    return problems == 0 ? "sound" : Counted.of(problems, "problem");
   }
 }

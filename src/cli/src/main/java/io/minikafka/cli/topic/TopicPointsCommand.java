@@ -44,11 +44,13 @@ final class TopicPointsCommand extends AdminCommand {
     return TopicJson.topic(point.getTopic())
         .put("time", Formats.instant(point.getTime()).toString())
         .put("offsetCount", point.getOffsetCount())
-        .put("deleted", point.getDeleted());
+        .put("deleted", point.getDeleted())
+        .putIf(point.hasProblemCount(), "problemCount", point.getProblemCount())
+        .putIf(point.hasProblemCount(), "lacksObjects", point.getLacksObjects());
   }
 
   private static Table table(List<TopicPoint> points) {
-    Table table = new Table("TOPIC", "TIME", "PARTITIONS", "OFFSETS", "STATE", "ID");
+    Table table = new Table("TOPIC", "TIME", "PARTITIONS", "OFFSETS", "STATE", "DELETED", "ID");
     points.forEach(
         point ->
             table.row(
@@ -56,7 +58,10 @@ final class TopicPointsCommand extends AdminCommand {
                 Formats.instant(point.getTime()),
                 point.getTopic().getPartitionCount(),
                 point.getOffsetCount(),
-                point.getDeleted() ? "deleted" : "exists",
+                Formats.orDash(
+                    point.hasProblemCount(),
+                    Formats.pointState(point.getProblemCount(), point.getLacksObjects())),
+                point.getDeleted() ? "yes" : "no",
                 point.getTopic().getId()));
     return table;
   }

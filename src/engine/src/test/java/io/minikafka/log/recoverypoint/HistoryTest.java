@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.FormatRaise;
@@ -17,7 +18,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
-import io.minikafka.log.recoverypoint.restore.PointListing;
+import io.minikafka.log.recoverypoint.restore.TopicPoints;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.log.recoverypoint.store.ObjectFormat;
 import io.minikafka.log.recoverypoint.store.Pack;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -162,9 +164,10 @@ class HistoryTest {
     rig.passHours(7 * 24);
     assertTrue(holds(records.getFirst()), "the first record is gone");
     assertTrue(rig.status().historyBytes() > 38 * 300);
-    PointSummary listed = PointListing.list(rig.bucket, Runnable::run, "orders").getLast();
+    PointSummary listed = list(rig.bucket, "orders").getLast();
     assertEquals(List.of(new PointSummary.Event("topic-deleted", "orders")), listed.events());
     assertEquals(40, listed.offsets());
+    assertEquals(Optional.of(true), listed.deleted());
 
     rig.passHours(4);
     assertEquals(Set.of(), keys("data/"));
@@ -224,7 +227,7 @@ class HistoryTest {
     rig.bucket.objects().keySet().removeAll(keys("data/"));
     rig.passHours(1);
     rig.pass(MINUTE);
-    assertTrue(PointListing.list(rig.bucket, Runnable::run, "orders").getLast().lacksObjects());
+    assertTrue(list(rig.bucket, "orders").getLast().lacksObjects());
   }
 
   @Test
@@ -323,10 +326,8 @@ class HistoryTest {
     cluster.passHours(4);
     assertEquals(FormatVersion.HISTORY, cluster.bench.directory.meta().formatVersion());
     assertEquals(
-        List.of(5L, 6L),
-        PointListing.list(cluster.bucket, Runnable::run, "t").stream()
-            .map(PointSummary::offsets)
-            .toList());
+        List.of(5L, 6L), list(cluster.bucket, "t").stream().map(PointSummary::offsets).toList());
+    assertEquals(Optional.of(false), list(cluster.bucket, "t").getFirst().deleted());
   }
 
   @Test
@@ -388,5 +389,9 @@ class HistoryTest {
   private boolean holds(String text) {
     return rig.bucket.objects().values().stream()
         .anyMatch(object -> new String(object, ISO_8859_1).contains(text));
+  }
+
+  private static List<PointSummary> list(Bucket bucket, String topic) throws IOException {
+    return new TopicPoints(bucket, Runnable::run, _ -> Map.of()).list(topic, _ -> false);
   }
 }

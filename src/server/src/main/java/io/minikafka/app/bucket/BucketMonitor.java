@@ -70,7 +70,7 @@ final class BucketMonitor implements BucketAdministration {
     this.startedMs = clock.millis();
     this.history =
         new HistoryAdministration(
-            bucket, backup, new Erasure(backup, parts, logs.erasure(), topics), executor);
+            bucket, backup, new Erasure(backup, parts, logs.erasure(), topics), topics, executor);
   }
 
   @Override

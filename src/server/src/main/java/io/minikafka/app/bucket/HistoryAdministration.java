@@ -6,11 +6,13 @@ import io.minikafka.Counted;
 import io.minikafka.broker.BucketHistory;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.log.recoverypoint.BucketBackup;
-import io.minikafka.log.recoverypoint.restore.PointListing;
+import io.minikafka.log.recoverypoint.restore.TopicPoints;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.topic.SavedCatalog;
+import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -26,13 +28,16 @@ final class HistoryAdministration implements BucketHistory {
   private final Bucket bucket;
   private final BucketBackup backup;
   private final Erasure erasure;
+  private final Topics topics;
   private final Executor executor;
 
   /** Listings run one at a time, to limit their memory. Guarded by this. */
   private CompletableFuture<?> lastListing = CompletableFuture.completedFuture(null);
 
-  HistoryAdministration(Bucket bucket, BucketBackup backup, Erasure erasure, Executor executor) {
+  HistoryAdministration(
+      Bucket bucket, BucketBackup backup, Erasure erasure, Topics topics, Executor executor) {
     this.erasure = erasure;
+    this.topics = topics;
     this.bucket = bucket;
     this.backup = backup;
     this.executor = executor;
@@ -75,7 +80,9 @@ final class HistoryAdministration implements BucketHistory {
 
   private Result<List<PointSummary>> read(String topic) {
     try {
-      return Result.done(PointListing.list(bucket, executor, topic));
+      var points =
+          new TopicPoints(bucket, executor, catalog -> SavedCatalog.decode(catalog).names());
+      return Result.done(points.list(topic, id -> topics.topic(id).isEmpty()));
     } catch (IOException e) {
       return Result.refused(BrokerError.BUCKET_UNAVAILABLE, String.valueOf(e.getMessage()));
     }

@@ -77,6 +77,11 @@ public final class RestoreViews {
             .text("As of", point -> Cell.time(point.getTime()))
             .text(
                 "State",
+                point ->
+                    Cell.text(Formats.pointState(point.getProblemCount(), point.getLacksObjects())))
+            .minor()
+            .text(
+                "Topic now",
                 point -> Cell.badge(point.getDeleted() ? "deleted" : "exists", Tone.NEUTRAL))
             .minor()
             .number("Partitions", point -> Cell.count(point.getTopic().getPartitionCount()))

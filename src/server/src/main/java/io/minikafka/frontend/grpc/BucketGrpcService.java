@@ -140,6 +140,7 @@ public class BucketGrpcService implements BucketService {
             .setLacksObjects(point.lacksObjects())
             .setOffsetCount(point.offsets())
             .setExpiredOffsetCount(point.expiredOffsets());
+    point.deleted().ifPresent(message::setDeleted);
     point
         .events()
         .forEach(event -> message.addEventsBuilder().setKind(event.kind()).setTopic(event.topic()));

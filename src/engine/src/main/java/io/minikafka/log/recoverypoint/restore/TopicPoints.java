@@ -11,19 +11,25 @@ import io.minikafka.log.recoverypoint.store.PointHistory;
 import io.minikafka.log.recoverypoint.store.PointIndex;
 import io.minikafka.log.recoverypoint.store.RecoveryPoint;
 import io.minikafka.log.recoverypoint.store.StoredPoints;
+import io.minikafka.partition.admin.PointSummary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/** Finds topics in the history of a prefix. Thread-safe; blocks. */
+/** Lists the recovery points of a prefix, and finds topics in them. Thread-safe; blocks. */
 public final class TopicPoints {
   static final String CATALOG = "meta/topics";
 
@@ -52,8 +58,65 @@ public final class TopicPoints {
    * corrupt.
    */
   public List<HistoryEntry> forEach(Consumer<SavedTopic> visitor) throws IOException {
-    List<HistoryEntry> entries = points.history().entries().reversed();
     List<HistoryEntry> unreadable = new ArrayList<>();
+    read(points.history().entries().reversed(), topics -> topics.forEach(visitor), unreadable::add);
+    return unreadable;
+  }
+
+  /**
+   * The points, oldest first.
+   *
+   * @param name unless empty, only the points that may have a topic of this name are listed
+   * @param isDeleted knows of the deletions since the latest point
+   */
+  public List<PointSummary> list(String name, Predicate<UUID> isDeleted) throws IOException {
+    List<HistoryEntry> entries = points.history().entries();
+    if (entries.isEmpty()) {
+      throw new IOException(
+          bucket + " has no recovery point; check the bucket, prefix and endpoint");
+    }
+    if (name.isEmpty()) {
+      return entries.stream().map(entry -> summary(entry, 0, 0, Optional.empty())).toList();
+    }
+    List<PointSummary> found = new ArrayList<>();
+    var newest = new AtomicReference<List<SavedTopic>>();
+    read(
+        entries.reversed(),
+        topics -> {
+          newest.compareAndSet(null, topics);
+          for (SavedTopic one : topics) {
+            if (one.name().equals(name)) {
+              boolean deleted =
+                  isDeleted.test(one.id())
+                      || Objects.requireNonNull(newest.get()).stream()
+                          .map(SavedTopic::id)
+                          .noneMatch(one.id()::equals);
+              found.add(
+                  summary(one.entry(), one.offsets(), one.expiredOffsets(), Optional.of(deleted)));
+            }
+          }
+        },
+        lost -> found.add(summary(lost.lackingObjects(true), 0, 0, Optional.empty())));
+    return found.reversed();
+  }
+
+  private static PointSummary summary(
+      HistoryEntry entry, long offsets, long expired, Optional<Boolean> deleted) {
+    List<PointSummary.Event> events = new ArrayList<>();
+    for (HistoryEntry.Event event : entry.events()) {
+      String kind = event.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
+      events.add(new PointSummary.Event(kind, event.topic()));
+    }
+    Instant time = Instant.ofEpochMilli(entry.timeMs());
+    return new PointSummary(
+        time, entry.problems(), entry.lacksObjects(), events, offsets, expired, deleted);
+  }
+
+  private void read(
+      List<HistoryEntry> entries,
+      Consumer<List<SavedTopic>> visitor,
+      Consumer<HistoryEntry> unreadable)
+      throws IOException {
     for (int from = 0; from < entries.size(); from += PARALLEL_READS) {
       List<HistoryEntry> some =
           entries.subList(from, Math.min(entries.size(), from + PARALLEL_READS));
@@ -62,12 +125,9 @@ public final class TopicPoints {
           executor, PARALLEL_READS, some.size(), i -> found.set(i, ifReadable(some.get(i))));
       for (int i = 0; i < some.size(); i++) {
         HistoryEntry entry = some.get(i);
-        found
-            .get(i)
-            .ifPresentOrElse(topics -> topics.forEach(visitor), () -> unreadable.add(entry));
+        found.get(i).ifPresentOrElse(visitor, () -> unreadable.accept(entry));
       }
     }
-    return unreadable;
   }
 
   private Optional<List<SavedTopic>> ifReadable(HistoryEntry entry) throws IOException {

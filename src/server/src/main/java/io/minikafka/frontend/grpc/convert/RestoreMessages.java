@@ -65,6 +65,8 @@ public final class RestoreMessages {
         .setTime(Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()))
         .setOffsetCount(point.offsets())
         .setDeleted(point.deleted())
+        .setProblemCount(point.problems())
+        .setLacksObjects(point.lacksObjects())
         .build();
   }
 
