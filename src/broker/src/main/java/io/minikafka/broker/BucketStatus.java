@@ -5,6 +5,8 @@ import io.minikafka.bucket.RequestCounters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The state of a broker's bucket.
@@ -25,6 +27,9 @@ public record BucketStatus(
   private static final long AGE_MARGIN_MS = 10_000;
   private static final long MAX_OFFLOAD_LAG_MS = 300_000;
   private static final int MAX_NAMED_RANGES = 20;
+
+  /** How every problem names a partition. Some of these texts are stored in recovery points. */
+  private static final Pattern PARTITION = Pattern.compile("([\\w.-]+)-\\d+: ");
 
   /** Whether this broker may write to the bucket. */
   public enum Ownership {
@@ -111,6 +116,23 @@ public record BucketStatus(
     return found;
   }
 
+  /** With the names of only those topics that the caller may see. */
+  public List<String> problems(Predicate<String> visible) {
+    return problems().stream()
+        .map(
+            text ->
+                PARTITION
+                    .matcher(text)
+                    .replaceAll(found -> visible.test(found.group(1)) ? "$0" : "a hidden topic: "))
+        .toList();
+  }
+
+  public boolean hasRecentRecoveryPoint() {
+    return ownership == Ownership.OWNER
+        && recoveryPoint.timeMs.isPresent()
+        && recoveryPoint.ageMs <= MAX_AGE_INTERVALS * recoveryPoint.intervalMs + AGE_MARGIN_MS;
+  }
+
   private void addMissingRanges(List<String> found) {
     for (MissingRange range : parts.missing.stream().limit(MAX_NAMED_RANGES).toList()) {
       found.add(
@@ -130,7 +152,7 @@ public record BucketStatus(
     }
     if (recoveryPoint.timeMs.isEmpty() || ownership == Ownership.UNKNOWN) {
       found.add("no recovery point has been confirmed since the broker started");
-    } else if (recoveryPoint.ageMs > MAX_AGE_INTERVALS * recoveryPoint.intervalMs + AGE_MARGIN_MS) {
+    } else if (!hasRecentRecoveryPoint()) {
       found.add("the recovery point is %d s old".formatted(recoveryPoint.ageMs / 1000));
     }
 

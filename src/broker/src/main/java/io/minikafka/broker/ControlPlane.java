@@ -13,6 +13,7 @@ import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.Security;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * All that an operator can ask the broker, one part for each service.
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param registry the built-in schema registry; empty if an outside one is configured
  * @param broker the broker itself, and who is connected to it
  * @param bucket present if the broker has one
+ * @param health created on demand, so that a start does not load it
  * @param stopping told when the broker begins to stop
  */
 public record ControlPlane(
@@ -43,5 +45,6 @@ public record ControlPlane(
     BrokerAdministration broker,
     Optional<BucketAdministration> bucket,
     UpgradeAdministration upgrade,
+    Supplier<HealthSources> health,
     Security security,
     StopSignal stopping) {}

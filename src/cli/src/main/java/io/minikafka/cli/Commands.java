@@ -10,6 +10,7 @@ import io.minikafka.cli.bucket.BucketCommand;
 import io.minikafka.cli.cluster.ClusterCommand;
 import io.minikafka.cli.consume.ConsumeCommand;
 import io.minikafka.cli.consume.SearchCommand;
+import io.minikafka.cli.doctor.DoctorCommand;
 import io.minikafka.cli.group.GroupCommand;
 import io.minikafka.cli.group.LagCommand;
 import io.minikafka.cli.importer.ImportCommand;
@@ -62,6 +63,7 @@ public final class Commands {
           new Entry(Group.MANAGE, "apply", ApplyCommand.class),
           new Entry(Group.MANAGE, "export", ExportCommand.class),
           new Entry(Group.MANAGE, "import", ImportCommand.class),
+          new Entry(Group.RECOVER, "doctor", DoctorCommand.class),
           new Entry(Group.RECOVER, "backup", BackupCommand.class),
           new Entry(Group.RECOVER, "bucket", BucketCommand.class),
           new Entry(Group.RECOVER, "log", LogCommand.class),

@@ -73,6 +73,7 @@ public final class Topics {
   private final Deletions deletions;
   private final StagedTopics staged;
   private final MetadataLimit memory;
+  private final long metadataBytes;
   private final boolean acceptMissingCatalog;
   private final int maxBatchBytes;
   private volatile LongSupplier sharedBytes = () -> 0;
@@ -115,6 +116,7 @@ public final class Topics {
     this.opener = new PartitionOpener(stores, around, listener::onVisible, start.parallelOpens);
     this.acceptMissingCatalog = start.acceptMissingCatalog;
     this.maxBatchBytes = start.maxBatchBytes;
+    this.metadataBytes = start.metadataBytes;
     this.memory = new MetadataLimit(() -> start.metadataBytes - sharedBytes.getAsLong());
     this.queue = new ChangeQueue(around.worker());
     this.deletions = new Deletions(stores, around.worker(), this::forget, () -> stopping);
@@ -238,6 +240,11 @@ public final class Topics {
   /** New topics and partitions get only the heap that this other user leaves. */
   public void shareMemoryWith(LongSupplier usedBytes) {
     sharedBytes = usedBytes;
+  }
+
+  /** The used part of the heap for topics and partitions, which the schemas share. */
+  public double memoryUsage() {
+    return (double) (memoryBytes() + sharedBytes.getAsLong()) / (double) metadataBytes;
   }
 
   /** The estimated heap use of all topics and their partitions. */

@@ -388,10 +388,13 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
               Why.STARTING,
               "the broker is recovering: %d of %d partitions are open".formatted(opened, total));
       case NodeState.Serving s -> new State.Serving(engine.flatMap(Engine::controls).orElseThrow());
-      case NodeState.Standby(_, String activity, Optional<String> leader) ->
+      case NodeState.Standby(boolean ready, String activity, Optional<String> leader) ->
           new State.Unavailable(
               Why.NOT_LEADER,
-              "this broker is not the leader: " + leader.map("call %s"::formatted).orElse(activity),
+              "this broker is not the leader: "
+                  + leader
+                      .map(address -> (ready ? "" : activity + "; ") + "call " + address)
+                      .orElse(activity),
               leader);
       case NodeState.Draining d ->
           new State.Unavailable(Why.SHUTTING_DOWN, "the broker is stopping");

@@ -18,6 +18,7 @@ import io.minikafka.broker.deadletter.DeadLetterTopics;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.CopyScrubber;
+import io.minikafka.broker.logs.LastBackup;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.Scrubber;
 import io.minikafka.broker.offsets.GroupDeletion;
@@ -112,6 +113,7 @@ final class ControlAssembly {
         new LogAdministration(
             topics,
             storage.storedCopies(),
+            () -> LastBackup.save(logs.meta(), around.clock().instant()),
             new LogAdministration.Surroundings(
                 threads.worker(),
                 threads.timers(),
@@ -126,6 +128,7 @@ final class ControlAssembly {
         bucketAdministration,
         new UpgradeAdministration(
             logs.meta(), storage.formats(), bucketAdministration.isPresent(), threads.worker()),
+        () -> new EngineHealth(resources, storage, logs, topics, server),
         security,
         stopping);
   }

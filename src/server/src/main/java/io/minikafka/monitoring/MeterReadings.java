@@ -3,7 +3,10 @@ package io.minikafka.monitoring;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.broker.BrokerHistory;
+import io.minikafka.broker.HealthSources;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads the metrics that the admin API also reports. Any thread. */
@@ -14,6 +17,33 @@ public record MeterReadings(MeterRegistry registry) {
         count(MeterNames.PRODUCED_BYTES),
         count(MeterNames.FETCHED_RECORDS),
         count(MeterNames.FETCHED_BYTES));
+  }
+
+  public HealthSources.Readings health(double partitionUsage) {
+    return new HealthSources.Readings(
+        Map.of(
+            "partitions",
+            partitionUsage,
+            "groups",
+            value(MeterNames.GROUP_CAPACITY),
+            "open transactions",
+            value(MeterNames.TRANSACTION_CAPACITY),
+            "schemas",
+            value(MeterNames.SCHEMA_REGISTRY_USAGE),
+            "files in the cluster",
+            value(MeterNames.CLUSTER_FILES) / value(MeterNames.CLUSTER_FILE_LIMIT),
+            "remote segments",
+            value(MeterNames.BUCKET_REMOTE_SEGMENTS)
+                / value(MeterNames.BUCKET_REMOTE_SEGMENT_LIMIT)),
+        clientCaExpiry(),
+        Duration.ofSeconds((long) value(MeterNames.OAUTH_KEYS_STALE)),
+        (long) value(MeterNames.SCRUB_ERRORS));
+  }
+
+  /** NaN if this setup has no such metric. */
+  private double value(MeterNames name) {
+    var meter = registry.find(name.meter()).meter();
+    return meter == null ? Double.NaN : meter.measure().iterator().next().getValue();
   }
 
   private double count(MeterNames name) {

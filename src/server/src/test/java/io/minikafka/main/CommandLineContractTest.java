@@ -96,6 +96,7 @@ class CommandLineContractTest {
           "bucket erase-history",
           "bucket accept-loss",
           "bucket claim",
+          "doctor",
           "upgrade status",
           "upgrade finalize",
           "bucket resume-retention",

@@ -1,6 +1,7 @@
 package io.minikafka.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -83,6 +84,19 @@ class ChartJobsTest {
     assertEquals(
         List.of("500m 300Mi"),
         limits(values + ",jobs.resources.limits.cpu=500m,jobs.resources.limits.memory=300Mi"));
+  }
+
+  @Test
+  void helmTestRunsDoctorAsAClient() throws Exception {
+    var live = Chart.seeing(Map.of(), dir).render("auth.enabled=true,podAnnotations.team=a");
+    JsonNode pod = live.get("Pod/minikafka-doctor");
+    assertEquals("test", pod.findPath("helm.sh/hook").asText());
+    assertEquals("a", pod.at("/metadata/annotations/team").asText());
+    assertEquals("true", pod.at("/metadata/labels/minikafka-client").asText());
+    assertEquals(
+        new Tools.Result(1, "doctor admin minikafka:8080\n", ""),
+        Workload.of(pod, live).run(dir, "echo $@ $MINIKAFKA_USER $MINIKAFKA_ADMIN; exit 1"));
+    assertFalse(Chart.offline(dir).render(FILE).containsKey("Pod/minikafka-doctor"));
   }
 
   private List<String> limits(String values) throws Exception {

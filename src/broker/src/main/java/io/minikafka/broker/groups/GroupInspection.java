@@ -235,6 +235,11 @@ public final class GroupInspection {
     return forEach(choice(Optional.empty(), _ -> true), due ? each.andThen(record) : each);
   }
 
+  /** Like {@link #sample}, but leaves the history alone, so calls may overlap. */
+  public CompletableFuture<Optional<Refusal>> forEach(Consumer<GroupLag> each) {
+    return forEach(choice(Optional.empty(), _ -> true), each);
+  }
+
   private CompletableFuture<Optional<Refusal>> forEach(
       GroupChoice choice, Consumer<GroupLag> each) {
     return page(Access.UNRESTRICTED, choice)

@@ -31,6 +31,7 @@ final class BackupFeed implements Feed<Backup.Chunk> {
   private final Executor worker;
   private final Timers timers;
   private final Runnable onRelease;
+  private final Runnable onFinish;
 
   // Guarded by this.
   private long lastReadNanos;
@@ -42,13 +43,16 @@ final class BackupFeed implements Feed<Backup.Chunk> {
 
   /**
    * @param onRelease runs once, when another backup may begin
+   * @param onFinish runs after that, if the client has read everything
    */
   BackupFeed(
       Caller caller,
       CompletableFuture<Result<Backup>> snapshot,
       Executor worker,
       Timers timers,
-      Runnable onRelease) {
+      Runnable onRelease,
+      Runnable onFinish) {
+    this.onFinish = onFinish;
     this.caller = caller.principal() + " at " + caller.host();
     this.snapshot = snapshot;
     this.worker = worker;
@@ -95,6 +99,7 @@ final class BackupFeed implements Feed<Backup.Chunk> {
               caller,
               Counted.of(problems, "problem"));
           release(result);
+          onFinish.run();
         }
       }
     }

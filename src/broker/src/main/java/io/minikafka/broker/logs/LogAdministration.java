@@ -63,6 +63,7 @@ public final class LogAdministration {
   private final RecordAppends appends;
 
   private final Topics topics;
+  private final Runnable onBackup;
   private final Optional<StoredCopies> copies;
   private final Surroundings around;
   private final LogRepairs repairs;
@@ -86,13 +87,16 @@ public final class LogAdministration {
 
   /** For a single broker. */
   public LogAdministration(Topics topics, Surroundings around) {
-    this(topics, Optional.empty(), around);
+    this(topics, Optional.empty(), () -> {}, around);
   }
 
   /**
    * @param copies present in a cluster
+   * @param onBackup runs when a client has read a whole archive; may block
    */
-  public LogAdministration(Topics topics, Optional<StoredCopies> copies, Surroundings around) {
+  public LogAdministration(
+      Topics topics, Optional<StoredCopies> copies, Runnable onBackup, Surroundings around) {
+    this.onBackup = onBackup;
     this.copies = copies;
     this.topics = topics;
     this.targets = new Locator(topics);
@@ -150,7 +154,8 @@ public final class LogAdministration {
   public Result<Feed<Backup.Chunk>> backup(Caller caller) {
     return backups.tryAcquire()
         ? Result.done(
-            new BackupFeed(caller, topics.backup(), reader, around.timers, backups::release))
+            new BackupFeed(
+                caller, topics.backup(), reader, around.timers, backups::release, onBackup))
         : Result.refused(
             BrokerError.LIMIT_REACHED, "another backup is running; retry when it ends");
   }

@@ -22,7 +22,13 @@ class BackupFeedTest {
   private final List<String> events = new ArrayList<>();
   private final CompletableFuture<Result<Backup>> snapshot = new CompletableFuture<>();
   private final BackupFeed feed =
-      new BackupFeed(Caller.BROKER, snapshot, Runnable::run, timers, () -> events.add("released"));
+      new BackupFeed(
+          Caller.BROKER,
+          snapshot,
+          Runnable::run,
+          timers,
+          () -> events.add("released"),
+          () -> events.add("finished"));
 
   private final class EndlessBackup implements Backup {
     @Override

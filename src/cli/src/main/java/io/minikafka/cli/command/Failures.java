@@ -46,7 +46,7 @@ public final class Failures {
   /** Set (to anything) to see where an error came from. */
   private static final String TRACE = "MINIKAFKA_TRACE";
 
-  static final String TLS_HINT = " (check --tls, --ca-file and the other TLS options)";
+  public static final String TLS_HINT = " (check --tls, --ca-file and the other TLS options)";
 
   private static final String CREDENTIALS_HINT =
       " (check --user and --password-file or --token-file, or their MINIKAFKA_ variables)";
@@ -216,7 +216,8 @@ public final class Failures {
     return ExitCode.SOFTWARE;
   }
 
-  private static String words(Exception e) {
+  /** The message of a failure, with a hint at the options that can cause it. */
+  public static String words(Exception e) {
     String message = e.getMessage();
     return switch (e) {
       case NoSuchFileException missing -> "no such file: " + missing.getFile();

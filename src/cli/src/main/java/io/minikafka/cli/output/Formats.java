@@ -8,13 +8,12 @@ import io.minikafka.admin.v1.Durability;
 import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupState;
 import io.minikafka.admin.v1.MemberState;
+import io.minikafka.text.Amounts;
 import java.math.BigDecimal;
 import java.time.Instant;
-import java.util.Locale;
 
 /** Formats the values of the admin API for text and JSON output. Stateless. */
 public final class Formats {
-  private static final String SIZE_UNITS = "KMGTPE";
 
   private Formats() {}
 
@@ -54,17 +53,9 @@ public final class Formats {
 
   /** "1h 5m", "3.250s": the two largest units. */
   public static String duration(Duration duration) {
-    long seconds = duration.getSeconds();
-    long days = seconds / 86_400;
-    long hours = seconds / 3_600 % 24;
-    long minutes = seconds / 60 % 60;
-    if (days > 0) {
-      return days + "d " + hours + "h";
-    }
-    if (hours > 0) {
-      return hours + "h " + minutes + "m";
-    }
-    return minutes > 0 ? minutes + "m " + seconds % 60 + "s" : seconds(duration) + "s";
+    return duration.getSeconds() < 60
+        ? seconds(duration) + "s"
+        : Amounts.duration(java.time.Duration.ofSeconds(duration.getSeconds()));
   }
 
   /** A number, or a dash where there is none. */
@@ -118,16 +109,7 @@ public final class Formats {
   }
 
   public static String size(long bytes) {
-    double size = bytes;
-    int unit = -1;
-    // What would be printed as 1024.0 is one of the next unit.
-    while (size >= 1023.95 && unit + 1 < SIZE_UNITS.length()) {
-      size /= 1024;
-      unit++;
-    }
-    return unit < 0
-        ? bytes + " B"
-        : String.format(Locale.ROOT, "%.1f %ciB", size, SIZE_UNITS.charAt(unit));
+    return Amounts.size(bytes);
   }
 
   /** Whether a recovery point can be restored in full. */

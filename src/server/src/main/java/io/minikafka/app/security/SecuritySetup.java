@@ -114,7 +114,8 @@ public final class SecuritySetup {
                 .formatted(exposed.getFirst().bind().host()));
   }
 
-  private static boolean isLoopback(String host) {
+  /** May ask the name service. */
+  public static boolean isLoopback(String host) {
     InetAddress address = new InetSocketAddress(host, 0).getAddress();
     return address != null && address.isLoopbackAddress();
   }

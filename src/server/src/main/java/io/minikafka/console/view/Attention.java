@@ -1,180 +1,71 @@
 package io.minikafka.console.view;
 
-import com.google.protobuf.Duration;
-import io.minikafka.Counted;
-import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
-import io.minikafka.admin.v1.BucketServiceDescribeResponse;
-import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
-import io.minikafka.admin.v1.Connection;
-import io.minikafka.admin.v1.Topic;
-import io.minikafka.admin.v1.Transaction;
+import static io.minikafka.security.Operation.DESCRIBE;
+
+import io.minikafka.admin.v1.BrokerServiceDescribeHealthRequest;
+import io.minikafka.admin.v1.BrokerServiceGrpc;
+import io.minikafka.admin.v1.HealthFinding;
+import io.minikafka.admin.v1.HealthSeverity;
+import io.minikafka.broker.health.Check;
+import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
-import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Collects what an operator should look at. */
+/** Shows the findings of {@code minikafka doctor}, with links to the pages that deal with them. */
 final class Attention {
-  // These two match the alerts in deploy/k8s.
-  private static final int DISK_LOW_PERCENT = 20;
-  private static final long CERTIFICATE_WARNING_S = 14 * 86_400;
+  private Attention() {}
 
-  private static final int DISK_FULL_PERCENT = 5;
-
-  /** The default timeout of a transaction. */
-  static final long BLOCKING_TRANSACTION_S = 60;
-
-  private static final int MAX_PER_KIND = 3;
-
-  private final List<Alert> alerts = new ArrayList<>();
-
-  /** The worst first. */
-  List<Alert> alerts() {
-    return alerts.stream().sorted(Comparator.comparing(Alert::tone).reversed()).toList();
-  }
-
-  Attention broker(BrokerServiceDescribeResponse broker, Instant now) {
-    if (!broker.getCounts().hasGroups()) {
-      String reason =
-          broker.getGroups().getServed()
-              ? "the coordinator does not respond; check the disk"
-              : broker.getGroups().getReason();
-      alerts.add(new Alert(Tone.BAD, "Groups are unavailable: " + reason));
+  /** The findings of these checks, or else of all; the worst first. */
+  static List<Alert> alerts(Request request, Check... checks) {
+    var health = BrokerServiceDescribeHealthRequest.newBuilder();
+    Stream.of(checks).map(Check::id).forEach(health::addChecks);
+    List<Alert> alerts = new ArrayList<>();
+    Map<String, List<String>> unchecked = new TreeMap<>();
+    for (HealthFinding one :
+        BrokerServiceGrpc.newBlockingStub(request.admin())
+            .describeHealth(health.build())
+            .getFindingsList()) {
+      if (one.getSeverity() != HealthSeverity.HEALTH_SEVERITY_UNCHECKED) {
+        alerts.add(alert(request, one));
+      } else if (request.access().allowsCluster(DESCRIBE)) {
+        unchecked.computeIfAbsent(one.getMessage(), _ -> new ArrayList<>()).add(one.getCheck());
+      }
     }
-    String held = broker.getRetentionHold().getWarning();
-    if (!held.isEmpty()) {
-      alerts.add(
-          new Alert(
-              Tone.WARNING,
-              "Retention is on hold: %s. To delete now, run 'minikafka broker resume-retention'."
-                  .formatted(held)));
-    }
-    long left = broker.getCertificateExpiresAt().getSeconds() - now.getEpochSecond();
-    if (broker.hasCertificateExpiresAt() && left < CERTIFICATE_WARNING_S) {
-      String expires = Cell.duration(Duration.newBuilder().setSeconds(left).build()).label();
-      alerts.add(
-          new Alert(
-              left > 0 ? Tone.WARNING : Tone.BAD,
-              "The TLS certificate %s. Replace its files; the broker reloads them."
-                  .formatted(left > 0 ? "expires in " + expires : "has expired")));
-    }
-    return this;
+    unchecked.forEach(
+        (reason, names) ->
+            alerts.add(
+                new Alert(Tone.NEUTRAL, "%s (%s).".formatted(reason, String.join(", ", names)))));
+    return alerts;
   }
 
-  /** For a single node, the cluster's space is that of its disk. */
-  Attention cluster(ClusterServiceDescribeResponse cluster) {
-    Link details = Link.to("Broker", Url.of("broker"));
-    if (cluster.getClustered()) {
-      Stream.concat(cluster.getProblemsList().stream(), cluster.getWarningsList().stream())
-          .forEach(text -> alerts.add(new Alert(Tone.WARNING, "Cluster: " + text, details)));
-    }
-    long capacity = cluster.getCapacityBytes();
-    long percent = capacity > 0 ? (long) (100.0 * cluster.getUsableBytes() / capacity) : 100;
-    if (percent < DISK_LOW_PERCENT) {
-      alerts.add(
-          new Alert(
-              percent < DISK_FULL_PERCENT ? Tone.BAD : Tone.WARNING,
-              "Only %s (%d%%) of the disk is free. Producers fail when it is full: shorten retention or add space."
-                  .formatted(Cell.bytes(cluster.getUsableBytes()).label(), percent),
-              Link.to("Largest topics", Url.of("topics").with("sort", "-size"))));
-    }
-    return this;
+  private static Alert alert(Request request, HealthFinding finding) {
+    return new Alert(
+        finding.getSeverity() == HealthSeverity.HEALTH_SEVERITY_BROKEN ? Tone.BAD : Tone.WARNING,
+        (finding.getMessage() + " " + finding.getFix()).strip(),
+        link(request, finding));
   }
 
-  /** A broker without a bucket needs no attention. */
-  Attention bucket(BucketServiceDescribeResponse bucket) {
-    if (!bucket.getUrl().isEmpty()) {
-      Link details = Link.to("Bucket", Url.of("bucket"));
-      bucket
-          .getProblemsList()
-          .forEach(text -> alerts.add(new Alert(Tone.WARNING, "Bucket: " + text, details)));
-    }
-    return this;
-  }
-
-  Attention topics(List<Topic> topics, boolean mayRepair) {
-    some(
-        topics,
-        topic -> topic.getUsage().getOfflinePartitionCount() > 0,
-        topic ->
-            new Alert(
-                Tone.BAD,
-                "Topic %s has %s."
-                    .formatted(
-                        topic.getName(),
-                        Counted.of(
-                            topic.getUsage().getOfflinePartitionCount(), "offline partition")),
-                Link.to("Partitions", Urls.topic(topic.getName(), ""))));
-    some(
-        topics,
-        topic -> topic.getUsage().getDamagedRangeCount() > 0,
-        topic ->
-            new Alert(
-                Tone.BAD,
-                "Topic %s has %s. Consumers stop there until it is repaired."
-                    .formatted(
-                        topic.getName(),
-                        Counted.of(topic.getUsage().getDamagedRangeCount(), "corrupt range")),
-                Link.to(mayRepair ? "Repair" : "Details", Url.of("verify"))));
-    return this;
-  }
-
-  Attention groups(List<Lag> groups) {
-    some(
-        groups,
-        lag -> lag.deletedUnread() > 0 || lag.isCloseToDeletion(),
-        lag ->
-            new Alert(
-                Tone.WARNING,
-                lag.deletedUnread() > 0
-                    ? "Group %s missed %s, deleted before it read them."
-                        .formatted(lag.name(), RecordCount.upTo(lag.deletedUnread()))
-                    : "Group %s has unread records that retention may delete in %s."
-                        .formatted(lag.name(), lag.untilDeletion().label()),
-                Link.to("Lag", Urls.group(lag.name(), "lag"))));
-    return this;
-  }
-
-  Attention transactions(List<Transaction> open) {
-    some(
-        open,
-        one -> one.getDuration().getSeconds() >= BLOCKING_TRANSACTION_S,
-        one ->
-            new Alert(
-                Tone.WARNING,
-                "Transaction %s has been open for %s and blocks read_committed consumers."
-                    .formatted(one.getTransactionalId(), Cell.duration(one.getDuration()).label()),
-                Link.to("Transaction", Urls.transaction(one.getTransactionalId(), "detail"))));
-    return this;
-  }
-
-  Attention connections(List<Connection> open) {
-    some(
-        open,
-        one -> !one.getWarning().isEmpty(),
-        one ->
-            new Alert(
-                Tone.WARNING,
-                "Client '%s' at %s %s."
-                    .formatted(one.getClientName(), one.getPeer(), one.getWarning())));
-    return this;
-  }
-
-  private <T> void some(List<T> all, Predicate<T> affected, Function<T, Alert> alert) {
-    List<T> found = all.stream().filter(affected).toList();
-    found.stream().limit(MAX_PER_KIND).map(alert).forEach(alerts::add);
-    if (found.size() > MAX_PER_KIND) {
-      Alert last = alerts.removeLast();
-      String more = " There are %d more like this.".formatted(found.size() - MAX_PER_KIND);
-      alerts.add(new Alert(last.tone(), last.text() + more, last.link()));
-    }
+  private static @Nullable Link link(Request request, HealthFinding finding) {
+    String name = finding.getResource();
+    return switch (Check.withId(finding.getCheck()).orElseThrow()) {
+      case CLUSTER -> Link.to("Broker", Url.of("broker"));
+      case BUCKET -> Link.to("Bucket", Url.of("bucket"));
+      case DISK, RETENTION -> Link.to("Largest topics", Url.of("topics").with("sort", "-size"));
+      case CORRUPTION ->
+          Link.to(VerifyViews.mayRepair(request) ? "Repair" : "Details", Url.of("verify"));
+      case PARTITIONS -> name.isEmpty() ? null : Link.to("Partitions", Urls.topic(name, ""));
+      case LAG -> name.isEmpty() ? null : Link.to("Lag", Urls.group(name, "lag"));
+      case TRANSACTIONS ->
+          name.isEmpty() ? null : Link.to("Transaction", Urls.transaction(name, "detail"));
+      default -> null;
+    };
   }
 }

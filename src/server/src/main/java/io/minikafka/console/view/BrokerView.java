@@ -12,6 +12,7 @@ import io.minikafka.admin.v1.ClusterServiceDescribeRequest;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.ClusterServiceGrpc;
 import io.minikafka.admin.v1.StorageNodeState;
+import io.minikafka.broker.health.Check;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
@@ -20,7 +21,6 @@ import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Region;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -41,10 +41,7 @@ public final class BrokerView {
       if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
         throw e;
       }
-      return ClusterServiceDescribeResponse.newBuilder()
-          .setClustered(true)
-          .addProblems("its check timed out; run minikafka cluster status")
-          .build();
+      return ClusterServiceDescribeResponse.newBuilder().setClustered(true).build();
     }
   }
 
@@ -59,7 +56,13 @@ public final class BrokerView {
             .add(
                 Region.stack(
                     "attention",
-                    new Attention().broker(broker, Instant.now()).cluster(cluster).alerts()))
+                    Attention.alerts(
+                        request,
+                        Check.BROKER,
+                        Check.CLUSTER,
+                        Check.DISK,
+                        Check.RETENTION_HOLD,
+                        Check.CERTIFICATES)))
             .add(Region.row("facts", identity(broker), storage(broker)));
     if (cluster.getClustered()) {
       page.add(

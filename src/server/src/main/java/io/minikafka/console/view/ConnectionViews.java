@@ -7,6 +7,7 @@ import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
 import io.minikafka.admin.v1.Connection;
+import io.minikafka.broker.health.Check;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Dialog;
@@ -56,7 +57,7 @@ public final class ConnectionViews {
     }
     return new Page("Connections")
         .refreshing()
-        .add(Region.stack("slow-clients", new Attention().connections(connections).alerts()))
+        .add(Region.stack("slow-clients", Attention.alerts(request, Check.CLIENTS)))
         .add(table.paged(request.url()));
   }
 

@@ -7,6 +7,7 @@ import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
 import io.minikafka.admin.v1.PartitionLag;
+import io.minikafka.broker.health.ClientChecks;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Tone;
@@ -18,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The lag of a group, summed over some of its partitions. */
 final class Lag {
-  /** Unread records that are this close to deletion need attention. */
-  private static final long DELETION_WARNING_S = 3600;
 
   private final Group group;
   private int partitions;
@@ -110,11 +109,10 @@ final class Lag {
         : Cell.duration(untilDeletion).toned(isCloseToDeletion() ? Tone.BAD : Tone.NEUTRAL);
   }
 
-  /** A group that keeps up is safe even with a short retention. */
-  boolean isCloseToDeletion() {
+  private boolean isCloseToDeletion() {
     return untilDeletion != null
         && time != null
-        && untilDeletion.getSeconds() < DELETION_WARNING_S
-        && isShorter(untilDeletion, time);
+        && ClientChecks.isCloseToDeletion(
+            Cell.duration(time).number(), Cell.duration(untilDeletion).number());
   }
 }

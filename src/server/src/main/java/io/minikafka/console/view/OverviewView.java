@@ -21,7 +21,6 @@ import io.minikafka.console.ui.Region;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -34,16 +33,12 @@ public final class OverviewView {
 
   public static Page show(Request request) {
     Optional<BrokerServiceDescribeResponse> described = describe(request);
-    List<Topic> all = TopicViews.all(request);
-    List<Topic> topics = all.stream().filter(topic -> !topic.getInternal()).toList();
+    List<Topic> topics =
+        TopicViews.all(request).stream().filter(topic -> !topic.getInternal()).toList();
     // The count is absent if the coordinator is unavailable or stalls. The rest must still appear.
     boolean hasGroups = described.map(broker -> broker.getCounts().hasGroups()).orElse(true);
     List<Lag> groups = hasGroups ? Lag.ofAllGroups(request, _ -> true) : List.of();
-    Attention attention =
-        new Attention()
-            .topics(all, VerifyViews.mayRepair(request))
-            .groups(groups)
-            .transactions(hasGroups ? TransactionViews.all(request, true) : List.of());
+    List<Alert> alerts = Attention.alerts(request);
     Block tables = Region.row("tables", furthestBehind(groups), largest(topics));
     var page = new Page("Overview").refreshing();
     if (described.isEmpty()) {
@@ -51,17 +46,12 @@ public final class OverviewView {
               new Alert(
                   Tone.NEUTRAL,
                   "You see what your ACLs allow. Health and charts need DESCRIBE on the cluster."))
-          .add(Region.stack("attention", attention.alerts()))
+          .add(Region.stack("attention", alerts))
           .add(tables);
     }
     BrokerServiceDescribeResponse broker = described.get();
     ClusterServiceDescribeResponse cluster = BrokerView.cluster(request);
-    List<Alert> alerts =
-        attention
-            .broker(broker, Instant.now())
-            .cluster(cluster)
-            .bucket(BucketView.describe(request))
-            .alerts();
+
     return page.add(tiles(broker, cluster, alerts, topics))
         .add(Region.stack("attention", alerts))
         .add(charts(broker.getHistoryList()))
@@ -82,10 +72,14 @@ public final class OverviewView {
       List<Topic> topics) {
     BrokerCounts counts = broker.getCounts();
     Tone worst = alerts.isEmpty() ? Tone.GOOD : alerts.getFirst().tone();
+    long count = alerts.stream().filter(alert -> alert.tone() == worst).count();
     String health =
-        alerts.isEmpty()
-            ? "Healthy"
-            : Counted.of(alerts.size(), worst == Tone.BAD ? "problem" : "warning");
+        switch (worst) {
+          case GOOD -> "Healthy";
+          case BAD -> Counted.of(count, "problem");
+          case WARNING -> Counted.of(count, "warning");
+          default -> "Partly checked";
+        };
     return Facts.tiles()
         .add(
             "Health",

@@ -6,6 +6,8 @@ import io.minikafka.Caller;
 import io.minikafka.admin.v1.BrokerService;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionResponse;
+import io.minikafka.admin.v1.BrokerServiceDescribeHealthRequest;
+import io.minikafka.admin.v1.BrokerServiceDescribeHealthResponse;
 import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerServiceDescribeUpgradeRequest;
@@ -17,25 +19,35 @@ import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
 import io.minikafka.admin.v1.BrokerServiceResumeRetentionRequest;
 import io.minikafka.admin.v1.BrokerServiceResumeRetentionResponse;
 import io.minikafka.broker.BrokerAdministration;
+import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.HealthSources;
+import io.minikafka.broker.health.Check;
+import io.minikafka.broker.health.Doctor;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.frontend.grpc.convert.BrokerMessages;
+import io.minikafka.frontend.grpc.convert.HealthMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Implements {@code minikafka.admin.v1.BrokerService}. Calls start on event loops. */
 @GrpcService
 public class BrokerGrpcService implements BrokerService {
   private static final PageToken CONNECTIONS = PageToken.of("BrokerService.ListConnections");
 
+  private final BrokerAccess node;
   private final Calls calls;
 
   BrokerGrpcService(BrokerAccess broker) {
+    this.node = broker;
     this.calls = new Calls("BrokerService", broker);
   }
 
@@ -56,6 +68,36 @@ public class BrokerGrpcService implements BrokerService {
                 access.allowsCluster(DESCRIBE_CONFIGS)
                     ? all
                     : all.toBuilder().clearChangedSettings().build());
+  }
+
+  @Override
+  public Uni<BrokerServiceDescribeHealthResponse> describeHealth(
+      BrokerServiceDescribeHealthRequest request) {
+    return calls.ask((controls, caller) -> health(request, controls, caller), response -> response);
+  }
+
+  private CompletableFuture<Result<BrokerServiceDescribeHealthResponse>> health(
+      BrokerServiceDescribeHealthRequest request, ControlPlane controls, Caller caller) {
+    List<String> checks = request.getChecksList();
+    if (checks.stream().anyMatch(id -> Check.withId(id).isEmpty())) {
+      return Result.refusedFuture(
+          Refusal.invalid(
+              "checks",
+              "unknown check; valid checks: " + Stream.of(Check.values()).map(Check::id).toList()));
+    }
+    var doctor =
+        new Doctor(
+            controls,
+            controls.security().access(caller),
+            check -> checks.isEmpty() || checks.contains(check.id()));
+    CompletableFuture<List<HealthSources.Listener>> listeners =
+        request.getProbe()
+            ? doctor.listeners(caller, CallContext.current().local())
+            : CompletableFuture.completedFuture(List.of());
+    return doctor
+        .check(node.cluster(), node.whyFenced(), request.getProbe())
+        .thenCombine(listeners, HealthMessages::report)
+        .thenApply(Result::done);
   }
 
   @Override

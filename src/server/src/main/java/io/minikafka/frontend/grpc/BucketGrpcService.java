@@ -27,6 +27,7 @@ import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.security.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.time.Instant;
@@ -51,8 +52,8 @@ public class BucketGrpcService implements BucketService {
   @Override
   public Uni<BucketServiceDescribeResponse> describe(BucketServiceDescribeRequest request) {
     return calls.ask(
-        (controls, _) ->
-            describe(controls.bucket(), request.getProbe())
+        (controls, caller) ->
+            describe(controls.bucket(), request.getProbe(), controls.security().access(caller))
                 .thenApply(
                     status ->
                         status.toBuilder()
@@ -63,13 +64,13 @@ public class BucketGrpcService implements BucketService {
   }
 
   private static CompletableFuture<BucketServiceDescribeResponse> describe(
-      Optional<BucketAdministration> bucket, boolean probe) {
+      Optional<BucketAdministration> bucket, boolean probe, Access access) {
     if (bucket.isEmpty()) {
       return completedFuture(
           BucketServiceDescribeResponse.newBuilder().addProblems(NO_BUCKET).build());
     }
     return (probe ? bucket.get().probe() : completedFuture(bucket.get().status()))
-        .thenApply(BucketGrpcService::message);
+        .thenApply(status -> message(status, access));
   }
 
   @Override
@@ -147,8 +148,8 @@ public class BucketGrpcService implements BucketService {
     return message.build();
   }
 
-  private static BucketServiceDescribeResponse message(BucketStatus status) {
-    List<String> problems = status.problems();
+  private static BucketServiceDescribeResponse message(BucketStatus status, Access access) {
+    List<String> problems = status.problems(access::seesTopic);
     BucketStatus.RecoveryPoint point = status.recoveryPoint();
     BucketStatus.Offload offload = status.offload();
     var message =

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -15,6 +16,7 @@ import io.minikafka.result.Refusal;
 import io.quarkus.grpc.GlobalInterceptor;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -58,6 +60,7 @@ public class CallContext implements ServerInterceptor {
   }
 
   /**
+   * @param local the broker's end of the connection
    * @param timeout the client's timeout; empty if it set none
    * @param cancelled completes when the client has cancelled, disconnected or received its response
    * @param outlet flow control for a streaming response
@@ -65,6 +68,7 @@ public class CallContext implements ServerInterceptor {
    */
   record Call(
       Caller caller,
+      InetAddress local,
       Optional<Duration> timeout,
       CompletableFuture<Void> cancelled,
       FlowControl outlet,
@@ -108,7 +112,7 @@ public class CallContext implements ServerInterceptor {
       Statuses.refuse(bound, noTimeout(given));
       return new ServerCall.Listener<>() {};
     }
-    Call noted = new Call(caller, timeout, cancelled, bound, new AtomicReference<>());
+    Call noted = new Call(caller, local(call), timeout, cancelled, bound, new AtomicReference<>());
     ServerCall.Listener<Q> listener =
         Contexts.interceptCall(Context.current().withValue(KEY, noted), bound, headers, next);
     return new SimpleForwardingServerCallListener<>(listener) {
@@ -157,6 +161,15 @@ public class CallContext implements ServerInterceptor {
     return userAgent == null
         ? ""
         : userAgent.substring(0, Math.min(userAgent.length(), MAX_NAME_CHARS));
+  }
+
+  /** The console's calls have no connection. */
+  private static InetAddress local(ServerCall<?, ?> call) {
+    return call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR)
+                instanceof InetSocketAddress inet
+            && !inet.isUnresolved()
+        ? inet.getAddress()
+        : InetAddress.getLoopbackAddress();
   }
 
   private static String host(@Nullable SocketAddress address) {

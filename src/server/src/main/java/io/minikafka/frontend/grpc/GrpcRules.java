@@ -17,6 +17,7 @@ import io.minikafka.admin.v1.AclServiceCreateRequest;
 import io.minikafka.admin.v1.AclServiceDeleteRequest;
 import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
+import io.minikafka.admin.v1.BrokerServiceDescribeHealthRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeUpgradeRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
@@ -98,6 +99,7 @@ record GrpcRules(Access access, ControlPlane controls) {
     }
     return switch (request) {
       case TopicServiceListRequest _,
+          BrokerServiceDescribeHealthRequest _,
           GroupServiceListRequest _,
           TransactionServiceListRequest _,
           SchemaServiceListRequest _,

@@ -264,6 +264,7 @@ public class FakeBroker implements BrokerAccess {
                         timers)),
                 Optional.empty(),
                 new UpgradeAdministration(stores.meta(), FormatGate.OPEN, false, worker),
+                () -> new FakeHealth(topics.topics(), worker, timers, now),
                 TestSecurity.disabled(timers),
                 stopping));
   }

@@ -1,0 +1,75 @@
+package io.minikafka.broker;
+
+import io.minikafka.Caller;
+import io.minikafka.Timers;
+import io.minikafka.security.AclMode;
+import io.minikafka.topic.Topic;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** What the health checks need besides the control plane. Any thread. */
+public interface HealthSources {
+  /**
+   * A listener, as a Kafka client on the caller's machine would find it.
+   *
+   * @param loopbackAddress what a client that connects over loopback is told instead; may be empty
+   */
+  record Listener(
+      String name,
+      String address,
+      String loopbackAddress,
+      boolean tls,
+      boolean clientCertificateRequired,
+      String clusterId) {}
+
+  /** The same values as in the alerts. Each usage is the used part of a limit, by its name. */
+  record Readings(
+      Map<String, Double> usage,
+      Optional<Instant> clientCaExpiry,
+      Duration staleOAuthKeys,
+      long unreadableSegments) {}
+
+  List<Topic> topics();
+
+  Readings readings();
+
+  /** Why producers are refused for lack of space. May block. */
+  Optional<String> whyFull() throws IOException;
+
+  /** The space on a single broker's volume that producers cannot use. */
+  long reservedBytes(long volumeBytes);
+
+  /** May block. */
+  Optional<Instant> lastBackup() throws IOException;
+
+  /** The warning of the start about access without authentication. May block. */
+  Optional<String> openAccess();
+
+  AclMode aclMode();
+
+  /** The listeners without TLS that other machines can reach. May block. */
+  List<String> plaintextListeners();
+
+  /** Whether storage nodes are used without TLS. */
+  boolean hasPlaintextStorage();
+
+  /**
+   * May block.
+   *
+   * @param local the broker's end of the caller's connection
+   */
+  List<Listener> listeners(Caller caller, InetAddress local);
+
+  /** Runs what may block, including cold reads. */
+  Executor reader();
+
+  Timers timers();
+
+  Instant now();
+}

@@ -1,0 +1,114 @@
+package io.minikafka.broker.health;
+
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+
+import io.minikafka.broker.BrokerDescription;
+import io.minikafka.broker.HealthSources;
+import io.minikafka.coordinator.Status;
+import io.minikafka.directory.HeldDeletions;
+import io.minikafka.security.Access;
+import io.minikafka.text.Amounts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Checks the broker's own description. The thresholds match the alerts in deploy/k8s. */
+final class BrokerChecks {
+  private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);
+  private static final double HIGH_USAGE = 0.9;
+
+  private BrokerChecks() {}
+
+  static List<Finding> serving(BrokerDescription broker, Optional<String> fenced) {
+    List<Finding> found = new ArrayList<>();
+    fenced.ifPresent(
+        reason ->
+            found.add(
+                Check.BROKER
+                    .broken("The broker refuses clients: " + reason, "")
+                    .see("recover/bucket.md#ownership")));
+    String reason =
+        switch (broker.groups()) {
+          case Status.Serving _ -> "";
+          case Status.Loading _ -> "the offsets log is loading";
+          case Status.Stopped _ -> "the coordinator has stopped";
+          case Status.Unavailable(String why) -> why;
+        };
+    if (!reason.isEmpty()) {
+      found.add(Check.BROKER.broken("Groups are unavailable: " + reason, ""));
+    }
+    return found;
+  }
+
+  static List<Finding> retentionHold(Optional<HeldDeletions> hold, Access access) {
+    return hold.filter(HeldDeletions::deletesAnything).stream()
+        .map(held -> held.naming(access::seesTopic))
+        // The reasons quote settings.
+        .map(
+            held ->
+                access.allowsCluster(DESCRIBE_CONFIGS)
+                    ? held.summary()
+                    : held.amount() + " will be deleted")
+        .map(
+            text ->
+                Check.RETENTION_HOLD.broken(
+                    "Retention is on hold: " + text + ".",
+                    "Correct the cause. To delete now, run 'minikafka broker resume-retention'."))
+        .toList();
+  }
+
+  static List<Finding> certificates(BrokerDescription broker, HealthSources sources) {
+    return Stream.concat(
+            expiry("The TLS certificate", broker.certificateExpiry(), sources.now(), true),
+            // It is unknown whether any client still depends on that CA.
+            expiry("A client CA", sources.readings().clientCaExpiry(), sources.now(), false))
+        .toList();
+  }
+
+  private static Stream<Finding> expiry(
+      String name, Optional<Instant> expiry, Instant now, boolean inUse) {
+    return expiry.stream()
+        .map(time -> Duration.between(now, time))
+        .filter(left -> left.compareTo(CERTIFICATE_NOTICE) < 0)
+        .map(
+            left ->
+                Check.CERTIFICATES.brokenIf(
+                    inUse && left.isNegative(),
+                    name
+                        + (left.isNegative()
+                            ? " has expired."
+                            : " expires in " + Amounts.duration(left) + "."),
+                    "Replace its files; the broker reloads them."));
+  }
+
+  static List<Finding> limits(BrokerDescription.Counts counts, HealthSources.Readings readings) {
+    List<Finding> found = new ArrayList<>();
+    if (counts.connections() > HIGH_USAGE * counts.connectionLimit()) {
+      found.add(
+          Check.LIMITS
+              .brokenIf(
+                  counts.connections() >= counts.connectionLimit(),
+                  "%d of %d connections are in use. At the limit, new clients are refused."
+                      .formatted(counts.connections(), counts.connectionLimit()),
+                  "Find their clients with 'minikafka connections', or raise the limit.")
+              .see("recover/alerts.md#minikafkaconnectionlimit"));
+    }
+    new TreeMap<>(readings.usage())
+        .forEach(
+            (name, used) -> {
+              if (used > HIGH_USAGE) {
+                found.add(
+                    Check.LIMITS.brokenIf(
+                        used >= 1,
+                        "The broker is at %d%% of its limit for %s."
+                            .formatted((long) (100 * used), name),
+                        "Raise the memory limit, or delete what is unused."));
+              }
+            });
+    return found;
+  }
+}

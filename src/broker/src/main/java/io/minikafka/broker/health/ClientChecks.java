@@ -1,0 +1,176 @@
+package io.minikafka.broker.health;
+
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.minikafka.Counted;
+import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.groups.PartitionLag;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.text.Amounts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Checks groups, transactions and connections, one page at a time. Never blocks. */
+public final class ClientChecks {
+  /** The default timeout of a transaction. */
+  public static final long BLOCKING_TRANSACTION_S = 60;
+
+  /** As in the alert in deploy/k8s. */
+  private static final long STUCK_TRANSACTION_S = 300;
+
+  private static final long DELETION_WARNING_MS = 3_600_000;
+  private static final int PAGE_SIZE = 1000;
+
+  private final ControlPlane controls;
+  private final Access access;
+
+  ClientChecks(ControlPlane controls, Access access) {
+    this.controls = controls;
+    this.access = access;
+  }
+
+  /** A group that keeps up is safe even with a short retention. */
+  public static boolean isCloseToDeletion(long lagMs, long deletionInMs) {
+    return deletionInMs < Math.min(DELETION_WARNING_MS, lagMs);
+  }
+
+  CompletableFuture<Result<List<Finding>>> lag() {
+    List<Finding> found = new ArrayList<>();
+    return controls
+        .groups()
+        .forEach(
+            group -> lag(group.summary().group(), group.partitions(), access).forEach(found::add))
+        .thenApply(refusal -> refusal.isPresent() ? Result.refused(refusal.get()) : summary(found));
+  }
+
+  static Stream<Finding> lag(String group, List<PartitionLag> partitions, Access access) {
+    List<PartitionLag> visible =
+        partitions.stream()
+            .filter(
+                one ->
+                    access.allows(DESCRIBE, GROUP, group)
+                        && access.seesTopic(one.partition().topic()))
+            .toList();
+    return unread(group, visible)
+        .map(Stream::of)
+        .orElseGet(
+            () ->
+                unread(group, partitions).stream()
+                    .flatMap(hidden -> hidden.shownTo(access, false)));
+  }
+
+  private static Optional<Finding> unread(String group, List<PartitionLag> partitions) {
+    long missed = partitions.stream().mapToLong(PartitionLag::deletedUnread).sum();
+    Optional<String> problem =
+        missed > 0
+            ? Optional.of(
+                "missed up to %s, deleted before it read them"
+                    .formatted(Counted.grouped(missed, "record")))
+            : partitions.stream()
+                .filter(
+                    one ->
+                        isCloseToDeletion(
+                            one.lagMs().orElse(0), one.deletionInMs().orElse(Long.MAX_VALUE)))
+                .map(one -> Duration.ofMillis(one.deletionInMs().orElseThrow()))
+                .min(Comparator.naturalOrder())
+                .map(
+                    left ->
+                        "has unread records that retention may delete in "
+                            + Amounts.duration(left));
+    return problem.map(
+        text ->
+            Check.LAG
+                .risky(
+                    "Group %s %s.".formatted(Echo.of(group), text),
+                    "Find the topics with 'minikafka lag'. Start the consumers or lengthen the retention.")
+                .about(group));
+  }
+
+  CompletableFuture<Result<List<Finding>>> transactions() {
+    return transactions("", new ArrayList<>());
+  }
+
+  private CompletableFuture<Result<List<Finding>>> transactions(String after, List<Finding> found) {
+    return controls
+        .transactions()
+        .list(Access.UNRESTRICTED, true, PAGE_SIZE, after)
+        .thenCompose(
+            result ->
+                result.compose(
+                    page -> {
+                      for (var open : page.transactions()) {
+                        transaction(
+                                open.id(),
+                                Duration.ofMillis(page.nowMs() - open.startedMs()),
+                                access)
+                            .forEach(found::add);
+                      }
+                      return page.next().isEmpty()
+                          ? completedFuture(summary(found))
+                          : transactions(page.next(), found);
+                    }));
+  }
+
+  static Stream<Finding> transaction(String id, Duration age, Access access) {
+    if (age.toSeconds() < BLOCKING_TRANSACTION_S) {
+      return Stream.empty();
+    }
+    return Check.TRANSACTIONS
+        .brokenIf(
+            age.toSeconds() > STUCK_TRANSACTION_S,
+            "Transaction %s has been open for %s and blocks read_committed consumers."
+                .formatted(Echo.of(id), Amounts.duration(age)),
+            "Restart its producer, or run 'minikafka transaction abort ID'.")
+        .about(id)
+        .shownTo(access, access.allows(DESCRIBE, TRANSACTIONAL_ID, id));
+  }
+
+  CompletableFuture<Result<List<Finding>>> connections() {
+    return connections(0, new ArrayList<>());
+  }
+
+  private CompletableFuture<Result<List<Finding>>> connections(long after, List<Finding> found) {
+    return controls
+        .broker()
+        .connections(PAGE_SIZE, after)
+        .thenCompose(
+            result ->
+                result.compose(
+                    page -> {
+                      page.connections().stream()
+                          .filter(one -> !one.warning().isEmpty())
+                          .map(
+                              one ->
+                                  "Client '%s' at %s %s."
+                                      .formatted(one.clientName(), one.peer(), one.warning()))
+                          .forEach(text -> found.add(Check.CLIENTS.risky(text, "")));
+                      return page.next().isEmpty()
+                          ? completedFuture(summary(found))
+                          : connections(page.next().getAsLong(), found);
+                    }));
+  }
+
+  List<Finding> deadLetters() {
+    long blocked = controls.deadLetters().blocked();
+    return blocked == 0
+        ? List.of()
+        : List.of(
+            Check.DEAD_LETTERS.broken(
+                Counted.grouped(blocked, "dead letter") + " cannot be written.",
+                "Run 'minikafka group dead-letters GROUP' for the reason."));
+  }
+
+  private static Result<List<Finding>> summary(List<Finding> found) {
+    return Result.done(Finding.summarize(found.stream().distinct()));
+  }
+}

@@ -1,0 +1,178 @@
+package io.minikafka.cli.doctor;
+
+import static io.minikafka.admin.v1.HealthSeverity.HEALTH_SEVERITY_BROKEN;
+import static io.minikafka.admin.v1.HealthSeverity.HEALTH_SEVERITY_RISKY;
+import static io.minikafka.admin.v1.HealthSeverity.HEALTH_SEVERITY_UNCHECKED;
+
+import io.minikafka.admin.v1.AdvertisedListener;
+import io.minikafka.admin.v1.HealthFinding;
+import io.minikafka.admin.v1.HealthSeverity;
+import io.minikafka.client.ServerAddress;
+import io.minikafka.client.Tls;
+import io.minikafka.client.TlsException;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.protocol.Frames;
+import io.minikafka.protocol.Hello;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Connects to each advertised address, and asks which cluster is there. It sends no credentials,
+ * because a wrong address may belong to anyone.
+ */
+record AddressCheck(Optional<Tls> tls) {
+  static final String ID = "advertised-address";
+
+  private static final int TIMEOUT_MS = 3_000;
+  private static final int MAX_RESPONSE_BYTES = 1 << 16;
+
+  private enum State {
+    WORKS,
+    UNREACHABLE,
+    WRONG,
+    ONLY_LOOPBACK,
+    NEEDS_CERTIFICATE
+  }
+
+  private record Outcome(State state, String reason) {
+    boolean isFailure() {
+      return state == State.UNREACHABLE || state == State.WRONG;
+    }
+  }
+
+  List<HealthFinding> check(List<AdvertisedListener> listeners) {
+    if (listeners.isEmpty()) {
+      return List.of(
+          Report.finding(
+              HEALTH_SEVERITY_UNCHECKED,
+              ID,
+              "Could not check: the broker did not list its listeners, which needs DESCRIBE_CONFIGS on the cluster",
+              "",
+              Report.UNCHECKED_PAGE));
+    }
+    var probes = listeners.stream().map(this::probe).toList();
+    boolean allFail = probes.stream().allMatch(probe -> probe.join().isFailure());
+    return IntStream.range(0, listeners.size())
+        .filter(i -> probes.get(i).join().state != State.WORKS)
+        .mapToObj(i -> finding(listeners.get(i), probes.get(i).join(), allFail))
+        .toList();
+  }
+
+  /** While one listener works from here, the others may be meant for other networks. */
+  private static HealthFinding finding(
+      AdvertisedListener listener, Outcome outcome, boolean allFail) {
+    HealthSeverity severity = HEALTH_SEVERITY_RISKY;
+    String fix =
+        "Set minikafka.advertised-host and advertised-port, or advertised-listeners, to an address that clients reach%s."
+            .formatted(listener.getTls() ? " and that the certificate names" : "");
+    if (allFail) {
+      severity = HEALTH_SEVERITY_BROKEN;
+    } else if (outcome.state == State.UNREACHABLE) {
+      severity = HEALTH_SEVERITY_UNCHECKED;
+      fix = "Run 'minikafka doctor' where the clients of this listener run.";
+    } else if (outcome.state == State.NEEDS_CERTIFICATE) {
+      severity = HEALTH_SEVERITY_UNCHECKED;
+      fix = "Give --client-cert-file.";
+    }
+    return Report.finding(
+        severity,
+        ID,
+        "The listener %s sends Kafka clients to %s, which fails from here: %s."
+            .formatted(listener.getName(), listener.getAddress(), outcome.reason),
+        fix,
+        "operate/listeners.md#advertised-address");
+  }
+
+  private CompletableFuture<Outcome> probe(AdvertisedListener listener) {
+    return probe(listener, listener.getAddress())
+        .thenCompose(
+            outcome ->
+                !outcome.isFailure() || listener.getLoopbackAddress().isEmpty()
+                    ? CompletableFuture.completedFuture(outcome)
+                    : probe(listener, listener.getLoopbackAddress())
+                        .thenApply(
+                            local ->
+                                local.isFailure()
+                                    ? outcome
+                                    : new Outcome(
+                                        State.ONLY_LOOPBACK,
+                                        outcome.reason
+                                            + "; clients that connect over loopback are not affected")));
+  }
+
+  /** The outer timeout covers the name lookup, which has none of its own. */
+  private CompletableFuture<Outcome> probe(AdvertisedListener listener, String address) {
+    return CompletableFuture.supplyAsync(
+            () -> connect(listener, address), task -> Thread.ofPlatform().daemon().start(task))
+        .completeOnTimeout(
+            new Outcome(State.UNREACHABLE, "no response"), 4L * TIMEOUT_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private Outcome connect(AdvertisedListener listener, String text) {
+    try (var socket = new Socket()) {
+      ServerAddress address = ServerAddress.parse(text);
+      socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MS);
+      return identify(listener, address, socket);
+    } catch (UnknownHostException e) {
+      return new Outcome(State.UNREACHABLE, "the name does not resolve");
+    } catch (IOException | IllegalArgumentException e) {
+      return new Outcome(State.UNREACHABLE, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Outcome identify(AdvertisedListener listener, ServerAddress address, Socket connected) {
+    // Kafka clients verify the advertised name, whatever --tls-server-name says.
+    String name = ServerAddress.parse(listener.getAddress()).host();
+    try (Socket socket =
+        listener.getTls()
+            ? tls.orElseGet(Tls::system)
+                .withServerName(name)
+                .handshake(connected, address, TIMEOUT_MS)
+            : connected) {
+      String clusterId = hello(socket).clusterId();
+      return clusterId.equals(listener.getClusterId())
+          ? new Outcome(State.WORKS, "")
+          : new Outcome(State.WRONG, "it belongs to the cluster '%s'".formatted(clusterId));
+    } catch (IOException | MalformedException e) {
+      if (listener.getClientCertificateRequired()
+          && !(e.getCause() instanceof CertificateException)) {
+        return new Outcome(State.NEEDS_CERTIFICATE, "it requires a client certificate");
+      }
+      return new Outcome(
+          State.WRONG,
+          TlsException.from(address, e)
+              .map(Throwable::getMessage)
+              .orElse("it accepts connections, but does not respond as this listener"));
+    }
+  }
+
+  /** The client library would go on to log in, and reveals the cluster only after that. */
+  private static Hello.Response hello(Socket socket) throws IOException {
+    socket.setSoTimeout(TIMEOUT_MS);
+    ByteBuffer request = Frames.request(Hello.V1, 1, new Hello.Request("minikafka-doctor", ""));
+    Channels.newChannel(socket.getOutputStream()).write(request);
+    var in = new DataInputStream(socket.getInputStream());
+    int length = Integer.reverseBytes(in.readInt());
+    if (length < Frames.RESPONSE_HEADER_BYTES || length > MAX_RESPONSE_BYTES) {
+      throw new IOException("not a frame of the native protocol");
+    }
+    in.skipNBytes(Frames.RESPONSE_HEADER_BYTES);
+    return Hello.V1
+        .response()
+        .readAll(
+            ByteBuffer.wrap(in.readNBytes(length - Frames.RESPONSE_HEADER_BYTES))
+                .order(ByteOrder.LITTLE_ENDIAN));
+  }
+}

@@ -1,0 +1,53 @@
+package io.minikafka.cli.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.FreePorts;
+import io.minikafka.admin.v1.AdvertisedListener;
+import io.minikafka.app.EmbeddedBroker;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AddressCheckTest {
+  @Test
+  void anAddressIsBrokenOnlyIfNoKafkaClientCouldWorkFromHere(@TempDir Path data) {
+    try (var broker =
+        EmbeddedBroker.start(data, "security.enabled", "true", "security.super-users", "root")) {
+      String closed = "127.0.0.1:" + FreePorts.next();
+      assertEquals("", check(at(broker.address())));
+      assertFinds("BROKEN .*" + closed + ".*refused.*", at(closed));
+      assertFinds(
+          "BROKEN .*belongs to the cluster 'minikafka'.*",
+          at(broker.address()).setClusterId("prod"));
+      assertFinds("BROKEN .*", at(broker.address()).setTls(true));
+      assertFinds("UNCHECKED .*" + closed + ".*", at(broker.address()), at(closed));
+      assertFinds("RISKY .*loopback.*", at(closed).setLoopbackAddress(broker.address()));
+      assertFinds("UNCHECKED .*DESCRIBE_CONFIGS.*");
+    }
+  }
+
+  private static AdvertisedListener.Builder at(String address) {
+    return AdvertisedListener.newBuilder()
+        .setName("A")
+        .setClusterId("minikafka")
+        .setAddress(address);
+  }
+
+  private static void assertFinds(String pattern, AdvertisedListener.Builder... listeners) {
+    String found = check(listeners);
+    assertTrue(found.matches("HEALTH_SEVERITY_" + pattern), found);
+  }
+
+  private static String check(AdvertisedListener.Builder... listeners) {
+    return String.join(
+        "\n",
+        new AddressCheck(Optional.empty())
+            .check(Stream.of(listeners).map(AdvertisedListener.Builder::build).toList()).stream()
+                .map(one -> one.getSeverity() + " " + one.getMessage())
+                .toList());
+  }
+}

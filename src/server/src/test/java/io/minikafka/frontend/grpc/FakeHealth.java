@@ -1,0 +1,63 @@
+package io.minikafka.frontend.grpc;
+
+import io.minikafka.Caller;
+import io.minikafka.Timers;
+import io.minikafka.broker.HealthSources;
+import io.minikafka.security.AclMode;
+import io.minikafka.topic.Topic;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** A broker without listeners, limits or backups. */
+record FakeHealth(List<Topic> topics, Executor reader, Timers timers, Instant now)
+    implements HealthSources {
+  @Override
+  public Readings readings() {
+    return new Readings(Map.of(), Optional.empty(), Duration.ZERO, 0);
+  }
+
+  @Override
+  public Optional<String> whyFull() {
+    return Optional.empty();
+  }
+
+  @Override
+  public long reservedBytes(long volumeBytes) {
+    return 0;
+  }
+
+  @Override
+  public Optional<Instant> lastBackup() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> openAccess() {
+    return Optional.empty();
+  }
+
+  @Override
+  public AclMode aclMode() {
+    return AclMode.STRICT;
+  }
+
+  @Override
+  public List<String> plaintextListeners() {
+    return List.of();
+  }
+
+  @Override
+  public boolean hasPlaintextStorage() {
+    return false;
+  }
+
+  @Override
+  public List<HealthSources.Listener> listeners(Caller caller, InetAddress local) {
+    return List.of();
+  }
+}
