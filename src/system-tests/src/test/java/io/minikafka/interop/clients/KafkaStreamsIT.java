@@ -41,9 +41,12 @@ class KafkaStreamsIT extends ClientFixture {
         List.of("a=1", "a=2", "a=3", "b=1", "b=2", "d=1", "d=2"), () -> sortedValues("counts"));
   }
 
-  /** The procedure for a lost disk. With its old state, Streams sometimes counts a record twice. */
+  /**
+   * The step of the procedure for a lost disk, and what happens without it. Streams may replay the
+   * restored changelog over its old state, but that cannot reset a key that only lost records had.
+   */
   @Test
-  void countsAResentRecordOnceAfterARestoreIfItsStateIsDeleted() throws Exception {
+  void countsLostRecordsTwiceAfterARestoreUnlessItsStateIsDeleted() throws Exception {
     Path data = dir.resolve("with-bucket");
     var bucket = new AtomicReference<>(new MemoryBucket());
     stopAll();
@@ -55,23 +58,24 @@ class KafkaStreamsIT extends ClientFixture {
     Program wordCount =
         Program.compile("streams", "WordCount", dir.resolve("classes"))
             .with(broker.address(), state.toString());
-    assertEquals("a=1", countOneMore(wordCount));
+    assertEquals("a=1", countOneMore(wordCount, "a"));
     broker.restart();
     MemoryBucket point = bucket.get().copy();
-    assertEquals("a=2", countOneMore(wordCount));
+    assertEquals("b=1", countOneMore(wordCount, "b"));
 
-    broker.stopWithoutRecoveryPoint();
-    Disk.deleteTree(new LocalDisk(), data);
-    Disk.deleteTree(new LocalDisk(), state);
-    bucket.set(point);
-    broker.restart("bucket.restore", "true");
-
-    assertEquals("a=2", countOneMore(wordCount));
+    for (String expected : List.of("b=2", "b=1")) {
+      broker.stopWithoutRecoveryPoint();
+      Disk.deleteTree(new LocalDisk(), data);
+      bucket.set(point.copy());
+      broker.restart("bucket.restore", "true");
+      assertEquals(expected, countOneMore(wordCount, "b"));
+      Disk.deleteTree(new LocalDisk(), state);
+    }
   }
 
-  private String countOneMore(Program wordCount) throws Exception {
+  private String countOneMore(Program wordCount, String word) throws Exception {
     int before = read("counts").size();
-    writeValues("lines", 0, "a");
+    writeValues("lines", 0, word);
     ChildProcess running = start(wordCount);
     awaitEquals(before + 1, () -> read("counts").size());
     running.stop();
