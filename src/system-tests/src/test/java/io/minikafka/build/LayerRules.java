@@ -10,13 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * What each package may import and call. The order of the packages is read from the table in
@@ -109,6 +109,7 @@ final class LayerRules {
 
   SortedSet<String> violations(JavaClasses classes) {
     SortedSet<String> found = new TreeSet<>();
+    Map<Map.Entry<String, JavaClass>, Boolean> allowed = new HashMap<>();
     for (JavaClass type : classes) {
       String from = ownName(type).orElseThrow();
       if (layer(from) < 0) {
@@ -117,7 +118,7 @@ final class LayerRules {
       }
       for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
         JavaClass to = dependency.getTargetClass().getBaseComponentType();
-        if (!to.isPrimitive() && !allows(from, to)) {
+        if (!to.isPrimitive() && !allowed.computeIfAbsent(entry(from, to), _ -> allows(from, to))) {
           found.add(from + " may not import " + to.getName() + ": " + type.getName());
         }
       }
@@ -166,6 +167,12 @@ final class LayerRules {
   }
 
   private static boolean covers(String names, String name) {
-    return Stream.of(names.split(" ")).anyMatch(one -> (name + ".").startsWith(one + "."));
+    for (String one : names.split(" ", -1)) {
+      if (name.startsWith(one)
+          && (name.length() == one.length() || name.charAt(one.length()) == '.')) {
+        return true;
+      }
+    }
+    return false;
   }
 }

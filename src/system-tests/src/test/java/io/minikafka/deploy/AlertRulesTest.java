@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,18 +21,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AlertRulesTest {
   private static final Path RULES = Path.of("deploy/k8s/monitoring/rules.yaml");
   private static final Path CASES = Path.of("src/test-data/deploy/rules-test.yaml");
+  private static final String QUERIED_ALERT = "ALERTS\\{alertname=\"(\\w+)";
 
   @Test
   void eachAlertFiresOnlyForTheBrokenBroker(@TempDir Path dir) throws Exception {
-    Files.writeString(dir.resolve("rules.yaml"), Files.readString(RULES).split("\nspec:\n", 2)[1]);
-    Files.copy(CASES, dir.resolve("cases.yaml"));
-    Tools.run(dir, "promtool", "test", "rules", "cases.yaml");
+    String all = Files.readString(RULES).split("\nspec:\n", 2)[1];
+    List<String> command = new ArrayList<>(List.of("promtool", "test", "rules"));
+    String[] cases = Files.readString(CASES).split("(?m)^(?=  - )", -1);
+    for (int i = 1; i < cases.length; i++) {
+      // Evaluating every rule for every case takes quadratic time.
+      Matcher alert = Pattern.compile(QUERIED_ALERT).matcher(cases[i]);
+      String rules = alert.find() ? withOnly(alert.group(1), all) : all;
+      Files.writeString(dir.resolve(i + ".rules"), rules);
+      Files.writeString(
+          dir.resolve(i + ".yaml"), cases[0].replace("rules.yaml", i + ".rules") + cases[i]);
+      command.add(i + ".yaml");
+    }
+    Tools.run(dir, command.toArray(String[]::new));
+  }
+
+  private static String withOnly(String alert, String rules) {
+    return rules.replaceAll("(?m)^ {8}- alert: (?!" + alert + "$).*\n( {10}.*\n)*", "");
   }
 
   @Test
   void eachAlertHasATestCaseAndARunbookEntry() throws IOException {
     List<String> alerts = matches(RULES, "alert: (\\w+)");
-    assertEquals(alerts, matches(CASES, "ALERTS\\{alertname=\"(\\w+)"));
+    assertEquals(alerts, matches(CASES, QUERIED_ALERT));
     List<String> critical = matches(RULES, "(?s)alert: (\\w+)(?>.*?severity: )critical");
     assertEquals(
         Stream.concat(critical.stream(), alerts.stream()).distinct().toList(),

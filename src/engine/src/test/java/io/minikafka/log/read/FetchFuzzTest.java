@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Random batches and random reads, compared with a list of entries. */
 class FetchFuzzTest {
+  private final ByteBuffer expectedBytes = ByteBuffer.allocate(4 << 20);
   @TempDir Path data;
 
   /** An entry as the model knows it. */
@@ -42,7 +43,7 @@ class FetchFuzzTest {
     }
   }
 
-  private static void run(Random random, Path directory) throws IOException {
+  private void run(Random random, Path directory) throws IOException {
     try (LogBench bench = new LogBench(directory)) {
       int interval = List.of(1, 64, 512, 4096).get(random.nextInt(4));
       int segmentBytes = List.of(1024, 8192, 100_000, 1 << 20).get(random.nextInt(4));
@@ -103,7 +104,7 @@ class FetchFuzzTest {
     store.append(burst);
   }
 
-  private static void readOnce(
+  private void readOnce(
       Random random, PartitionStore store, List<Known> model, List<Long> boundaries)
       throws IOException {
     long limit = boundaries.get(random.nextInt(boundaries.size()));
@@ -139,9 +140,9 @@ class FetchFuzzTest {
     return next;
   }
 
-  private static ByteBuffer expected(
+  private ByteBuffer expected(
       List<Known> model, long offset, int maxBytes, boolean atLeastOne, long limit) {
-    ByteBuffer out = ByteBuffer.allocate(4 << 20);
+    ByteBuffer out = expectedBytes.clear();
     int first = 0;
     while (first < model.size() && model.get(first).nextOffset() <= offset) {
       first++;
