@@ -8,6 +8,7 @@ import io.minikafka.bucket.Bucket;
 import io.minikafka.directory.FormatGate;
 import io.minikafka.disk.Disk;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Poll;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -129,13 +129,7 @@ public final class EngineBench implements AutoCloseable {
   }
 
   public static void await(Condition condition) throws Exception {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_S);
-    while (!condition.holds()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError("has not come true within " + LIMIT_S + " s");
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-    }
+    new Poll(LIMIT_S, 2).until(() -> "a condition", condition::holds);
   }
 
   /** As the files are now; the lock is left out. */

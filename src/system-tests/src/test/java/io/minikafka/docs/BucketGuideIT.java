@@ -1,13 +1,13 @@
 package io.minikafka.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
 import io.minikafka.bucket.Garage;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.docs.Transcript.Step;
 import io.minikafka.suite.Interop;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -103,11 +103,8 @@ class BucketGuideIT {
   }
 
   private void await(Predicate<String> condition) throws Exception {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.test(scrape())) {
-      Thread.sleep(250);
-      assertTrue(System.nanoTime() < deadline, Files.readString(dir.resolve("broker.log")));
-    }
+    new Poll(LIMIT.toSeconds(), 250)
+        .until(() -> Files.readString(dir.resolve("broker.log")), () -> condition.test(scrape()));
   }
 
   private String scrape() {

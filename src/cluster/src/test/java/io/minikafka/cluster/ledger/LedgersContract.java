@@ -1,6 +1,5 @@
 package io.minikafka.cluster.ledger;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.cluster.ledger.LedgerReader.End;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -217,10 +217,6 @@ public abstract class LedgersContract {
   }
 
   private static void await(Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + SECONDS.toNanos(30);
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() < deadline, "the condition never held");
-      Thread.sleep(5);
-    }
+    new Poll(30, 5).until(() -> "a condition", condition);
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ public final class Node implements AutoCloseable {
   private Process process;
   private Path log;
   private int starts;
+  private boolean passesDataDir = true;
   private String javaOptions = "";
 
   /**
@@ -49,11 +51,7 @@ public final class Node implements AutoCloseable {
 
   /** Polls until the condition holds. */
   public static void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + SECONDS.toNanos(LIMIT_S);
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() - deadline < 0, "timed out waiting for " + what);
-      Thread.sleep(50);
-    }
+    new Poll(LIMIT_S, 50).until(() -> what, condition);
   }
 
   /** Sets further JVM options for the processes that start from now on. */
@@ -74,12 +72,20 @@ public final class Node implements AutoCloseable {
     return this;
   }
 
+  /** For another program, which has no {@code --data-dir}. */
+  public Node withoutDataDirFlag() {
+    passesDataDir = false;
+    return this;
+  }
+
   /** Starts a process and does not wait for it. */
   public Node start(String... moreFlags) throws IOException {
     assertFalse(isAlive(), this + " is still running");
     List<String> words = new ArrayList<>(command);
     Collections.replaceAll(words, launcher(), launcher);
-    words.addAll(List.of("--data-dir", dataDir.toString()));
+    if (passesDataDir) {
+      words.addAll(List.of("--data-dir", dataDir.toString()));
+    }
     words.addAll(List.of(moreFlags));
     log = home.resolveSibling("%s.%d.out".formatted(this, ++starts));
     ProcessBuilder builder = new ProcessBuilder(words);
@@ -90,6 +96,10 @@ public final class Node implements AutoCloseable {
 
   public Path dataDir() {
     return dataDir;
+  }
+
+  public long pid() {
+    return process.pid();
   }
 
   public boolean isAlive() {

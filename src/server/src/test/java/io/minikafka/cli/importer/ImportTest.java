@@ -3,7 +3,6 @@ package io.minikafka.cli.importer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
 import io.minikafka.PartitionId;
@@ -12,6 +11,7 @@ import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.kafkabatch.ImportRange;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.suite.Poll;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -184,11 +184,7 @@ class ImportTest {
   }
 
   private static void await(Object context, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + Duration.ofSeconds(40).toNanos();
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() < deadline, context::toString);
-      Thread.sleep(20);
-    }
+    new Poll(40, 20).until(() -> context, condition);
   }
 
   @Test

@@ -39,6 +39,7 @@ import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.security.TestSecurity;
+import io.minikafka.suite.Poll;
 import io.minikafka.topic.Fixtures;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
@@ -61,7 +62,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
@@ -418,12 +418,6 @@ public class FakeBroker implements BrokerAccess {
   }
 
   static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + 20_000_000_000L;
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        throw new AssertionError("never: " + what);
-      }
-      LockSupport.parkNanos(1_000_000);
-    }
+    new Poll(20, 1).untilUnchecked(() -> what, condition);
   }
 }

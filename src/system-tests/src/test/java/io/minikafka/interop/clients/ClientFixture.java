@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,13 +67,8 @@ abstract class ClientFixture {
   }
 
   <T> void awaitEquals(T expected, Callable<T> actual) throws Exception {
-    long deadline = System.nanoTime() + ChildProcess.TIMEOUT.toNanos();
-    for (T last = actual.call(); !expected.equals(last); last = actual.call()) {
-      if (System.nanoTime() - deadline > 0) {
-        assertEquals(expected, last, children.isEmpty() ? "" : children.getLast().log());
-      }
-      Thread.sleep(200);
-    }
+    new Poll(ChildProcess.TIMEOUT.toSeconds(), 200)
+        .untilEqual(expected, actual, () -> children.isEmpty() ? "" : children.getLast().log());
   }
 
   /** A {@link RecordLine} with only a value. */

@@ -14,6 +14,7 @@ import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.security.TestIssuer;
 import io.minikafka.security.TestKey;
 import io.minikafka.suite.Interop;
+import io.minikafka.suite.Poll;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -178,11 +179,8 @@ class ImportIT {
   }
 
   private void await(Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + ChildProcess.TIMEOUT.toNanos();
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() < deadline, children.isEmpty() ? "" : children.getLast().log());
-      Thread.sleep(10);
-    }
+    new Poll(ChildProcess.TIMEOUT.toSeconds(), 10)
+        .until(() -> children.isEmpty() ? "" : children.getLast().log(), condition);
   }
 
   static KafkaProducer<byte[], byte[]> producer(String server, Map<String, Object> more) {

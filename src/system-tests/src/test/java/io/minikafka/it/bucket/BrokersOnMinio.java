@@ -1,6 +1,5 @@
 package io.minikafka.it.bucket;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.Minio;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.it.fixture.Launcher;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
@@ -110,11 +110,7 @@ abstract class BrokersOnMinio {
   }
 
   static void await(Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + SECONDS.toNanos(120);
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() < deadline, "timed out");
-      Thread.sleep(200);
-    }
+    new Poll(120, 200).until(() -> "a condition", condition);
   }
 
   final class Broker {

@@ -26,6 +26,7 @@ import io.minikafka.client.ResetPolicy;
 import io.minikafka.client.SendCallback;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.suite.Poll;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -329,12 +330,7 @@ public class TopicRebirthIT {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + LIMIT_NANOS;
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError("in vain: %s, in life %d; %s".formatted(what, life, violations));
-      }
-      LockSupport.parkNanos(1_000_000);
-    }
+    new Poll(LIMIT_NANOS / 1_000_000_000, 1)
+        .untilUnchecked(() -> "%s, in life %d; %s".formatted(what, life, violations), condition);
   }
 }

@@ -1,5 +1,6 @@
 package io.minikafka.it.group;
 
+import static io.minikafka.suite.Poll.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -276,13 +277,5 @@ class ShareGroupsIT {
         Map.of("bootstrap.servers", "127.0.0.1:" + port, "reconnect.backoff.max.ms", "100"),
         new StringSerializer(),
         new StringSerializer());
-  }
-
-  private static void await(Callable<Boolean> condition) throws Exception {
-    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() < deadlineNanos, "timed out");
-      Thread.sleep(20);
-    }
   }
 }

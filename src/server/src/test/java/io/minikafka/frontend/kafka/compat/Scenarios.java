@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -320,12 +320,6 @@ abstract class Scenarios {
   }
 
   static <T> void eventually(T expected, Callable<T> actual) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    T last = actual.call();
-    while (!expected.equals(last) && System.nanoTime() < deadline) {
-      Thread.sleep(10);
-      last = actual.call();
-    }
-    assertEquals(expected, last);
+    new Poll(30, 10).untilEqual(expected, actual, () -> "");
   }
 }
