@@ -8,7 +8,10 @@ import io.minikafka.cluster.bucket.SimBucket.Bug;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -64,7 +67,6 @@ class FencingSimulationTest {
     private int nesting = MAX_NESTING;
     private boolean following;
     private boolean deleted;
-    private boolean fenced;
     private int appended;
     private int confirmed;
     private int uploaded;
@@ -122,14 +124,28 @@ class FencingSimulationTest {
 
     private void queue(Runnable upload) {
       int entries = appended;
+      Deque<Object> inFlight = confirmsInOrder ? new ArrayDeque<>() : writersUploads();
+      Object batch = inFlight.peekLast();
       uploads.add(
           () -> {
+            // The broken writer takes this upload for its oldest, and confirms it despite a gap.
+            if (inFlight.remove(batch)) {
+              inFlight.addFirst(batch);
+            }
             upload.run();
             uploaded = Math.max(uploaded, entries);
-            if (!confirmsInOrder && !fenced) {
-              confirmed = Math.max(confirmed, entries);
-            }
           });
+    }
+
+    @SuppressWarnings("unchecked")
+    private Deque<Object> writersUploads() {
+      try {
+        Field field = BucketLedgerWriter.class.getDeclaredField("inFlight");
+        field.setAccessible(true);
+        return (Deque<Object>) field.get(writer);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException(e);
+      }
     }
 
     private void pause() {
@@ -169,11 +185,7 @@ class FencingSimulationTest {
       var _ =
           writer
               .append(new byte[] {(byte) number})
-              .whenComplete(
-                  (_, error) -> {
-                    fenced |= error != null;
-                    confirmed = Math.max(confirmed, error == null ? number + 1 : 0);
-                  });
+              .thenRun(() -> confirmed = Math.max(confirmed, number + 1));
       if (random.nextInt(4) > 0) {
         writer.flush();
       }

@@ -1,12 +1,12 @@
 package io.minikafka.it.bucket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.S3Server;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,10 +55,14 @@ final class BucketBroker implements AutoCloseable {
 
   /** Kills the broker if it still runs. */
   void restart(String... moreFlags) throws IOException, InterruptedException {
+    restart(BrokerProcess.LIMIT_S, moreFlags);
+  }
+
+  void restart(int limitS, String... moreFlags) throws IOException, InterruptedException {
     process.close();
     List<String> all = new ArrayList<>(flags);
     all.addAll(List.of(moreFlags));
-    process = process.restart(data, all.toArray(String[]::new));
+    process = process.restart(limitS, data, all.toArray(String[]::new));
   }
 
   void restore() throws IOException, InterruptedException {
@@ -93,12 +97,7 @@ final class BucketBroker implements AutoCloseable {
   }
 
   void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + WAIT_LIMIT.toNanos();
-    while (!condition.call()) {
-      assertTrue(
-          System.nanoTime() < deadline, "waited in vain for " + what + "\n" + process.output());
-      Thread.sleep(200);
-    }
+    new Poll(WAIT_LIMIT.toSeconds(), 200).until(() -> what + "\n" + process.output(), condition);
   }
 
   void createTopic(String name, int partitions, Map<String, String> config)

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ManySegmentsIT {
   private static final int SEGMENTS = Integer.getInteger("bucket.segments", 30_000);
   private static final int PARTITIONS = 30;
+  private static final int RESTORE_LIMIT_S = 240;
 
   @Test
   void backsUpResumesRestoresAndOffloads(@TempDir Path dir) throws Exception {
@@ -40,7 +41,7 @@ class ManySegmentsIT {
         broker.restart();
         broker.awaitRecoveryPoint();
         broker.killAndDeleteData();
-        broker.restore();
+        broker.restart(RESTORE_LIMIT_S, "-Dminikafka.bucket.restore=true");
         broker.awaitRecoveryPoint();
         readAll(broker);
         try (Admin admin =

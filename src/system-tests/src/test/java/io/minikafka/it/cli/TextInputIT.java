@@ -240,9 +240,13 @@ class TextInputIT {
     assertContains("is a list; specify one host:port", failure(2, line));
   }
 
+  /**
+   * Two thirds of the heap must hold two copies of the file (55 MiB) and the command itself (9 MiB,
+   * of which 4 are the directories of its jars).
+   */
   @ParameterizedTest
   @CsvSource({
-    "-Xmx128m, one reset is limited to 10000 partitions",
+    "-Xmx100m, one reset is limited to 10000 partitions",
     "-Xmx24m, the command's heap is limited to"
   })
   @Slow
