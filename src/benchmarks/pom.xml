@@ -137,6 +137,21 @@
       </properties>
       <build>
         <plugins>
+          <!-- For run: the tests' cluster fixtures report failures through JUnit. -->
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>copy-dependencies</goal>
+                </goals>
+                <phase>package</phase>
+                <configuration>
+                  <includeArtifactIds>junit-jupiter-api,junit-platform-commons,opentest4j</includeArtifactIds>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>

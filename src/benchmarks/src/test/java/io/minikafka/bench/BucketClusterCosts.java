@@ -2,13 +2,14 @@ package io.minikafka.bench;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.minikafka.bench.ServerProcess.Signal;
+import io.minikafka.bench.LocalCluster.Signal;
 import io.minikafka.bench.model.RecordValues;
 import io.minikafka.bucket.BucketProxy;
 import io.minikafka.bucket.MinioProcess;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.it.cluster.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -263,32 +264,33 @@ final class BucketClusterCosts implements Callable<Integer> {
 
   /** The longest wait of a record is the time without writes. */
   private void measureFailover(Signal signal) throws Exception {
-    ServerProcess leader = cluster.leader(TOPIC);
+    Node leader = cluster.leader(TOPIC);
     var load = new FutureTask<>(() -> produce(10 * MB, 1_000, MB, Map.of("linger.ms", 60)));
     Thread.ofPlatform().daemon().start(load);
     Thread.sleep(3_000);
-    leader.signal(signal);
+    signal.send(leader);
     double[] ms = load.get();
     System.out.printf("Writes resume after SIG%s: %.1f s%n", signal, ms[ms.length - 1] / 1e3);
-    leader.restart();
+    leader.kill();
+    leader.start();
     cluster.awaitCaughtUp(leader, TOPIC);
   }
 
   /** A starting broker empties its cache. The time includes the expiry of the old lease. */
   private void measureStart() throws Exception {
-    ServerProcess leader = cluster.leader(TOPIC);
-    ServerProcess standby = cluster.standby();
+    Node leader = cluster.leader(TOPIC);
+    Node standby = cluster.standby();
     standby.kill();
     leader.kill();
     long downloaded = proxy.responseBytes();
     long start = System.nanoTime();
-    leader.restart();
+    leader.start();
     leader.awaitOutput(MinikafkaCluster.SERVES);
     writeToEveryPartition();
     System.out.printf(
         "A lone broker starts after SIGKILL with %d MB of history: %.1f s, %d MB downloaded%n",
         producedBytes / MB, secondsSince(start), (proxy.responseBytes() - downloaded) / MB);
-    standby.restart();
+    standby.start();
     cluster.awaitCaughtUp(standby, TOPIC);
   }
 

@@ -9,6 +9,7 @@ import io.minikafka.bucket.MinioProcess;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.it.cluster.Node;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -72,7 +73,7 @@ final class ClusterCopyCosts implements Callable<Integer> {
   private final HttpClient http = HttpClient.newHttpClient();
   private Path scratch;
   private BucketProxy proxy;
-  private ServerProcess broker;
+  private Node broker;
 
   @Override
   public Integer call() throws Exception {
@@ -151,16 +152,17 @@ final class ClusterCopyCosts implements Callable<Integer> {
         (metric("uploaded_bytes_total") - uploaded) / records / 1_000, proxy.requestsByKind());
   }
 
-  private void start(String... settings) throws IOException, InterruptedException {
+  private void start(String... settings) throws Exception {
     Map<String, String> variables = proxy.environment();
     variables.put("JAVA_OPTS", "-XX:MaxRAM=512m");
     List<String> words = S3Server.env(variables);
     words.addAll(List.of(program.toString(), "serve", "--cluster=" + S3Server.url("cluster")));
     words.addAll(List.of("--host=127.0.0.1", "--port=" + port, "--http-port=" + httpPort));
-    words.add("--data-dir=" + scratch.resolve("broker"));
     Stream.of(settings).forEach(setting -> words.add("-Dminikafka." + setting));
     broker =
-        new ServerProcess(new ProcessBuilder(words), Files.createTempFile(out, "broker-", ".log"));
+        new Node(Files.createTempDirectory(out, "log-").resolve("broker"), words)
+            .useDataDir(scratch.resolve("broker"))
+            .start();
     broker.awaitOutput(MinikafkaCluster.SERVES);
   }
 

@@ -8,6 +8,7 @@ import io.minikafka.bench.model.Limit;
 import io.minikafka.bench.model.Usage;
 import io.minikafka.bench.model.Work;
 import io.minikafka.bench.process.LinuxProcess;
+import io.minikafka.it.cluster.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,13 +68,12 @@ final class ClusterRestart implements Callable<Integer> {
     }
   }
 
-  private static void restartStandby(MinikafkaCluster cluster)
-      throws IOException, InterruptedException {
-    ServerProcess standby = cluster.standby();
+  private static void restartStandby(MinikafkaCluster cluster) throws Exception {
+    Node standby = cluster.standby();
     standby.kill();
     double storageBefore = cpuSeconds(cluster.storageNodes());
     long began = System.nanoTime();
-    standby.restart();
+    standby.start();
     cluster.awaitCaughtUp(standby, TOPIC);
     double seconds = (System.nanoTime() - began) / 1e9;
     // Nearly all that a standby writes goes to its cache.
@@ -86,7 +86,7 @@ final class ClusterRestart implements Callable<Integer> {
         cpuSeconds(cluster.storageNodes()) - storageBefore);
   }
 
-  private static double cpuSeconds(List<ServerProcess> processes) {
+  private static double cpuSeconds(List<Node> processes) {
     return processes.stream()
         .mapToDouble(process -> Usage.ofProcess(process.pid()).cpuNanos().orElseThrow() / 1e9)
         .sum();

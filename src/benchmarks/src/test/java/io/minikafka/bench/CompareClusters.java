@@ -1,6 +1,6 @@
 package io.minikafka.bench;
 
-import io.minikafka.bench.ServerProcess.Signal;
+import io.minikafka.bench.LocalCluster.Signal;
 import io.minikafka.bench.load.Subject;
 import io.minikafka.bench.load.Throughput;
 import io.minikafka.bench.model.Usage;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -66,8 +65,7 @@ final class CompareClusters implements Callable<Integer> {
     return 0;
   }
 
-  private void failOver(LocalCluster cluster, int limit)
-      throws IOException, InterruptedException, ExecutionException {
+  private void failOver(LocalCluster cluster, int limit) throws Exception {
     NumberedTopic topic = new NumberedTopic(cluster);
     for (Signal signal : Signal.values()) {
       int times = Math.min(failovers.getOrDefault(signal, 0), limit);

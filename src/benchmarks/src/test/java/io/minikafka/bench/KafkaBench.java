@@ -20,13 +20,9 @@ import picocli.CommandLine.Command;
       RegistryCapacity.class,
       CompareClusters.class,
       CompareClusterRates.class,
-      ClusterCosts.class,
       CompareImport.class,
-      RetainedData.class,
       ClusterRestart.class,
-      CompareClusterIds.class,
       BucketCost.class,
-      ValidationCost.class,
       ClusterCopyCosts.class,
       BucketClusterCosts.class
     })

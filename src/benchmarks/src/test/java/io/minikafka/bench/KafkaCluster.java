@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toMap;
 
 import io.minikafka.FreePorts;
 import io.minikafka.interop.KafkaInstallation;
+import io.minikafka.it.cluster.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ final class KafkaCluster extends LocalCluster {
   private final Map<String, String> config = new HashMap<>(KafkaSide.CONFIG);
   private final List<String> listeners = newAddresses();
   private final List<String> controllers = newAddresses();
-  private final List<ServerProcess> nodes = new ArrayList<>();
+  private final List<Node> nodes = new ArrayList<>();
 
   KafkaCluster(Path out, Map<String, String> overrides) throws IOException {
     super("kafka", out);
@@ -54,7 +55,7 @@ final class KafkaCluster extends LocalCluster {
   }
 
   @Override
-  void start() throws IOException, InterruptedException {
+  void start() throws Exception {
     KafkaInstallation kafka = KafkaInstallation.resolve();
     String clusterId = Uuid.randomUuid().toString();
     String options =
@@ -62,10 +63,10 @@ final class KafkaCluster extends LocalCluster {
     for (int id : IDS) {
       String file = writeConfig(id).toString();
       kafka.runTool("kafka.tools.StorageTool", "format", "-t", clusterId, "-c", file);
-      nodes.add(
-          launch("node" + id, kafka.command(List.of(options.split(" ")), "kafka.Kafka", file)));
+      var command = kafka.command(List.of(options.split(" ")), "kafka.Kafka", file).command();
+      nodes.add(add(new Node(data("node" + id), command)).withoutDataDirFlag().start());
     }
-    for (ServerProcess node : nodes) {
+    for (Node node : nodes) {
       node.awaitOutput(STARTED);
     }
   }
@@ -103,13 +104,12 @@ final class KafkaCluster extends LocalCluster {
   }
 
   @Override
-  ServerProcess leader(String topic) throws InterruptedException, ExecutionException {
+  Node leader(String topic) throws InterruptedException, ExecutionException {
     return nodes.get(partitions(topic).getFirst().leader().id());
   }
 
   @Override
-  void awaitCaughtUp(ServerProcess restarted, String topic)
-      throws IOException, InterruptedException, ExecutionException {
+  void awaitCaughtUp(Node restarted, String topic) throws Exception {
     restarted.awaitOutput(STARTED);
     while (partitions(topic).stream().anyMatch(partition -> partition.isr().size() < IDS.size())) {
       Thread.sleep(200);

@@ -3,42 +3,54 @@ package io.minikafka.bench;
 import io.minikafka.bench.model.Usage;
 import io.minikafka.bench.process.LinuxProcess;
 import io.minikafka.bench.process.Writeback;
+import io.minikafka.it.cluster.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
  * Servers on loopback. Closing the cluster, or exiting this JVM, kills them and deletes their data.
  */
 abstract class LocalCluster implements AutoCloseable {
+  enum Signal {
+    KILL,
+    TERM,
+    STOP;
+
+    /** Returns when the server has stopped serving. */
+    void send(Node server) throws Exception {
+      server.signal("-" + name());
+      if (this != STOP) {
+        server.exitCode();
+      }
+    }
+  }
+
   private static final long IDLE_CHECK_MS = 400;
   private static final double IDLE_CORES = 0.2;
   private static final long IDLE_TIMEOUT_MS = 20_000;
 
   private final String name;
-  private final Path out;
   private final Path data;
-  private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
+  private final List<Node> servers = new CopyOnWriteArrayList<>();
 
   /**
-   * @param out receives the logs and the data directories
+   * @param out receives a directory for the data and the logs, of which the logs remain
    */
   LocalCluster(String name, Path out) throws IOException {
     this.name = name;
-    this.out = Files.createDirectories(out);
-    this.data = Files.createTempDirectory(out, name + "-").toAbsolutePath();
+    this.data =
+        Files.createTempDirectory(Files.createDirectories(out), name + "-").toAbsolutePath();
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
   /** Starts the servers, and waits until the cluster can lose one. */
-  abstract void start() throws IOException, InterruptedException;
+  abstract void start() throws Exception;
 
   abstract KafkaClients clients();
 
@@ -51,12 +63,10 @@ abstract class LocalCluster implements AutoCloseable {
   abstract NewTopic topicOnFirstBroker(String name, int partitions);
 
   /** The leader of the topic's first partition. */
-  abstract ServerProcess leader(String topic)
-      throws IOException, InterruptedException, ExecutionException;
+  abstract Node leader(String topic) throws IOException, InterruptedException, ExecutionException;
 
   /** Waits until a restarted server could take over the topic. */
-  abstract void awaitCaughtUp(ServerProcess restarted, String topic)
-      throws IOException, InterruptedException, ExecutionException;
+  abstract void awaitCaughtUp(Node restarted, String topic) throws Exception;
 
   final String name() {
     return name;
@@ -66,20 +76,14 @@ abstract class LocalCluster implements AutoCloseable {
     return data.resolve(server);
   }
 
-  final ServerProcess launch(String server, ProcessBuilder command) throws IOException {
-    servers.add(new ServerProcess(command, out.resolve("%s-%s.log".formatted(name, server))));
-    return servers.getLast();
+  /** Includes a server in the measurements and in {@link #close}. */
+  final Node add(Node server) {
+    servers.add(server);
+    return server;
   }
 
   final Usage usage() {
     return servers.stream().map(s -> Usage.ofProcess(s.pid())).reduce(Usage.none(), Usage::plus);
-  }
-
-  /** In the order of launch. */
-  final List<Double> cpuSeconds() {
-    return servers.stream()
-        .map(server -> Usage.ofProcess(server.pid()).cpuNanos().orElseThrow() / 1e9)
-        .toList();
   }
 
   /** Waits until the servers have almost stopped using the processors, or for a time limit. */
@@ -94,15 +98,15 @@ abstract class LocalCluster implements AutoCloseable {
   }
 
   /** Stops every server with SIGSTOP, and leaves no writes for the kernel to do. */
-  final void suspend() throws IOException, InterruptedException {
-    for (ServerProcess server : servers.reversed()) {
-      server.signal(ServerProcess.Signal.STOP);
+  final void suspend() throws Exception {
+    for (Node server : servers.reversed()) {
+      server.suspend();
     }
     Writeback.finish();
   }
 
-  final void resume() throws IOException, InterruptedException {
-    for (ServerProcess server : servers) {
+  final void resume() throws Exception {
+    for (Node server : servers) {
       server.resume();
     }
     awaitIdle();
@@ -119,12 +123,13 @@ abstract class LocalCluster implements AutoCloseable {
 
   @Override
   public final synchronized void close() {
-    servers.reversed().forEach(ServerProcess::kill);
-    if (Files.notExists(data)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(data)) {
-      files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+    servers.reversed().forEach(Node::kill);
+    try {
+      for (Node server : servers) {
+        if (Files.exists(server.dataDir())) {
+          server.wipe();
+        }
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

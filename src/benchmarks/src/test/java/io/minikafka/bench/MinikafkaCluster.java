@@ -1,16 +1,19 @@
 package io.minikafka.bench;
 
 import io.minikafka.FreePorts;
-import io.minikafka.bench.process.LinuxProcess;
 import io.minikafka.bench.process.Target;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.it.cluster.Node;
+import io.minikafka.it.cluster.TestCluster;
+import io.minikafka.it.cluster.TestCluster.Broker;
+import io.minikafka.it.cluster.TestCluster.Machine;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.NewTopic;
 
@@ -28,100 +31,66 @@ final class MinikafkaCluster extends LocalCluster {
     static final Extras NONE = new Extras(List.of(), List.of(), List.of());
   }
 
-  record Leader(ServerProcess process, String dataAddress) {}
-
-  private final String program;
+  private final TestCluster nodes;
   private final Extras extras;
-  private final int dataPort = FreePorts.next();
   private final int directPort = FreePorts.next();
-  private final int httpPort = FreePorts.next();
-  private final String peers = Peer.join(List.of(newPeer(), newPeer(), newPeer()));
-  private final List<ServerProcess> storage = new ArrayList<>();
-  private final List<ServerProcess> brokers = new ArrayList<>();
+  private final List<Broker> brokers = new ArrayList<>();
 
   MinikafkaCluster(Path program, Path out, Extras extras) throws IOException {
     super("cluster", out);
-    this.program = program.toAbsolutePath().toString();
     this.extras = extras;
+    var machines =
+        Map.of(
+            "broker1",
+            new Machine(HOSTS.get(0), extras.brokerPrefix()),
+            "broker2",
+            new Machine(HOSTS.get(1), extras.brokerPrefix()));
+    this.nodes =
+        new TestCluster(data(""), name -> machines.getOrDefault(name, Machine.LOOPBACK))
+            .useLauncher(program.toAbsolutePath().toString())
+            .storageFlags(extras.storageFlags().toArray(String[]::new));
   }
 
   @Override
-  void start() throws IOException, InterruptedException {
-    startStorage();
-    startBrokers(peers);
+  void start() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      add(nodes.addStorage()).start("--bootstrap");
+    }
+    for (Node node : nodes.storage()) {
+      node.awaitOutput(SERVES);
+    }
+    startBrokers(Peer.join(nodes.voters()));
   }
 
   /** The second part of {@link #start}, and the only one for a cluster on a bucket. */
-  void startBrokers(String location) throws IOException, InterruptedException {
+  void startBrokers(String location) throws Exception {
     for (String host : HOSTS) {
-      launchBroker(location, host, "-Dminikafka.advertised-host=" + ADVERTISED_HOST)
-          .awaitOutput(brokers.size() == 1 ? SERVES : STANDS_BY);
+      List<String> flags = new ArrayList<>();
+      flags.add("-Dminikafka.advertised-host=" + ADVERTISED_HOST);
+      flags.add("-Dminikafka.kafka.advertise-loopback=false");
+      flags.add("-Dminikafka.listeners=PLAINTEXT://%s:%d".formatted(host, directPort));
+      flags.addAll(extras.brokerFlags());
+      brokers.add(nodes.addBrokerOn(location, flags));
+      add(brokers.getLast().node()).start().awaitOutput(brokers.size() == 1 ? SERVES : STANDS_BY);
     }
   }
 
-  /** The first part of {@link #start}. */
-  void startStorage() throws IOException, InterruptedException {
-    for (int id = 1; id <= 3; id++) {
-      List<String> words = new ArrayList<>(List.of(program, "storage", "--bootstrap"));
-      words.addAll(List.of("--id=" + id, "--peers=" + peers));
-      words.addAll(extras.storageFlags());
-      storage.add(launch("storage" + id, words));
-    }
-    for (ServerProcess node : storage) {
-      node.awaitOutput(SERVES);
-    }
+  List<Node> storageNodes() {
+    return nodes.storage();
   }
 
-  /** Starts the only broker of a cluster ID, in place of those of {@link #start}. */
-  Leader startLeader(String clusterId) throws IOException, InterruptedException {
-    String host = HOSTS.get(brokers.size());
-    ServerProcess broker = launchBroker(peers, host, "-Dminikafka.cluster-id=" + clusterId);
-    broker.awaitOutput(SERVES);
-    return new Leader(broker, host + ":" + dataPort);
-  }
-
-  private ServerProcess launchBroker(String location, String host, String flag) throws IOException {
-    List<String> words = new ArrayList<>(extras.brokerPrefix());
-    words.addAll(List.of(program, "serve", "--cluster=" + location, "--host=" + host, flag));
-    words.addAll(List.of("--port=" + dataPort, "--http-port=" + httpPort));
-    words.add("-Dminikafka.kafka.advertise-loopback=false");
-    words.add("-Dminikafka.listeners=PLAINTEXT://%s:%d".formatted(host, directPort));
-    words.addAll(extras.brokerFlags());
-    brokers.add(launch("broker" + (brokers.size() + 1), words));
-    return brokers.getLast();
-  }
-
-  List<ServerProcess> storageNodes() {
-    return List.copyOf(storage);
-  }
-
-  ServerProcess standby() throws IOException {
-    return brokers.get(1 - leaderIndex());
-  }
-
-  private ServerProcess launch(String server, List<String> words) throws IOException {
-    words.add("--data-dir=" + data(server));
-    return launch(server, new ProcessBuilder(words));
-  }
-
-  private static Peer newPeer() {
-    int first = FreePorts.next();
-    for (int i = 1; i < Peer.PORTS; i++) {
-      if (FreePorts.next() != first + i) {
-        return newPeer();
-      }
-    }
-    return new Peer("127.0.0.1", first);
+  Node standby() throws IOException {
+    return brokers.get(1 - leaderIndex()).node();
   }
 
   @Override
   KafkaClients clients() {
-    return new KafkaClients(ADVERTISED_HOST + ":" + dataPort);
+    return new KafkaClients(firstAddress().replace(HOSTS.getFirst(), ADVERTISED_HOST));
   }
 
   @Override
   String firstAddress() {
-    return HOSTS.getFirst() + ":" + dataPort;
+    return brokers.getFirst().dataAddress();
   }
 
   @Override
@@ -134,16 +103,6 @@ final class MinikafkaCluster extends LocalCluster {
     return new NewTopic(name, Optional.of(partitions), Optional.empty());
   }
 
-  /** What the storage nodes have sent to their disk so far, without the file system's metadata. */
-  long storageWriteBytes() throws IOException {
-    long bytes = 0;
-    for (ServerProcess node : storage) {
-      List<String> io = Files.readAllLines(Path.of("/proc", "" + node.pid(), "io"));
-      bytes += (long) LinuxProcess.number(io, "write_bytes:").orElseThrow();
-    }
-    return bytes;
-  }
-
   /** The current leader, for clients that do not read the JVM's hosts file. */
   String directAddress() throws IOException {
     return HOSTS.get(leaderIndex()) + ":" + directPort;
@@ -151,25 +110,24 @@ final class MinikafkaCluster extends LocalCluster {
 
   /** The current leader, for minikafka's own client. */
   Target target() throws IOException {
-    String host = HOSTS.get(leaderIndex());
+    Broker leader = brokers.get(leaderIndex());
     return Target.running(
-        ClientSettings.builder(new ServerAddress(host, dataPort)),
-        Optional.of(new ServerAddress(host, httpPort)),
+        ClientSettings.builder(ServerAddress.parse(leader.dataAddress())),
+        Optional.of(ServerAddress.parse(leader.adminAddress())),
         OurSide::remove);
   }
 
   @Override
-  ServerProcess leader(String topic) throws IOException {
-    return brokers.get(leaderIndex());
+  Node leader(String topic) throws IOException {
+    return brokers.get(leaderIndex()).node();
   }
 
   private int leaderIndex() throws IOException {
-    return brokers.getFirst().hasPrinted(SERVES) ? 0 : 1;
+    return brokers.getFirst().hasTakenOver() ? 0 : 1;
   }
 
   @Override
-  void awaitCaughtUp(ServerProcess restarted, String topic)
-      throws IOException, InterruptedException {
+  void awaitCaughtUp(Node restarted, String topic) throws Exception {
     restarted.awaitOutput(STANDS_BY);
   }
 }

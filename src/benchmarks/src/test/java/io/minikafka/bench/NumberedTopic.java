@@ -2,8 +2,9 @@ package io.minikafka.bench;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.minikafka.bench.ServerProcess.Signal;
+import io.minikafka.bench.LocalCluster.Signal;
 import io.minikafka.bench.model.RecordValues;
+import io.minikafka.it.cluster.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,11 +27,9 @@ import org.apache.kafka.common.TopicPartition;
  * 16, so every offset has one correct value.
  */
 final class NumberedTopic {
-  static final int RECORD_BYTES = 1_000;
-
   private static final String TOPIC = "numbered";
   private static final int PARTITIONS = 16;
-  private static final byte[] VALUE = RecordValues.value(RECORD_BYTES);
+  private static final byte[] VALUE = RecordValues.value(1_000);
   private static final long SETTLE_MS = 500;
 
   /** The timeouts that docs/operate/cluster.md recommends. */
@@ -53,42 +52,30 @@ final class NumberedTopic {
     cluster.clients().create(TOPIC, PARTITIONS, Map.of());
   }
 
-  /** Writes at full speed until the topic holds so many bytes. Returns the bytes that it wrote. */
-  long fillTo(long bytes) throws IOException {
-    long before = records;
-    try (var producer = producer(Map.of(ProducerConfig.BATCH_SIZE_CONFIG, 128 << 10))) {
-      while (records * RECORD_BYTES < bytes && failure == null) {
-        send(producer);
-      }
-    }
-    checkWrites();
-    return (records - before) * RECORD_BYTES;
-  }
-
   /**
    * Signals the leader while 1,000 records/s are written, restarts it, and repeats.
    *
    * @return the seconds from each signal until the record that waited longest was acknowledged
    */
-  List<Double> failOver(Signal signal, int times)
-      throws IOException, InterruptedException, ExecutionException {
+  List<Double> failOver(Signal signal, int times) throws Exception {
     List<Double> seconds = new ArrayList<>();
     try (var producer = producer(FAILOVER_SETTINGS);
         var sender = Executors.newSingleThreadScheduledExecutor()) {
       var sending = sender.scheduleAtFixedRate(() -> send(producer), 0, 1, MILLISECONDS);
       for (int i = 0; i < times; i++) {
-        ServerProcess leader = cluster.leader(TOPIC);
+        Node leader = cluster.leader(TOPIC);
         settle(producer);
         slowest = new Ack(0, 0);
         long signalled = System.nanoTime();
-        leader.signal(signal);
+        signal.send(leader);
         settle(producer);
         if (sending.isDone()) {
           throw new IOException("cannot send", sending.exceptionNow());
         }
         seconds.add((slowest.atNanos() - signalled) / 1e9);
         System.err.printf("%s, SIG%s: %.2f s%n", cluster.name(), signal, seconds.getLast());
-        leader.restart();
+        leader.kill();
+        leader.start();
         cluster.awaitCaughtUp(leader, TOPIC);
       }
     }

@@ -200,13 +200,18 @@ public final class TestCluster implements AutoCloseable {
 
   /** The next broker, not started. */
   public Broker addBroker(String... moreFlags) {
+    return addBrokerOn(Peer.join(voters()), List.of(moreFlags));
+  }
+
+  /** The same with another {@code --cluster}, such as a bucket's URL. */
+  public Broker addBrokerOn(String location, List<String> moreFlags) {
     String name = "broker" + (brokers.size() + 1);
     String host = machines.apply(name).host();
     int httpPort = FreePorts.next();
     List<String> flags = new ArrayList<>(brokerFlags);
-    flags.addAll(List.of("--cluster", Peer.join(voters()), "--host", host));
+    flags.addAll(List.of("--cluster", location, "--host", host));
     flags.addAll(List.of("--port", "" + dataPort, "--http-port", "" + httpPort));
-    flags.addAll(List.of(moreFlags));
+    flags.addAll(moreFlags);
     brokers.add(
         new Broker(node(name, "serve", flags), host + ":" + dataPort, host + ":" + httpPort));
     return brokers.getLast();
