@@ -84,6 +84,11 @@ case "$MAVEN_OPTS ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
   *-XX:+Use*GC*) ;;
   *) MAVEN_OPTS="-XX:+UseParallelGC $MAVEN_OPTS" ;;
 esac
+# Loading the plugins would cause full collections, and the compilers' large heaps many page faults.
+MAVEN_OPTS="-XX:MetaspaceSize=512m $MAVEN_OPTS"
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  MAVEN_OPTS="-XX:+UseTransparentHugePages $MAVEN_OPTS"
+fi
 export MAVEN_OPTS
 
 # ---- Maven
@@ -151,6 +156,12 @@ else
   fi
 fi
 say "Maven $mvn"
+
+# The root POM sets these for process tests, so that a Maven run inside one resolves as the build does.
+[ ! -f "${MVNW_SETTINGS:-}" ] || set -- -s "$MVNW_SETTINGS" "$@"
+[ ! -f "${MVNW_GLOBAL_SETTINGS:-}" ] || set -- -gs "$MVNW_GLOBAL_SETTINGS" "$@"
+[ ! -d "${MVNW_LOCAL_REPOSITORY:-}" ] || set -- "-Dmaven.repo.local=$MVNW_LOCAL_REPOSITORY" "$@"
+[ "${MVNW_MODE:-}" != offline=true ] || set -- -o "$@"
 
 # Surefire sees one module at a time, so it cannot tell that a name matches no test in any of them.
 case " $* " in

@@ -45,6 +45,11 @@
     <unit.forks>1</unit.forks>
     <!-- The longest tests should come first, so that all forks end together. -->
     <unit.order>reversealphabetical</unit.order>
+    <!-- Test JVMs spend much of their time loading classes and touching new memory. The packaged programs that
+         they start do verify their bytecode. Only Linux has the option for huge pages. -->
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m
+      -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
     <!-- A module's own options for its test JVMs. -->
     <test.flags/>
     <!-- More than two processors need: tests also wait, for timeouts and for the disk. -->
@@ -195,7 +200,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>@{argLine} ${jvm.flags} ${test.flags} -Xmx1g -XX:+UseSerialGC</argLine>
+            <argLine>@{argLine} ${jvm.flags} ${test.flags} ${test.jvm}</argLine>
             <workingDirectory>${root.directory}</workingDirectory>
             <reportsDirectory>${dist.directory}/surefire-reports</reportsDirectory>
             <!-- A test that -Dtest names is in only one of the modules. mvnw fails if it is in none. -->
@@ -218,7 +223,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>@{argLine} ${jvm.flags} ${test.flags} -Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
+            <argLine>@{argLine} ${jvm.flags} ${test.flags} ${test.jvm} ${test.jit}</argLine>
             <workingDirectory>${root.directory}</workingDirectory>
             <reportsDirectory>${dist.directory}/failsafe-reports</reportsDirectory>
             <trimStackTrace>false</trimStackTrace>
@@ -234,6 +239,11 @@
             <!-- What most of these start is over before C2 has done anything for it; Launcher.AS_SHIPPED is for the others. -->
             <environmentVariables>
               <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
+              <MVNW_SETTINGS>${session.request.userSettingsFile.path}</MVNW_SETTINGS>
+              <MVNW_GLOBAL_SETTINGS>${session.request.globalSettingsFile.path}</MVNW_GLOBAL_SETTINGS>
+              <MVNW_LOCAL_REPOSITORY>${settings.localRepository}</MVNW_LOCAL_REPOSITORY>
+              <!-- Failsafe cannot take a bare boolean. -->
+              <MVNW_MODE>offline=${settings.offline}</MVNW_MODE>
               <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
             </environmentVariables>
             <!-- The long ones do not come last, so that all forks end together. -->
@@ -349,7 +359,7 @@
                   <skip>${unit.skip}</skip>
                   <forkCount>${unit.forks}</forkCount>
                   <runOrder>${unit.order}</runOrder>
-                  <argLine>@{argLine} ${jvm.flags} ${test.flags} -Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
+                  <argLine>@{argLine} ${jvm.flags} ${test.flags} ${test.jvm} ${test.jit}</argLine>
                   <excludes>
                     <exclude>${tests.apart}</exclude>
                   </excludes>

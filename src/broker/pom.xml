@@ -14,6 +14,10 @@
   <name>broker</name>
   <description>Request logic, security and undo, without a network framework.</description>
 
+  <properties>
+    <unit.forks>2</unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.minikafka</groupId>
