@@ -60,6 +60,7 @@ public final class SharedLog {
   // Guarded by this. Entries are numbered from the takeover, across ledgers.
   private final LogEntry.Builder builder;
   private final ArrayDeque<Entry> unsent = new ArrayDeque<>();
+  private final SendWindow window = new SendWindow();
   private LedgerWriter writer;
   private long sentEntries;
   private long confirmedEntries;
@@ -318,12 +319,14 @@ public final class SharedLog {
   }
 
   private void append(LedgerWriter target, Entry entry) {
+    long sentNanos = timers.nanoTime();
     try {
       observer.accept(entry.bytes, target.id());
-      var _ = target.append(entry.bytes).whenComplete((_, e) -> completed(target, entry, e));
+      var _ =
+          target.append(entry.bytes).whenComplete((_, e) -> completed(target, entry, sentNanos, e));
     } catch (RuntimeException | Error e) {
       // Otherwise everyone would wait for this entry for ever.
-      completed(target, entry, e);
+      completed(target, entry, sentNanos, e);
       throw e;
     }
   }
@@ -334,7 +337,9 @@ public final class SharedLog {
         batched
             ? confirmedEntries < flushedEntries || inFlight >= THROTTLED_BATCH_ENTRIES
             : inFlight > 0;
-    if (sentEntries == rollAtEntry || (throttled && busy)) {
+    if (sentEntries == rollAtEntry
+        || (throttled && busy)
+        || (!batched && window.isFull(inFlight))) {
       return null;
     }
     if (!batched
@@ -356,7 +361,8 @@ public final class SharedLog {
     unsent.add(new Entry(builder.take(), sentEntries + unsent.size(), endPosition));
   }
 
-  private void completed(LedgerWriter target, Entry entry, @Nullable Throwable error) {
+  private void completed(
+      LedgerWriter target, Entry entry, long sentNanos, @Nullable Throwable error) {
     if (error != null) {
       var _ =
           lifecycle.fail(
@@ -368,6 +374,7 @@ public final class SharedLog {
       return;
     }
     synchronized (this) {
+      window.onConfirmed(timers.nanoTime() - sentNanos, sentEntries - confirmedEntries);
       // Callbacks can overtake each other, and each one confirms all earlier entries.
       confirmedEntries = Math.max(confirmedEntries, entry.number + 1);
       confirmedPosition = Math.max(confirmedPosition, entry.end);

@@ -23,6 +23,8 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** When entries are sent and who waits, with appends that the test confirms by hand. */
 @Timeout(30)
@@ -69,10 +71,25 @@ class SharedLogTest {
   @Test
   void fullEntriesAreSentUnaskedAndAFullQueueBlocksWriters() throws Exception {
     fillQueue();
-    assertEquals(4, client.heldAppends());
+    assertEquals(2, client.heldAppends());
     FutureTask<Void> writer = blocked(log::awaitSpace);
     client.releaseOne();
     writer.get();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 32, 64", "100, 2, 8", "900, 2, 2"})
+  void aBurstKeepsInFlightWhatTheNodesConfirmInTime(int msPerEntry, int atLeast, int atMost) {
+    for (int i = 0; i < 16; i++) {
+      fillQueue();
+    }
+    int peak = 0;
+    while (log.confirmed() < log.end()) {
+      peak = Math.max(peak, client.heldAppends());
+      timers.advanceMs(msPerEntry);
+      client.releaseOne();
+    }
+    assertTrue(peak >= atLeast && peak <= atMost, peak + " entries in flight");
   }
 
   @Test
@@ -81,7 +98,7 @@ class SharedLogTest {
     fillQueue();
     assertEquals(1, client.heldAppends());
     log.throttle(false);
-    assertEquals(4, client.heldAppends());
+    assertEquals(2, client.heldAppends());
   }
 
   @Test
