@@ -7,6 +7,7 @@ import io.minikafka.FreePorts;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bucket.BucketProxy;
 import io.minikafka.bucket.S3Server;
+import io.minikafka.it.fixture.Launcher;
 import io.minikafka.security.TestCertificate;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -52,6 +53,7 @@ public final class TestCluster implements AutoCloseable {
   private final List<String> brokerFlags = new ArrayList<>();
   private final List<Volume> volumes = new ArrayList<>();
   private List<String> environment = List.of();
+  private boolean asShipped;
   private String launcher = Node.launcher();
 
   /** All brokers share it. On one host, only the leader opens it. */
@@ -122,6 +124,12 @@ public final class TestCluster implements AutoCloseable {
   public TestCluster bucket(BucketProxy proxy) {
     environment = S3Server.env(proxy.environment());
     brokerFlags.add("--bucket=" + S3Server.url("cluster"));
+    return this;
+  }
+
+  /** Runs the nodes without the build's JVM options, under which their TLS is 20 times slower. */
+  public TestCluster asShipped() {
+    asShipped = true;
     return this;
   }
 
@@ -219,6 +227,7 @@ public final class TestCluster implements AutoCloseable {
 
   private Node node(String name, String command, List<String> flags) {
     List<String> words = new ArrayList<>(machines.apply(name).prefix());
+    words.addAll(asShipped ? Launcher.AS_SHIPPED : List.of());
     words.addAll(environment);
     words.addAll(List.of(Node.launcher(), command));
     words.addAll(flags);

@@ -54,7 +54,7 @@ final class Deployment implements AutoCloseable {
       proxy = new BucketProxy(server);
     }
     if (setup == Setup.CLUSTER_WITH_STORAGE_NODES) {
-      cluster.bucket(proxy).tls(ca, certificate).bootstrap();
+      cluster.asShipped().bucket(proxy).tls(ca, certificate).bootstrap();
     }
     Files.writeString(adminPassword(), "admin-secret");
     int dataPort = FreePorts.next();
@@ -211,6 +211,7 @@ final class Deployment implements AutoCloseable {
       }
       case CLUSTER_ON_BUCKET -> words.add("--cluster=" + URL);
       case CLUSTER_WITH_STORAGE_NODES -> {
+        words.addAll(0, Launcher.AS_SHIPPED);
         clusterId = "restored-" + ++restores;
         words.add("--cluster=" + Peer.join(cluster.voters()));
         words.add("-Dminikafka.cluster-id=" + clusterId);
