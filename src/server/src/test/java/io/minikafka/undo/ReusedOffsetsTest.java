@@ -49,6 +49,9 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -196,6 +199,20 @@ class ReusedOffsetsTest extends UndoRig {
     try (var wire = new KafkaWire(broker.port())) {
       assertEquals(3, DataRequests.listed(wire.call(topic.listOffsets(-1), 3)).offset());
       assertEquals(13, DataRequests.listed(wire.call(topic.listOffsets(-1), 3)).offset());
+    }
+  }
+
+  /** KafkaJS resets by committing -1, and a rebalance can then move the partition. */
+  @Test
+  void anotherMemberCanFinishAReset() throws Exception {
+    cutAndGrow();
+    var partition = new OffsetCommitRequestPartition().setCommittedOffset(-1);
+    var topic = new OffsetCommitRequestTopic().setName("t").setPartitions(List.of(partition));
+    try (var wire = new KafkaWire(broker.port());
+        var next = broker.consumer("group.id", "g")) {
+      wire.call(new OffsetCommitRequestData().setGroupId("g").setTopics(List.of(topic)), 5);
+      next.assign(List.of(T0));
+      assertEquals(3, next.position(T0));
     }
   }
 

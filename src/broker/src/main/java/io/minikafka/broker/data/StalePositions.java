@@ -49,7 +49,7 @@ public final class StalePositions {
 
   private static final long ANY_OFFSET = -1;
 
-  /** The offset of a refused client that has disconnected before its reset. */
+  /** The offset of a client or group whose reset began on another connection. */
   private static final long RESETTING = -2;
 
   /** How to respond to a Kafka fetch. */
@@ -313,18 +313,24 @@ public final class StalePositions {
     }
   }
 
-  /** Whether a recent loss may have removed this client from its group. */
-  public boolean wasRemoved(Session session, String clientId, String group) {
-    return isWatching()
-        && (unknownMembers.contains(client(session, clientId))
-            || session.data().coordinator().removedMembers().contains(group, clientId));
+  /** KafkaJS resets by deleting its commit, and a rebalance can then move the partition. */
+  public void onDeletedCommit(String group, PartitionId id) {
+    watched(id).ifPresent(loss -> known.add(resetOf(anyMember(group), loss)));
   }
 
-  /** Notes that a removed member has found no commit to resume from. */
-  public void onMissingCommit(Session session, String clientId, PartitionId id) {
-    watched(id)
-        .ifPresent(
-            loss -> uncommitted.merge(anyOffset(session, clientId, id, loss), 1, Integer::sum));
+  /** Notes that a client has found no commit to resume from. */
+  public void onMissingCommit(Session session, String clientId, String group, PartitionId id) {
+    Loss loss = watched(id).orElse(null);
+    if (loss == null) {
+      return;
+    }
+    Client client = client(session, clientId);
+    if (known.contains(resetOf(anyMember(group), loss))) {
+      known.add(resetOf(client, loss));
+    } else if (unknownMembers.contains(client)
+        || session.data().coordinator().removedMembers().contains(group, clientId)) {
+      uncommitted.merge(anyOffset(session, clientId, id, loss), 1, Integer::sum);
+    }
   }
 
   /**
@@ -370,8 +376,7 @@ public final class StalePositions {
   /** Notes an offset that a Kafka client has looked up, and may fetch from. */
   public void onLookup(Session session, String clientId, PartitionId id, long offset) {
     Loss loss = watched(id).orElse(null);
-    // KafkaJS commits a negative offset during its reset.
-    if (loss != null && offset >= 0) {
+    if (loss != null) {
       Client client = client(session, clientId);
       // sarama rejects a commit that is above the end offset that it looks up next.
       session.positions().resetting.remove(id);
@@ -392,6 +397,10 @@ public final class StalePositions {
 
   private static Position anyOffset(Session session, String clientId, PartitionId id, Loss loss) {
     return new Position(client(session, clientId), id, loss.epoch(), ANY_OFFSET);
+  }
+
+  private static Client anyMember(String group) {
+    return new Client("", group.hashCode());
   }
 
   private static Client client(Session session, String clientId) {

@@ -128,11 +128,13 @@ final class OffsetFetchHandler {
 
   private void noteMissingCommits(String group, List<FetchedOffset> offsets, KafkaCall call) {
     StalePositions positions = broker.data().positions();
-    if (positions.wasRemoved(call.session(), call.clientId(), group)) {
+    if (positions.isWatching()) {
       offsets.stream()
           .filter(one -> one.commit().isEmpty())
           .forEach(
-              one -> positions.onMissingCommit(call.session(), call.clientId(), one.partition()));
+              one ->
+                  positions.onMissingCommit(
+                      call.session(), call.clientId(), group, one.partition()));
     }
   }
 

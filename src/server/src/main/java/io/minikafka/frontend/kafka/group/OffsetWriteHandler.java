@@ -72,6 +72,9 @@ final class OffsetWriteHandler {
                 partition.committedLeaderEpoch())) {
           result.setErrorCode(call.noteError(StaleCommits.ERROR));
         } else if (id.isPresent()) {
+          if (partition.committedOffset() == -1) {
+            broker.data().positions().onDeletedCommit(request.groupId(), id.get());
+          }
           offsets.add(
               new PartitionOffset(
                   id.get(),
