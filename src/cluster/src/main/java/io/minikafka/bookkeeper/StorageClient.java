@@ -3,6 +3,7 @@ package io.minikafka.bookkeeper;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
+import io.minikafka.bookkeeper.peer.RequestTimeouts;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.minikafka.bookkeeper.peer.RequestTimeouts;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +47,7 @@ final class AutoRecovery {
   private static final Duration FIRST_MEASUREMENT = Duration.ofSeconds(2);
 
   private static final int MAX_REPEAT_S = 60;
+  private static final Field WORKER_CLIENT = Internals.field(AutoRecoveryMain.class, "bkc");
 
   private final ServerConfiguration conf;
   private final ZooKeeperSession zk;
@@ -96,6 +99,8 @@ final class AutoRecovery {
     own.setProperty("getBookieInfoRetryIntervalSeconds", 1);
     AutoRecoveryMain next = new AutoRecoveryMain(own);
     worker = next;
+    var client = (BookKeeper) WORKER_CLIENT.get(next);
+    RequestTimeouts.moveToIoThread(client.getClientCtx().getBookieClient());
     Thread.sleep(FIRST_MEASUREMENT);
     next.getReplicationWorker().start();
   }
@@ -115,6 +120,7 @@ final class AutoRecovery {
     }
     try (BookKeeper client = new BookKeeper(new ClientConfiguration(conf), zk);
         var queue = client.getLedgerManagerFactory().newLedgerUnderreplicationManager()) {
+      RequestTimeouts.moveToIoThread(client.getClientCtx().getBookieClient());
       RepairAudit audit = new RepairAudit(client, queue, missing);
       audit.run();
       report(missing, audit);

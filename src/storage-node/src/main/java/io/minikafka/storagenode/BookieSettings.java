@@ -80,7 +80,7 @@ final class BookieSettings {
     conf.setWaitTimeoutOnResponseBackpressureMillis(1_000);
     conf.setServerWriteBufferLowWaterMark(4 * MIB);
     conf.setServerWriteBufferHighWaterMark(8 * MIB);
-    // For the clients that refill and re-replicate.
+    // For the clients that refill and re-replicate. RequestTimeouts needs a single I/O thread.
     conf.setProperty("numIOThreads", 1);
     conf.setProperty("numWorkerThreads", 1);
     conf.setProperty("reorderReadSequenceEnabled", true);

@@ -2,6 +2,7 @@ package io.minikafka.storagenode;
 
 import com.google.common.collect.Iterables;
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bookkeeper.peer.RequestTimeouts;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.storagenode.DataLoss.Gap;
 import java.io.IOException;
@@ -167,6 +168,7 @@ final class Refill {
     String lastFailure = "";
     while (true) {
       try (BookKeeper client = new BookKeeper(conf, znodes.zk())) {
+        RequestTimeouts.moveToIoThread(client.getClientCtx().getBookieClient());
         while (!checkAll(client.getClientCtx().getBookieClient())) {
           Thread.sleep(RETRY);
         }

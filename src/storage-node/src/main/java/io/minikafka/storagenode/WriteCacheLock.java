@@ -22,8 +22,7 @@ public final class WriteCacheLock extends StampedLock {
 
   /** Call before the storage is used. Throws if a new BookKeeper has no such lock. */
   public static void install(LedgerStorage storage) throws ReflectiveOperationException {
-    Field lock = SingleDirectoryDbLedgerStorage.class.getDeclaredField("writeCacheRotationLock");
-    lock.setAccessible(true);
+    Field lock = Internals.field(SingleDirectoryDbLedgerStorage.class, "writeCacheRotationLock");
     for (var directory : ((DbLedgerStorage) storage).getLedgerStorageList()) {
       lock.set(directory, new WriteCacheLock());
     }

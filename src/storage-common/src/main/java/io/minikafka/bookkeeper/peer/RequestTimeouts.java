@@ -1,4 +1,4 @@
-package io.minikafka.bookkeeper;
+package io.minikafka.bookkeeper.peer;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -16,7 +16,7 @@ import org.apache.bookkeeper.proto.BookieClientImpl;
  * connection. If the response has just arrived, the I/O thread waits for that lock. No request to
  * any storage node completes or times out after that.
  */
-final class RequestTimeouts {
+public final class RequestTimeouts {
   private static final System.Logger LOG = System.getLogger(RequestTimeouts.class.getName());
 
   private RequestTimeouts() {}
@@ -24,7 +24,7 @@ final class RequestTimeouts {
   /**
    * Checks for timeouts every second on the client's I/O thread, of which it must have only one.
    */
-  static void moveToIoThread(BookieClient client) {
+  public static void moveToIoThread(BookieClient client) {
     try {
       Method monitor = BookieClientImpl.class.getDeclaredMethod("monitorPendingOperations");
       monitor.setAccessible(true);

@@ -1,4 +1,4 @@
-package io.minikafka.bookkeeper;
+package io.minikafka.storagenode;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
+import io.minikafka.bookkeeper.peer.RequestTimeouts;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,9 +28,6 @@ import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.net.BookieSocketAddress;
 import org.apache.bookkeeper.proto.BookieClientImpl;
-import org.apache.bookkeeper.proto.BookkeeperProtocol.Request;
-import org.apache.bookkeeper.proto.BookkeeperProtocol.Response;
-import org.apache.bookkeeper.proto.BookkeeperProtocol.StatusCode;
 import org.apache.bookkeeper.stats.NullStatsLogger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Timeout;
 /** The test acts as a storage node that has received a StartTLS request. */
 @Timeout(60)
 class RequestTimeoutsTest {
-  private final EventLoopGroup ioThread = new NioEventLoopGroup(1);
+  private final EventLoopGroup ioThread =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final OrderedExecutor worker = OrderedExecutor.newBuilder().numThreads(1).build();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final CompletableFuture<Integer> resultCode = new CompletableFuture<>();
@@ -82,14 +83,15 @@ class RequestTimeoutsTest {
   @Test
   void aResponseThatIsReadAfterItsTimeoutDoesNotDeadlock() throws Exception {
     var in = new DataInputStream(connection.getInputStream());
-    Request request = Request.parseFrom(in.readNBytes(in.readInt()));
+    byte[] request = in.readNBytes(in.readInt());
     pauseIoThread();
-
-    Response response =
-        Response.newBuilder().setHeader(request.getHeader()).setStatus(StatusCode.EBADREQ).build();
+    // Both messages begin with the same header field: a tag, a length and its bytes.
+    int headerBytes = 2 + request[1];
+    byte[] badRequestStatus = HexFormat.of().parseHex("109403");
     var out = new DataOutputStream(connection.getOutputStream());
-    out.writeInt(response.getSerializedSize());
-    response.writeTo(out);
+    out.writeInt(headerBytes + badRequestStatus.length);
+    out.write(request, 0, headerBytes);
+    out.write(badRequestStatus);
 
     assertNotEquals(BKException.Code.OK, resultCode.get(20, SECONDS));
   }
