@@ -108,9 +108,7 @@ public final class DirectoryErasure {
     if (context.disk().exists(LogFiles.backupLinks(context.data()))) {
       places.add("the files of a running backup; repeat the command when it has ended");
     }
-    if (replication != null && !replication.limitsFsyncRate()) {
-      places.add("the storage nodes' journals and entry logs; see docs/reference/bucket.md");
-    }
+
     return places;
   }
 

@@ -126,7 +126,8 @@ final class Bookie {
     znodes.setCounter(node.counter.raise(knownCounter));
 
     BookieServiceInfo info = BookieServiceInfoUtils.buildLegacyBookieServiceInfo(id.toString());
-    Optional<JournalBypass> bypass = ((NodeStorage) storage).entryStore().map(JournalBypass::new);
+    Optional<EntryStore> entries = ((NodeStorage) storage).entryStore();
+    Optional<JournalBypass> bypass = entries.map(JournalBypass::new);
     bypass.ifPresent(writer -> writer.start(failed));
     new NodeReporter(znodes, node.roles, node.tls).start();
     var bookie =
@@ -146,6 +147,9 @@ final class Bookie {
     service.start();
     if (!service.getServer().isRunning()) {
       throw new NodeFailure("the bookie did not start; see the log above, or use --verbose");
+    }
+    if (entries.isPresent() && conf.getMajorCompactionInterval() > 0) {
+      new DeletedEntryPurge(bookie, entries.get()).start(conf.getMajorCompactionInterval());
     }
     Thread.ofPlatform().daemon().name("minikafka-refill").start(() -> refill(failed));
     Thread.ofPlatform().daemon().name("minikafka-counter").start(() -> countWrites(failed));

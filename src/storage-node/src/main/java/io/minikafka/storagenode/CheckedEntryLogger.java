@@ -3,6 +3,7 @@ package io.minikafka.storagenode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import org.apache.bookkeeper.bookie.DefaultEntryLogger;
 import org.apache.bookkeeper.bookie.LedgerDirsManager;
 import org.apache.bookkeeper.bookie.LedgerDirsManager.NoWritableLedgerDirException;
@@ -17,8 +18,17 @@ import org.apache.bookkeeper.stats.NullStatsLogger;
  * failure is remembered.
  */
 final class CheckedEntryLogger extends DefaultEntryLogger {
+  /** Starts a new file if its argument is positive. */
+  private static final Method ROLL =
+      Internals.method(
+          DefaultEntryLogger.class, "prepareSortedLedgerStorageCheckpoint", long.class);
+
   private final Object writeLock = new Object();
   private volatile boolean failed;
+
+  // Guarded by writeLock.
+  private boolean writtenSinceRoll;
+  private boolean rolling;
 
   CheckedEntryLogger(ServerConfiguration conf, LedgerDirsManager dirs, ByteBufAllocator allocator)
       throws IOException {
@@ -33,12 +43,38 @@ final class CheckedEntryLogger extends DefaultEntryLogger {
   @Override
   public long addEntry(long ledger, ByteBuf entry) throws IOException {
     synchronized (writeLock) {
+      if (rolling) {
+        // The file may have its list of ledgers already, and compaction would drop any other.
+        roll();
+      }
       try {
+        writtenSinceRoll = true;
         return super.addEntry(ledger, entry);
       } catch (IOException e) {
         // A node without space for another file has written nothing.
         failed |= !(e instanceof NoWritableLedgerDirException);
         throw e;
+      }
+    }
+  }
+
+  /** Closes the current file, unless it is empty. */
+  void roll() throws IOException {
+    synchronized (writeLock) {
+      if (writtenSinceRoll) {
+        rolling = true;
+        try {
+          ROLL.invoke(this, 1L);
+        } catch (ReflectiveOperationException e) {
+          if (e.getCause() instanceof NoWritableLedgerDirException full) {
+            throw full;
+          }
+          failed = true;
+          throw new IOException(e);
+        }
+        rolling = false;
+        writtenSinceRoll = false;
+        flush();
       }
     }
   }

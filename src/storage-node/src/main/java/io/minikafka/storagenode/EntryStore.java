@@ -117,6 +117,18 @@ final class EntryStore extends SingleDirectoryDbLedgerStorage {
     }
   }
 
+  /** Lets compaction reach all entries that are on the disk so far. */
+  void rollEntryLog() throws IOException {
+    flushMutex.lock();
+    try {
+      if (!closed) {
+        entryLogs.roll();
+      }
+    } finally {
+      flushMutex.unlock();
+    }
+  }
+
   /** Waits for a write to the entry log that is in flight. */
   @SuppressWarnings("LockNotBeforeTry") // Nothing runs under the lock.
   void awaitFlush() {

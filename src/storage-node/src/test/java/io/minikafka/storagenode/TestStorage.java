@@ -21,8 +21,7 @@ import org.apache.bookkeeper.stats.NullStatsLogger;
 final class TestStorage {
   private TestStorage() {}
 
-  static NodeStorage open(Path directory, LedgerManager ledgers) throws IOException {
-    Files.createDirectories(directory.resolve("current"));
+  static ServerConfiguration configuration(Path directory) {
     var conf = new ServerConfiguration();
     conf.setAllowLoopback(true).setAdvertisedAddress("127.0.0.1");
     conf.setLedgerDirNames(new String[] {directory.toString()});
@@ -31,6 +30,12 @@ final class TestStorage {
     conf.setProperty("dbStorage_writeCacheMaxSizeMb", 2);
     conf.setProperty("dbStorage_readAheadCacheMaxSizeMb", 0);
     conf.setProperty("dbStorage_readAheadCacheBatchSize", 0);
+    return conf;
+  }
+
+  static NodeStorage open(Path directory, LedgerManager ledgers) throws IOException {
+    Files.createDirectories(directory.resolve("current"));
+    ServerConfiguration conf = configuration(directory);
     var dirs =
         new LedgerDirsManager(conf, conf.getLedgerDirs(), BookieResources.createDiskChecker(conf));
     LedgerStorage storage =

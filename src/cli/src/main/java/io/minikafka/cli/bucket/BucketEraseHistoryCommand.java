@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
     description = "Erase all earlier recovery points, and the deleted records in them.",
     footer = {
       "",
-      "No earlier mistake can be undone afterwards. The objects are deleted after minikafka.bucket.delete-delay-ms. The broker first verifies all live records, rewrites the segments that begin with deleted records, and uploads some local files again, so raise --timeout if they are large.",
+      "No earlier mistake can be undone afterwards. The objects are deleted after minikafka.bucket.delete-delay-ms. Running storage nodes remove their copies about an hour after minikafka.cluster.delete-delay-ms. The broker first verifies all live records, rewrites the segments that begin with deleted records, and uploads some local files again, so raise --timeout if they are large.",
       "Shows the plan and asks for confirmation.",
       "",
       "Examples:",

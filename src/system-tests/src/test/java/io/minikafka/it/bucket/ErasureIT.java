@@ -3,9 +3,13 @@ package io.minikafka.it.bucket;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.it.cluster.Node;
+import io.minikafka.it.cluster.TestCluster;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,14 +46,48 @@ class ErasureIT extends BrokersOnMinio {
 
   @Test
   void aClusterOnABucketKeepsNoCopy() throws Exception {
-    String[] flags =
-        Stream.concat(
-                Stream.of(SHORT_DELAYS), Stream.of("-Dminikafka.cluster.delete-delay-ms=5000"))
-            .toArray(String[]::new);
+    String[] flags = clusterFlags();
     Broker leader = new Broker("volumes/a", "--cluster", flags).serves();
     Broker standby = new Broker("volumes/b", "--cluster", flags).prints(" stands by: ");
     erase(leader);
     standby.serves().hasAllRecords();
+  }
+
+  @Test
+  void storageNodesKeepNoCopy() throws Exception {
+    try (var nodes = new TestCluster(Files.createDirectories(root.resolve("volumes"))).patient()) {
+      nodes
+          .storageFlags(
+              "-Dbookie.flushInterval=200",
+              "-Dbookie.gcWaitTime=1000",
+              "-Dbookie.minorCompactionInterval=0",
+              "-Dbookie.majorCompactionInterval=1",
+              // Every file counts as mostly live, and no disk as nearly full.
+              "-Dbookie.majorCompactionThreshold=0.0001",
+              "-Dbookie.diskUsageWarnThreshold=0.9")
+          .bootstrap();
+      String[] flags =
+          clusterFlags(
+              "--cluster=" + Peer.join(nodes.voters()),
+              "-Dminikafka.cluster.session-timeout-ms=" + TestCluster.PATIENT_SESSION_MS);
+      erase(new Broker("volumes/a", "--bucket", flags).serves());
+      for (Node node : nodes.storage()) {
+        node.kill();
+      }
+      for (Node node : nodes.storage()) {
+        node.start();
+      }
+      for (Node node : nodes.storage()) {
+        node.awaitOutput(" serves: ");
+      }
+      new Broker("volumes/b", "--bucket", flags).serves().hasAllRecords();
+    }
+  }
+
+  private static String[] clusterFlags(String... more) {
+    return Stream.of(SHORT_DELAYS, new String[] {"-Dminikafka.cluster.delete-delay-ms=5000"}, more)
+        .flatMap(Stream::of)
+        .toArray(String[]::new);
   }
 
   private void erase(Broker broker) throws Exception {
@@ -77,11 +115,12 @@ class ErasureIT extends BrokersOnMinio {
     }
     assertNotEquals(List.of(), copies());
 
-    run(0, "bucket", "erase-history", "--yes", broker.admin());
+    String output = run(0, "bucket", "erase-history", "--yes", broker.admin());
 
     long deadline = System.nanoTime() + SECONDS.toNanos(30);
     await(() -> copies().isEmpty() || System.nanoTime() > deadline);
     assertEquals(List.of(), copies());
+    assertFalse(output.contains("not erased"), output);
     broker.produce(5).stop();
   }
 
