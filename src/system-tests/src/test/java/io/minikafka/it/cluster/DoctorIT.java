@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,7 +113,8 @@ class DoctorIT {
 
       proxy.stop();
       leader.node.kill();
-      awaitBroken(login(standby.admin), "cluster", "the bucket");
+      // The reason is from the status check or from the replay, whichever has failed last.
+      awaitBroken(login(standby.admin), "cluster", "no leader can be reached.*(the bucket|s3://)");
     }
   }
 
@@ -194,7 +196,9 @@ class DoctorIT {
                       one ->
                           one.path("severity").asText().equals("broken")
                               && one.path("check").asText().equals(check)
-                              && one.path("message").asText().contains(cause));
+                              && Pattern.compile(cause)
+                                  .matcher(one.path("message").asText())
+                                  .find());
         });
   }
 
