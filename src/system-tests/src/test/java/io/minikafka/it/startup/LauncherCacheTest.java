@@ -69,6 +69,15 @@ class LauncherCacheTest {
   }
 
   @Test
+  void isLeftOutAfterTheInstallationHasMoved() throws Exception {
+    Path home = cache.resolveSibling(name + ".home");
+    Files.writeString(home, dir.toRealPath() + "\n");
+    assertEquals(1, given(launch("")).size());
+    Files.writeString(home, "/elsewhere\n");
+    assertEquals(List.of(), given(launch("")));
+  }
+
+  @Test
   void cachedMachineCodeIsDisabled() throws Exception {
     assertTrue(launch("").out().lines().anyMatch("-XX:-AOTAdapterCaching"::equals));
   }
