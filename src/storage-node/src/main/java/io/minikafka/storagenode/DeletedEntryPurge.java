@@ -63,7 +63,9 @@ final class DeletedEntryPurge {
 
   void run() {
     try {
-      if (!bookie.isReadOnly()) {
+      if (bookie.isReadOnly()) {
+        LOG.log(Level.WARNING, "Deleted data stays on this disk while the node is read-only");
+      } else {
         rollJournal();
         store.rollEntryLog();
         collector.run();
