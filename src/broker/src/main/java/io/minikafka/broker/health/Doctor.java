@@ -167,8 +167,17 @@ public final class Doctor {
 
   private void add(Check check, Source<List<Finding>> findings) {
     if (wanted.test(check)) {
-      run.add(check, findings.read());
+      run.add(check, findings.read().thenApply(this::withoutPartialPass));
     }
+  }
+
+  /** Such a caller sees only the findings about its own resources, so having none is not a pass. */
+  private Result<List<Finding>> withoutPartialPass(Result<List<Finding>> result) {
+    return result.flatMap(
+        found ->
+            found.isEmpty() && !access.allowsCluster(DESCRIBE)
+                ? Result.refused(BrokerError.FORBIDDEN, "you need DESCRIBE on the cluster")
+                : result);
   }
 
   private <T> void add(Check check, Source<T> source, Rule<T> rule) {

@@ -99,7 +99,9 @@ final class BackupFeed implements Feed<Backup.Chunk> {
               caller,
               Counted.of(problems, "problem"));
           release(result);
-          onFinish.run();
+          if (problems == 0) {
+            onFinish.run();
+          }
         }
       }
     }

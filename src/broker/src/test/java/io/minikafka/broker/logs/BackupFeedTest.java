@@ -9,6 +9,7 @@ import io.minikafka.HandTimers;
 import io.minikafka.directory.Backup;
 import io.minikafka.result.Result;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,32 @@ class BackupFeedTest {
     assertTrue(feed.next().join().toString().contains("BACKUP_STALLED"));
     feed.close();
     assertEquals(2, events.size());
+  }
+
+  @Test
+  void aBackupWithProblemsDoesNotCountAsFinished() {
+    var manifest = new Backup.Manifest(1, 0, 0, 0, 0);
+    var chunks =
+        new ArrayDeque<>(
+            List.of(
+                new Backup.Chunk(
+                    manifest,
+                    ByteBuffer.allocate(1),
+                    List.of(new Backup.Problem("orders", 0, "offline")))));
+    snapshot.complete(
+        Result.done(
+            new Backup() {
+              @Override
+              public Optional<Chunk> read() {
+                return Optional.ofNullable(chunks.poll());
+              }
+
+              @Override
+              public void close() {}
+            }));
+    assertInstanceOf(Result.Done.class, feed.next().join());
+    assertInstanceOf(Result.Done.class, feed.next().join());
+    assertEquals(List.of("released"), events);
   }
 
   @Test

@@ -124,7 +124,20 @@ record AddressCheck(Optional<Tls> tls) {
     try (var socket = new Socket()) {
       ServerAddress address = ServerAddress.parse(text);
       socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MS);
-      return identify(listener, address, socket);
+      Outcome outcome = identify(listener, address, socket);
+      String loopback = listener.getLoopbackAddress();
+      boolean redirects =
+          socket.getInetAddress().isLoopbackAddress()
+              && !loopback.isEmpty()
+              && !loopback.equals(text);
+      Outcome next =
+          redirects && outcome.state == State.WORKS ? connect(listener, loopback) : outcome;
+      return outcome.isFailure() || !next.isFailure()
+          ? outcome
+          : new Outcome(
+              State.WRONG,
+              "unless minikafka.advertise-loopback is false, clients on loopback are sent to %s instead: %s"
+                  .formatted(loopback, next.reason));
     } catch (UnknownHostException e) {
       return new Outcome(State.UNREACHABLE, "the name does not resolve");
     } catch (IOException | IllegalArgumentException e) {
@@ -134,7 +147,7 @@ record AddressCheck(Optional<Tls> tls) {
 
   private Outcome identify(AdvertisedListener listener, ServerAddress address, Socket connected) {
     // Kafka clients verify the advertised name, whatever --tls-server-name says.
-    String name = ServerAddress.parse(listener.getAddress()).host();
+    String name = address.host();
     try (Socket socket =
         listener.getTls()
             ? tls.orElseGet(Tls::system)

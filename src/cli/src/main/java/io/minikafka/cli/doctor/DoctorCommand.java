@@ -122,7 +122,7 @@ public final class DoctorCommand extends AdminCommand {
           broken(
               CONNECTION,
               message,
-              "If the broker is not running, read the end of its log.",
+              "Check --admin. If the broker is not running, read the end of its log.",
               "recover/troubleshooting.md#the-broker-does-not-start");
     };
   }

@@ -117,6 +117,7 @@ class DoctorTest {
     assertEquals(
         List.of(UNCHECKED),
         report(_ -> true).findings().stream().map(Finding::severity).distinct().toList());
+    assertFinds(UNCHECKED, Check.PARTITIONS, "you need DESCRIBE on the cluster");
     assertFinds(UNCHECKED, Check.BUCKET, "you need DESCRIBE on the cluster");
 
     allow(Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);

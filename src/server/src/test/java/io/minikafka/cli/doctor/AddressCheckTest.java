@@ -26,6 +26,7 @@ class AddressCheckTest {
       assertFinds("BROKEN .*", at(broker.address()).setTls(true));
       assertFinds("UNCHECKED .*" + closed + ".*", at(broker.address()), at(closed));
       assertFinds("RISKY .*loopback.*", at(closed).setLoopbackAddress(broker.address()));
+      assertFinds("BROKEN .*advertise-loopback.*", at(broker.address()).setLoopbackAddress(closed));
       assertFinds("UNCHECKED .*DESCRIBE_CONFIGS.*");
     }
   }
