@@ -136,7 +136,7 @@ record AddressCheck(Optional<Tls> tls) {
           ? outcome
           : new Outcome(
               State.WRONG,
-              "unless minikafka.advertise-loopback is false, clients on loopback are sent to %s instead: %s"
+              "unless minikafka.kafka.advertise-loopback is false, clients on loopback are sent to %s instead: %s"
                   .formatted(loopback, next.reason));
     } catch (UnknownHostException e) {
       return new Outcome(State.UNREACHABLE, "the name does not resolve");
