@@ -18,7 +18,6 @@ public final class Request {
   private final Connection connection;
   final ByteBuf frame;
   private final int oversizedBytes;
-
   private final boolean hasNextPart;
   private final @Nullable FrameFilter splitBy;
 
@@ -47,7 +46,6 @@ public final class Request {
 
   Request(Connection connection, ByteBuf frame, long bytes, @Nullable OversizedFrame oversized) {
     this.oversizedBytes = oversized == null ? 0 : oversized.declaredBytes;
-
     this.hasNextPart = oversized != null && oversized.isSplitting();
     this.splitBy =
         oversized != null && (oversized.isLaterPart() || hasNextPart) ? oversized.filter : null;

@@ -1,6 +1,5 @@
 package io.minikafka.app.cluster;
 
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.security.SecuritySetup;
