@@ -19,6 +19,8 @@ class LayerRulesTest {
   private static final String CONSOLE_MAY_USE =
       "io\\.minikafka\\.([^.]+|(console|admin|text|codec|record|serde|cli|app\\.settings)\\..*"
           + "|frontend\\.grpc\\.(LocalChannels|Identity)"
+          // The names and limits of health checks, without any state.
+          + "|broker\\.health\\.(Check|Thresholds)"
           // These only tell a page which actions to offer.
           + "|security\\.(Access|Operation|ResourceType))";
 

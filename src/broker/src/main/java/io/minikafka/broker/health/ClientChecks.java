@@ -21,14 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Checks groups, transactions and connections, one page at a time. Never blocks. */
-public final class ClientChecks {
-  /** The default timeout of a transaction. */
-  public static final long BLOCKING_TRANSACTION_S = 60;
-
+final class ClientChecks {
   /** As in the alert in deploy/k8s. */
   private static final long STUCK_TRANSACTION_S = 300;
 
-  private static final long DELETION_WARNING_MS = 3_600_000;
   private static final int PAGE_SIZE = 1000;
 
   private final ControlPlane controls;
@@ -37,11 +33,6 @@ public final class ClientChecks {
   ClientChecks(ControlPlane controls, Access access) {
     this.controls = controls;
     this.access = access;
-  }
-
-  /** A group that keeps up is safe even with a short retention. */
-  public static boolean isCloseToDeletion(long lagMs, long deletionInMs) {
-    return deletionInMs < Math.min(DELETION_WARNING_MS, lagMs);
   }
 
   CompletableFuture<Result<List<Finding>>> lag() {
@@ -79,7 +70,7 @@ public final class ClientChecks {
             : partitions.stream()
                 .filter(
                     one ->
-                        isCloseToDeletion(
+                        Thresholds.isCloseToDeletion(
                             one.lagMs().orElse(0), one.deletionInMs().orElse(Long.MAX_VALUE)))
                 .map(one -> Duration.ofMillis(one.deletionInMs().orElseThrow()))
                 .min(Comparator.naturalOrder())
@@ -122,7 +113,7 @@ public final class ClientChecks {
   }
 
   static Stream<Finding> transaction(String id, Duration age, Access access) {
-    if (age.toSeconds() < BLOCKING_TRANSACTION_S) {
+    if (age.toSeconds() < Thresholds.BLOCKING_TRANSACTION_S) {
       return Stream.empty();
     }
     return Check.TRANSACTIONS

@@ -19,7 +19,7 @@ import io.minikafka.admin.v1.MemberState;
 import io.minikafka.admin.v1.OwnedPartition;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.Rebalance;
-import io.minikafka.broker.health.ClientChecks;
+import io.minikafka.broker.health.Thresholds;
 import io.minikafka.cli.option.PartitionRanges;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.ShellCommand;
@@ -186,7 +186,7 @@ public final class GroupViews {
         .filter(
             one ->
                 now - one.getBlockingTransaction().getStartedAt().getSeconds()
-                    >= ClientChecks.BLOCKING_TRANSACTION_S)
+                    >= Thresholds.BLOCKING_TRANSACTION_S)
         .findFirst()
         .ifPresent(
             one ->

@@ -7,7 +7,7 @@ import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
 import io.minikafka.admin.v1.PartitionLag;
-import io.minikafka.broker.health.ClientChecks;
+import io.minikafka.broker.health.Thresholds;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Tone;
@@ -112,7 +112,7 @@ final class Lag {
   private boolean isCloseToDeletion() {
     return untilDeletion != null
         && time != null
-        && ClientChecks.isCloseToDeletion(
+        && Thresholds.isCloseToDeletion(
             Cell.duration(time).number(), Cell.duration(untilDeletion).number());
   }
 }
