@@ -120,6 +120,10 @@ class DoctorIT {
 
   @Test
   void clusterWithStorageNodes() throws Exception {
+    var volume = Files.getFileStore(root);
+    assumeTrue(
+        volume.getUsableSpace() > volume.getTotalSpace() / 3,
+        "this machine's disk is nearly full for storage nodes, which keep 15% free");
     try (var cluster = new TestCluster(root)) {
       cluster.patient().tls(ca, certificate).bootstrap();
       var leader = cluster.addBroker();
