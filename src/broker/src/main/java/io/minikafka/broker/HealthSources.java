@@ -18,7 +18,7 @@ public interface HealthSources {
   /**
    * A listener, as a Kafka client on the caller's machine would find it.
    *
-   * @param loopbackAddress what a client that connects over loopback is told instead; may be empty
+   * @param loopbackAddress the address advertised to clients on loopback; may be empty
    */
   record Listener(
       String name,
