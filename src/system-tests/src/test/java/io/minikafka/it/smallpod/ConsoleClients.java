@@ -43,7 +43,7 @@ record ConsoleClients(Workload load, Endpoints broker) {
 
   /** Opens a page every second, which is as much as five tabs that refresh. */
   void visitor() throws Exception {
-    try (HttpClient http = broker.httpClient()) {
+    try (HttpClient http = browser()) {
       for (int i = 0; load.pause(1_000); i++) {
         if (fetch(http, "page", get(PAGES.get(i % PAGES.size()))).contains("</html>")) {
           load.count("console pages", 1);
@@ -54,7 +54,7 @@ record ConsoleClients(Workload load, Endpoints broker) {
 
   /** Lists the newest records of the widest topic and of the one with the largest records. */
   void recordBrowser() throws Exception {
-    try (HttpClient http = broker.httpClient()) {
+    try (HttpClient http = browser()) {
       for (int i = 0; load.pause(5_000); i++) {
         String topic = i % 4 == 3 ? "large" : "wide";
         String body = fetch(http, "list of " + topic, post("topics/" + topic + "/records"));
@@ -68,7 +68,7 @@ record ConsoleClients(Workload load, Endpoints broker) {
 
   /** Polls a live tail, each time with the hidden fields of the last update. */
   void liveTail() throws Exception {
-    try (HttpClient http = broker.httpClient()) {
+    try (HttpClient http = browser()) {
       String position = "";
       while (load.pause(400)) {
         String update =
@@ -96,7 +96,7 @@ record ConsoleClients(Workload load, Endpoints broker) {
 
   /** Starts to download the large records, and does not read them. */
   void stalledDownload() throws Exception {
-    try (HttpClient http = broker.httpClient()) {
+    try (HttpClient http = browser()) {
       while (load.pause(5_000)) {
         var response =
             http.send(get("topics/large/records/download"), BodyHandlers.ofInputStream());
@@ -108,6 +108,26 @@ record ConsoleClients(Workload load, Endpoints broker) {
         }
       }
     }
+  }
+
+  /** A client with a session from single sign-on, if the broker needs one. */
+  private HttpClient browser() throws Exception {
+    HttpClient http = broker.httpClient();
+    if (broker.isSecure()) {
+      var start = http.send(post("login/sso"), BodyHandlers.ofString());
+      var provider = follow(http, start, "Refresh");
+      var callback = follow(http, provider, "Location");
+      assertEquals(303, callback.statusCode(), callback::body);
+    }
+    return http;
+  }
+
+  private static HttpResponse<String> follow(
+      HttpClient http, HttpResponse<String> from, String header) throws Exception {
+    String target =
+        from.headers().firstValue(header).orElseThrow(() -> new AssertionError(from.body()));
+    URI url = URI.create(target.replaceFirst("^0; url=", ""));
+    return http.send(HttpRequest.newBuilder(url).build(), BodyHandlers.ofString());
   }
 
   /** The body, or nothing if the broker asks to try again later. */

@@ -14,7 +14,16 @@ record RegistryClients(Workload load, Endpoints broker, RegistryHttp http) {
   private static final int FULL = 42205;
 
   RegistryClients(Workload load, Endpoints broker) throws IOException {
-    this(load, broker, new RegistryHttp(broker.httpClient(), broker.httpUrl(), List.of()));
+    this(
+        load,
+        broker,
+        new RegistryHttp(
+            broker.httpClient(),
+            broker.httpUrl(),
+            broker
+                .authorization(SecureSetup.USER)
+                .map(value -> List.of("Authorization", value))
+                .orElse(List.of())));
   }
 
   /** Goes on at the registry's limit. Every 100th schema is nearly as large as allowed. */
@@ -44,11 +53,14 @@ record RegistryClients(Workload load, Endpoints broker, RegistryHttp http) {
   }
 
   void stalledLister() throws Exception {
+    String login =
+        broker.authorization(SecureSetup.USER).map("Authorization: %s\r\n"::formatted).orElse("");
     while (load.pause(1000)) {
       try (var socket = broker.socket(broker.httpPort())) {
         socket
             .getOutputStream()
-            .write("GET /schemas HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+            .write(
+                ("GET /schemas HTTP/1.1\r\nHost: localhost\r\n" + login + "\r\n").getBytes(UTF_8));
         load.pause(40_000);
       }
     }

@@ -10,7 +10,6 @@ import io.minikafka.bucket.Azurite;
 import io.minikafka.bucket.BucketServer;
 import io.minikafka.bucket.Minio;
 import io.minikafka.it.fixture.BrokerProcess;
-import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,24 +63,25 @@ class SmallPodIT {
   }
 
   @Test
-  void alsoOverTls(@TempDir Path dir) throws Exception {
-    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
-    TestCertificate served = ca.issue("broker", 1);
-    runMix(
-        dir,
-        Optional.of(ca.cert()),
-        "-Dminikafka.tls.cert-file=" + served.cert(),
-        "-Dminikafka.tls.key-file=" + served.key());
+  void alsoWithTlsAclsSingleSignOnAndAudit(@TempDir Path dir) throws Exception {
+    try (var setup = new SecureSetup(dir)) {
+      runMix(dir, Optional.of(setup));
+    }
   }
 
-  private void runMix(Path dir, Optional<Path> caFile, String... flags) throws Exception {
+  private void runMix(Path dir, Optional<SecureSetup> secure) throws Exception {
+    List<String> flags = secure.map(SecureSetup::flags).orElse(List.of());
     try (var bucket = startBucket(dir.resolve("bucket"));
         var cgroup = cgroupOrSkip();
         var broker = launch(cgroup, bucket, dir.resolve("data"), flags)) {
       broker.awaitReadyLine();
-      var endpoints = new Endpoints(broker.port(), broker.httpPort(), caFile);
-      ManagedChannel admin = endpoints.grpc();
-      List<Throwable> failures;
+      var endpoints =
+          new Endpoints(broker.port(), broker.httpPort(), secure.map(SecureSetup::caFile));
+      if (secure.isPresent()) {
+        secure.get().createUserAndAcls(endpoints);
+      }
+      ManagedChannel admin = endpoints.grpc(SecureSetup.USER);
+      List<Throwable> failures = new ArrayList<>();
       try {
         Clients clients = new Clients(load, endpoints, admin);
         createTopics(clients);
@@ -93,9 +93,19 @@ class SmallPodIT {
           load.max("peak anonymous MiB", cgroup.anonymousBytes() >> 20);
         }
       } finally {
-        failures = load.stop();
+        failures.addAll(load.stop());
         admin.shutdownNow();
         load.figures().forEach((name, value) -> System.out.println(name + ": " + value));
+      }
+
+      if (secure.isPresent()) {
+        try {
+          SecureSetup.assertAudited(
+              endpoints, List.of("steady", "sink", "jobs", "wide", "large", "stalled"));
+        } catch (RuntimeException | AssertionError e) {
+          // The broker's exit code and output come first, because they may explain it.
+          failures.add(e);
+        }
       }
 
       int exitCode = broker.terminate();
@@ -121,10 +131,10 @@ class SmallPodIT {
   }
 
   private static BrokerProcess launch(
-      MemoryCgroup cgroup, @Nullable BucketServer bucket, Path data, String... flags)
+      MemoryCgroup cgroup, @Nullable BucketServer bucket, Path data, List<String> flags)
       throws IOException {
     List<String> prefix = new ArrayList<>(cgroup.prefix());
-    List<String> all = new ArrayList<>(List.of(flags));
+    List<String> all = new ArrayList<>(flags);
     if (bucket != null) {
       prefix.addAll(0, BucketServer.env(bucket.environment()));
       all.add("--bucket=" + bucket.location("pod"));
