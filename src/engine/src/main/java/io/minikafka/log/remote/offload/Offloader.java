@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 
 /**
  * Schedules the offloads of a data directory. Once a second, a check on the worker measures the lag
- * and queues each log that has a segment ready. A log with more to move goes to the back of the
- * queue after each offload. The {@link OffloadLimit} decides how many run at once.
+ * and queues each log that has a segment ready, spread over the next second. A log with more to
+ * move goes to the back of the queue after each offload. The {@link OffloadLimit} decides how many
+ * run at once.
  *
  * <p>A failure of the bucket pauses all logs, because every attempt first reads and verifies its
  * segments. Any other failure pauses only its log. Any thread.
@@ -115,7 +116,20 @@ public final class Offloader {
       if (saveProducers) {
         context.producers().saveIfPossible();
       }
-      queued.forEach(this::submit);
+      submitSpread(queued);
+    }
+  }
+
+  /** Uploads that start together would take every processor, and acknowledgements would wait. */
+  private void submitSpread(List<LogOffload> queued) {
+    for (int i = 0; i < queued.size(); i++) {
+      LogOffload offload = queued.get(i);
+      long delayMs = i * CHECK_INTERVAL_MS / queued.size();
+      if (delayMs == 0) {
+        submit(offload);
+      } else {
+        context.schedule(delayMs, () -> submit(offload));
+      }
     }
   }
 
@@ -149,7 +163,7 @@ public final class Offloader {
   }
 
   private void submit(LogOffload offload) {
-    if (offload.busy.compareAndSet(false, true)) {
+    if (mayUpload() && offload.busy.compareAndSet(false, true)) {
       bucket.uploads().execute(() -> run(offload));
     }
   }
@@ -163,7 +177,7 @@ public final class Offloader {
     } finally {
       offload.busy.set(false);
     }
-    if (moved && mayUpload()) {
+    if (moved) {
       submit(offload);
     }
   }

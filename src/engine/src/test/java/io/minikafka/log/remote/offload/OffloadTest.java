@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.PartitionId;
 import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.log.KeyedLog;
@@ -79,6 +80,22 @@ class OffloadTest {
     assertEquals(0, stats.lagBytes());
     rig.restart();
     assertEquals(offsets(0, 60), served(rig.store));
+  }
+
+  @Test
+  void theUploadsOfOneCheckAreSpreadOverASecond() throws IOException {
+    start(SETTINGS);
+    rig.fill(2);
+    PartitionStore first = rig.store;
+    rig.bench.writeAs = new PartitionId(LogBench.ID.topicId(), 1);
+    rig.store = rig.bench.directory.open(rig.bench.writeAs, SETTINGS);
+    rig.fill(2);
+
+    rig.waitSeconds(1);
+    assertEquals(1, rig.stats().remoteSegments());
+    rig.bench.advanceMs(500);
+    assertEquals(2, rig.stats().remoteSegments());
+    first.close();
   }
 
   @Test
