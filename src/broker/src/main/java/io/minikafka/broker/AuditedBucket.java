@@ -38,13 +38,8 @@ public record AuditedBucket(BucketAdministration bucket, Audit audit)
         AuditAction.BUCKET_CLAIM,
         "",
         validateOnly,
-        change ->
-            bucket
-                .claim(caller, validateOnly)
-                .thenApply(
-                    change.onDone(
-                        (event, claim) ->
-                            event.before("owner", claim.alreadyOwner()).after("owner", true))));
+        () -> bucket.claim(caller, validateOnly),
+        (event, claim) -> event.before("owner", claim.alreadyOwner()).after("owner", true));
   }
 
   @Override
@@ -54,13 +49,8 @@ public record AuditedBucket(BucketAdministration bucket, Audit audit)
         AuditAction.BUCKET_ERASE_HISTORY,
         "",
         validateOnly,
-        change ->
-            bucket
-                .history()
-                .erase(caller, validateOnly)
-                .thenApply(
-                    change.onDone(
-                        (event, erased) -> event.before("points", erased.before().points()))));
+        () -> bucket.history().erase(caller, validateOnly),
+        (event, erased) -> event.before("points", erased.before().points()));
   }
 
   @Override
@@ -70,12 +60,7 @@ public record AuditedBucket(BucketAdministration bucket, Audit audit)
         AuditAction.BUCKET_ACCEPT_LOSS,
         "",
         validateOnly,
-        change ->
-            bucket
-                .history()
-                .acceptLoss(caller, validateOnly)
-                .thenApply(
-                    change.onDone(
-                        (event, before) -> event.before("losses", before.losses().size()))));
+        () -> bucket.history().acceptLoss(caller, validateOnly),
+        (event, before) -> event.before("losses", before.losses().size()));
   }
 }

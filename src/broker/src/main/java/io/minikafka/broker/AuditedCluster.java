@@ -28,13 +28,8 @@ public record AuditedCluster(ClusterAdministration cluster, Audit audit)
         AuditAction.CLUSTER_DECOMMISSION,
         address,
         validateOnly,
-        change ->
-            cluster
-                .decommission(caller, address, validateOnly)
-                .thenApply(
-                    change.onDone(
-                        (event, step) ->
-                            event.detail("done", step.removed()).routineIf(!step.removed()))));
+        () -> cluster.decommission(caller, address, validateOnly),
+        (event, step) -> event.detail("done", step.removed()).routineIf(!step.removed()));
   }
 
   @Override
@@ -45,12 +40,7 @@ public record AuditedCluster(ClusterAdministration cluster, Audit audit)
         AuditAction.CLUSTER_DELETE,
         clusterId,
         validateOnly,
-        change ->
-            cluster
-                .delete(caller, clusterId, validateOnly)
-                .thenApply(
-                    change.onDone(
-                        (event, step) ->
-                            event.detail("done", step.deleted()).routineIf(!step.deleted()))));
+        () -> cluster.delete(caller, clusterId, validateOnly),
+        (event, step) -> event.detail("done", step.deleted()).routineIf(!step.deleted()));
   }
 }

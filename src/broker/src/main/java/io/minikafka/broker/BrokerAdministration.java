@@ -114,7 +114,7 @@ public final class BrokerAdministration {
         AuditAction.BROKER_RESUME_RETENTION,
         "",
         validateOnly,
-        change ->
+        () ->
             CompletableFuture.<Result<Optional<HeldDeletions>>>supplyAsync(
                 () -> {
                   try {
@@ -122,19 +122,16 @@ public final class BrokerAdministration {
                         validateOnly
                             ? around.retention.held()
                             : around.retention.resume(caller.principal() + " at " + caller.host());
-                    change.applied(
-                        event ->
-                            held.ifPresent(
-                                due ->
-                                    due.topics()
-                                        .forEach(event.detail("records", due.records())::topic)));
                     return Result.done(held);
                   } catch (IOException e) {
                     return Result.refused(
                         BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
                   }
                 },
-                around.worker));
+                around.worker),
+        (event, held) ->
+            held.ifPresent(
+                due -> due.topics().forEach(event.detail("records", due.records())::topic)));
   }
 
   private CompletableFuture<OptionalInt> groupCount(Status groups) {
@@ -215,22 +212,17 @@ public final class BrokerAdministration {
         AuditAction.BROKER_CLOSE_CONNECTION,
         Long.toString(id),
         validateOnly,
-        change ->
+        () ->
             (validateOnly ? connections.describe(id) : connections.close(id))
                 .thenApply(
                     found -> {
                       if (!validateOnly) {
                         found.ifPresent(closed -> log(caller, closed));
-                        found.ifPresent(
-                            closed ->
-                                change.applied(
-                                    event ->
-                                        event
-                                            .detail("client", closed.clientName())
-                                            .detail("peer", closed.peer())));
                       }
                       return found.map(Result::done).orElseGet(() -> unknown(id));
-                    }));
+                    }),
+        (event, closed) ->
+            event.detail("client", closed.clientName()).detail("peer", closed.peer()));
   }
 
   private static Result<ConnectionDescription> unknown(long id) {

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Where the broker reports who did what. The default methods are those of a broker whose audit is
@@ -31,16 +31,6 @@ public interface Audit {
 
     /** Adds an event. Call it once something has changed, and before the change completes. */
     default void applied(Consumer<EventDraft> describe) {}
-
-    /** A stage for the change's future, which adds an event unless the change was refused. */
-    default <T> UnaryOperator<Result<T>> onDone(BiConsumer<EventDraft, T> describe) {
-      return result -> {
-        if (result instanceof Result.Done<T>(T value)) {
-          applied(event -> describe.accept(event, value));
-        }
-        return result;
-      };
-    }
   }
 
   /** Whether events are recorded now. */
@@ -77,9 +67,34 @@ public interface Audit {
     return body.apply(Change.IGNORED);
   }
 
+  /** Like the other form, for a change that has one event unless it is refused. */
+  default <T> CompletableFuture<Result<T>> change(
+      Caller caller,
+      AuditAction action,
+      String resource,
+      boolean validateOnly,
+      Supplier<CompletableFuture<Result<T>>> call,
+      BiConsumer<EventDraft, T> describe) {
+    return change(
+        caller,
+        action,
+        resource,
+        validateOnly,
+        change ->
+            call.get()
+                .thenApply(
+                    result -> {
+                      if (result instanceof Result.Done<T>(T value)) {
+                        change.applied(event -> describe.accept(event, value));
+                      }
+                      return result;
+                    }));
+  }
+
   /**
-   * Records a read or a login. Completes once the event is durable, but also if it cannot be
-   * written in time: an operator must be able to log in and save the data of a failing broker.
+   * Records a read, a login or a request that may be an application's. Completes once the event is
+   * durable, but also if it cannot be written in time: an operator must be able to log in and save
+   * the data of a failing broker, and applications must keep running.
    */
   default CompletableFuture<Void> access(
       Caller caller, AuditAction action, String resource, Consumer<EventDraft> describe) {
@@ -93,6 +108,11 @@ public interface Audit {
    */
   default void count(
       Caller caller, AuditAction action, String resource, String topic, BrokerError result) {}
+
+  /** True once for each connection, action and resource, and again after a long disuse. */
+  default boolean isFirstOnConnection(Caller caller, AuditAction action, String resource) {
+    return false;
+  }
 
   /** Writes the pending summaries, so that a reader sees them. Never fails. */
   default CompletableFuture<Void> flush() {

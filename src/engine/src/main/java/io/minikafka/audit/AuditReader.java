@@ -1,5 +1,7 @@
 package io.minikafka.audit;
 
+import io.minikafka.partition.Partition;
+import io.minikafka.partition.admin.LogStats;
 import io.minikafka.topic.Topics;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * Reads the trail, also while the audit is off. Any thread; never blocks.
@@ -30,7 +33,17 @@ public record AuditReader(Topics topics, Audit audit, Executor executor) {
       return event.time().toEpochMilli() >= sinceMs
           && (user.isEmpty() || event.user().equals(user))
           && (topic.isEmpty() || event.topics().contains(topic))
-          && (action.isEmpty() || (event.action() + ".").startsWith(action + "."));
+          && matchesAction(event.action());
+    }
+
+    private boolean matchesAction(String other) {
+      return action.isEmpty() || (other + ".").startsWith(action + ".");
+    }
+
+    /** Whether the partition is the usual one for any matching action. */
+    private boolean covers(Category category) {
+      return Stream.of(AuditAction.values())
+          .anyMatch(one -> one.category == category && matchesAction(one.text()));
     }
   }
 
@@ -76,12 +89,41 @@ public record AuditReader(Topics topics, Audit audit, Executor executor) {
             events, scans.stream().map(ReverseScan::position).toList(), List.copyOf(problems));
       }
       AuditEvent event = scan.get().take();
+      if (event.is(AuditAction.AUDIT_OVERFLOW)) {
+        deletedForSize(Category.ROUTINE, event.time().toEpochMilli()).ifPresent(problems::add);
+      }
       if (matches) {
         events.add(event);
         bytes += EventJson.write(event).length;
       }
     }
+    for (Category category : Category.values()) {
+      // The summaries of ordinary consumers fill that partition, which is not a problem.
+      if (category != Category.ROUTINE && filter.covers(category)) {
+        deletedForSize(category, filter.sinceMs).ifPresent(problems::add);
+      }
+    }
     return new Page(events, List.of(), List.copyOf(problems));
+  }
+
+  /** The problem, if the size limit may have deleted events from this time on. */
+  private Optional<String> deletedForSize(Category category, long sinceMs) {
+    return AuditTopic.partition(topics, category)
+        .filter(AuditReader::hasReachedSizeLimit)
+        .flatMap(full -> new ReverseScan(full, full.snapshot().start() + 1, 0, _ -> {}).peek())
+        .map(AuditEvent::time)
+        .filter(oldest -> oldest.toEpochMilli() >= sinceMs)
+        .map(
+            oldest ->
+                "partition %d of the audit trail has reached its size limit (minikafka.audit.retention-bytes), and has no events before %s"
+                    .formatted(category.partition, oldest));
+  }
+
+  /** Retention by size deletes a segment only if the rest still fills the limit. */
+  private static boolean hasReachedSizeLimit(Partition partition) {
+    return partition.snapshot().start() > 0
+        && partition.maintenance().stats().map(LogStats::bytes).orElse(0L)
+            >= partition.settings().store().retentionBytes();
   }
 
   private static Optional<ReverseScan> newest(List<ReverseScan> scans) {
@@ -95,19 +137,29 @@ public record AuditReader(Topics topics, Audit audit, Executor executor) {
     return CompletableFuture.supplyAsync(
         () -> {
           Map<UUID, String> users = new HashMap<>();
-          var scan =
-              AuditTopic.partition(topics, Category.CHANGES)
-                  .map(partition -> new ReverseScan(partition, Long.MAX_VALUE, 0, _ -> {}));
-          while (users.size() < topicIds.size() && scan.flatMap(ReverseScan::peek).isPresent()) {
-            AuditEvent event = scan.get().take();
-            Optional.ofNullable(event.details().get("id"))
-                .filter(_ -> event.is(AuditAction.TOPIC_DELETE))
-                .map(UUID::fromString)
-                .filter(topicIds::contains)
-                .ifPresent(id -> users.putIfAbsent(id, event.user()));
+          if (findDeleters(Category.CHANGES, topicIds, users)) {
+            var _ = findDeleters(Category.ROUTINE, topicIds, users);
           }
           return users;
         },
         executor);
+  }
+
+  /** Returns whether it has passed an {@code audit.overflow}. */
+  private boolean findDeleters(Category category, Set<UUID> topicIds, Map<UUID, String> users) {
+    var scan =
+        AuditTopic.partition(topics, category)
+            .map(partition -> new ReverseScan(partition, Long.MAX_VALUE, 0, _ -> {}));
+    boolean overflowed = false;
+    while (users.size() < topicIds.size() && scan.flatMap(ReverseScan::peek).isPresent()) {
+      AuditEvent event = scan.get().take();
+      overflowed |= event.is(AuditAction.AUDIT_OVERFLOW);
+      Optional.ofNullable(event.details().get("id"))
+          .filter(_ -> event.is(AuditAction.TOPIC_DELETE))
+          .map(UUID::fromString)
+          .filter(topicIds::contains)
+          .ifPresent(id -> users.putIfAbsent(id, event.user()));
+    }
+    return overflowed;
   }
 }

@@ -3,10 +3,14 @@ package io.minikafka.audit;
 import io.minikafka.caller.Caller;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.partition.Partition;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +19,14 @@ import java.util.Optional;
 public final class AuditStartup {
   private static final System.Logger LOG = System.getLogger(AuditStartup.class.getName());
 
+  /** The end of the trail when a start could last not write its event. */
+  private static final String UNRECORDED_RUN = "audit-unrecorded-run";
+
+  /** One user needs this many days to fill a partition. */
+  private static final int DAYS_TO_FILL = 32;
+
   private final Topics topics;
+  private final MetaStore meta;
   private final long retentionMs;
   private final long retentionBytes;
   private final AuditTrail trail;
@@ -31,12 +42,14 @@ public final class AuditStartup {
       long retentionBytes,
       AuditTrail.Surroundings around) {
     this.topics = topics;
+    this.meta = meta;
     this.retentionMs = retentionMs;
     this.retentionBytes = retentionBytes;
     this.trail =
         new AuditTrail(
             new AuditTopic(topics, AuditTopic.settings(retentionMs, retentionBytes)),
             () -> meta.formatVersion() >= FormatVersion.AUDIT,
+            retentionBytes / DAYS_TO_FILL,
             around);
   }
 
@@ -54,15 +67,14 @@ public final class AuditStartup {
       return;
     }
     Optional<AuditEvent> last = lastEvent(topics);
-    if (last.isPresent() && !last.get().is(AuditAction.AUDIT_STOP)) {
-      var _ =
-          trail.add(
-              new EventDraft(Caller.BROKER, AuditAction.AUDIT_GAP, "")
-                  .detail(
-                      "reason",
-                      last.get().is(AuditAction.AUDIT_DISABLE) ? "disabled" : "unclean-stop")
-                  .detail("from", last.get().time()));
-    }
+    gapReason(last)
+        .ifPresent(
+            reason -> {
+              var gap =
+                  new EventDraft(Caller.BROKER, AuditAction.AUDIT_GAP, "").detail("reason", reason);
+              last.ifPresent(event -> gap.detail("from", event.time()));
+              var _ = trail.add(gap);
+            });
     var start = new EventDraft(Caller.BROKER, AuditAction.AUDIT_START, "");
     topics
         .topic(Topic.AUDIT)
@@ -74,7 +86,44 @@ public final class AuditStartup {
                         stored.getOrDefault(SettingKey.RETENTION_MS, ""),
                         stored.getOrDefault(SettingKey.RETENTION_BYTES, "")),
                     limits(Long.toString(retentionMs), Long.toString(retentionBytes))));
-    var _ = trail.add(start.detail("version", version)).join();
+    if (trail.add(start.detail("version", version)).join().isPresent()) {
+      markUnrecordedRun(topics, meta);
+    }
+  }
+
+  private Optional<String> gapReason(Optional<AuditEvent> last) {
+    if (last.isPresent() && !last.get().is(AuditAction.AUDIT_STOP)) {
+      return Optional.of(last.get().is(AuditAction.AUDIT_DISABLE) ? "disabled" : "unclean-stop");
+    }
+    return followsUnrecordedRun() ? Optional.of("unrecorded-run") : Optional.empty();
+  }
+
+  private boolean followsUnrecordedRun() {
+    try {
+      return meta.read(UNRECORDED_RUN).filter(mark -> mark.value().equals(end(topics))).isPresent();
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "Assuming a gap in the audit trail: {0}", e.getMessage());
+      return true;
+    }
+  }
+
+  /**
+   * If this run never writes an event, the trail still ends with the previous {@code audit.stop}.
+   * The mark uses the space that is reserved for deletions, and any later event outdates it.
+   */
+  private static void markUnrecordedRun(Topics topics, MetaStore meta) {
+    try {
+      long version = meta.read(UNRECORDED_RUN).map(MetaStore.Versioned::version).orElse(0L);
+      var _ = meta.replaceFromReserve(UNRECORDED_RUN, end(topics), version);
+    } catch (IOException e) {
+      LOG.log(Level.ERROR, "Cannot record the gap in the audit trail: {0}", e.getMessage());
+    }
+  }
+
+  private static ByteBuffer end(Topics topics) {
+    long end =
+        AuditTopic.partition(topics, Category.CHANGES).map(Partition::highWatermark).orElse(0L);
+    return ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, end);
   }
 
   private static Map<String, String> limits(String ms, String bytes) {
@@ -82,13 +131,16 @@ public final class AuditStartup {
   }
 
   /** For a broker that has a trail, but starts with the audit off. Blocks. */
-  public static void recordDisabled(Topics topics, AuditTrail.Surroundings around) {
+  public static void recordDisabled(Topics topics, MetaStore meta, AuditTrail.Surroundings around) {
     if (lastEvent(topics).filter(last -> last.is(AuditAction.AUDIT_DISABLE)).isEmpty()) {
       var unchanged = new AuditTopic(topics, List.of());
-      var _ =
-          new AuditTrail(unchanged, () -> true, around)
-              .add(new EventDraft(Caller.BROKER, AuditAction.AUDIT_DISABLE, ""))
-              .join();
+      var trail = new AuditTrail(unchanged, () -> true, Long.MAX_VALUE, around);
+      if (trail
+          .add(new EventDraft(Caller.BROKER, AuditAction.AUDIT_DISABLE, ""))
+          .join()
+          .isPresent()) {
+        markUnrecordedRun(topics, meta);
+      }
     }
   }
 

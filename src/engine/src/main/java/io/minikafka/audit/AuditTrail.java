@@ -32,6 +32,10 @@ import java.util.function.Function;
  * <p>A crash after step 2 can leave a change without an event, but never an acknowledged one. The
  * next start then finds no {@code audit.stop} at the end of the trail, and records a gap.
  *
+ * <p>A user's events beyond a daily allowance go to {@link Category#ROUTINE}, so they cannot push
+ * out those of other users. Refusing them would block deletions, and counting them would let a
+ * flood hide what its user does next.
+ *
  * <p>Nothing is recorded while an older release can open the data, because that release would not
  * protect the topic. The first event of upgraded data is that of its finalization.
  */
@@ -44,6 +48,8 @@ public final class AuditTrail implements Audit {
   private final Map<Category, EventQueue> queues = new EnumMap<>(Category.class);
   private final Summaries denials = new Summaries();
   private final Summaries routine = new Summaries();
+  private final RecentRequests recent = new RecentRequests();
+  private final Allowances allowances;
   private final AtomicBoolean summariesScheduled = new AtomicBoolean();
   private final AtomicInteger changesInFlight = new AtomicInteger();
   private volatile boolean stopped;
@@ -60,8 +66,10 @@ public final class AuditTrail implements Audit {
 
   /**
    * @param hasFormat whether the data's format allows a trail; once true, it stays true
+   * @param allowanceBytes what one user may add to one partition in a day
    */
-  AuditTrail(EventLog log, BooleanSupplier hasFormat, Surroundings around) {
+  AuditTrail(EventLog log, BooleanSupplier hasFormat, long allowanceBytes, Surroundings around) {
+    this.allowances = new Allowances(allowanceBytes, around.timers.nanoTime());
     this.hasFormat = hasFormat;
     this.around = around;
     for (Category category : Category.values()) {
@@ -120,6 +128,13 @@ public final class AuditTrail implements Audit {
     if (stopped) {
       return Optional.of(Refusal.of(BrokerError.SHUTTING_DOWN, "the broker is stopping"));
     }
+    if (action != AuditAction.TOPIC_DELETE
+        && queue(Category.CHANGES).gapReason().equals(Optional.of(BrokerError.LIMIT_REACHED))) {
+      return Optional.of(
+          Refusal.of(
+              BrokerError.LIMIT_REACHED,
+              "nothing was changed, because the open file limit leaves no room for the audit trail's partitions; raise it (ulimit -n) or delete a topic"));
+    }
     // The trail itself may be what needs the repair.
     return action == AuditAction.TOPIC_REPAIR
         ? Optional.empty()
@@ -161,9 +176,13 @@ public final class AuditTrail implements Audit {
     public synchronized void applied(Consumer<EventDraft> describe) {
       var draft = new EventDraft(caller, action, resource);
       describe.accept(draft);
+      AuditEvent event = draft.build(around.now(), BrokerError.NONE, 1);
+      // Only deletions help against a full disk, so they must work.
       written =
           written.thenCombine(
-              add(draft), (earlier, error) -> earlier.or(() -> error.filter(e -> !isFull(e))));
+              queueFor(caller, draft.category(), event).add(event),
+              (earlier, error) ->
+                  earlier.or(() -> error.filter(e -> e.error() != BrokerError.DISK_FULL)));
     }
 
     synchronized CompletableFuture<Optional<Refusal>> written() {
@@ -171,9 +190,21 @@ public final class AuditTrail implements Audit {
     }
   }
 
-  /** Only deletions help against a lack of disk space or file descriptors, so they must work. */
-  private static boolean isFull(Refusal error) {
-    return error.error() == BrokerError.DISK_FULL || error.error() == BrokerError.LIMIT_REACHED;
+  /** Charges the event to its user's allowance. */
+  private EventQueue queueFor(Caller caller, Category category, AuditEvent event) {
+    if (category == Category.ROUTINE) {
+      return queue(category);
+    }
+    var verdict =
+        allowances.charge(
+            event.user(), category, EventJson.write(event).length, around.timers.nanoTime());
+    if (verdict == Allowances.Verdict.REACHED) {
+      var overflow =
+          new EventDraft(caller, AuditAction.AUDIT_OVERFLOW, "")
+              .detail("partition", category.partition);
+      var _ = queue(category).add(overflow.build(event.time(), BrokerError.NONE, 1));
+    }
+    return queue(verdict == Allowances.Verdict.WITHIN ? category : Category.ROUTINE);
   }
 
   CompletableFuture<Optional<Refusal>> add(EventDraft draft) {
@@ -188,8 +219,13 @@ public final class AuditTrail implements Audit {
     }
     var draft = new EventDraft(caller, action, resource);
     describe.accept(draft);
-    return withTimeout(
-        queue(draft.category()).offer(draft.build(around.now(), BrokerError.NONE, 1)));
+    AuditEvent event = draft.build(around.now(), BrokerError.NONE, 1);
+    return withTimeout(queueFor(caller, draft.category(), event).offer(event));
+  }
+
+  @Override
+  public boolean isFirstOnConnection(Caller caller, AuditAction action, String resource) {
+    return recent.add(caller, action, resource);
   }
 
   private CompletableFuture<Void> withTimeout(CompletableFuture<?> written) {

@@ -11,7 +11,10 @@ enum Category {
   ACCESS(1),
   /** Summaries of failed logins and denials. */
   DENIALS(2),
-  /** What applications repeat all day, and summaries of failed changes. */
+  /**
+   * What applications repeat all day, summaries of failed changes, and what exceeds a user's
+   * allowance.
+   */
   ROUTINE(3),
   /** Changes that the ACLs of an ordinary producer or consumer allow it to repeat. */
   APPLICATIONS(4);

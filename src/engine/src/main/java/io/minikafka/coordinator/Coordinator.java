@@ -16,6 +16,8 @@ import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -138,6 +140,14 @@ public final class Coordinator {
    * @param done called once, on any thread; not any more once {@link #disconnected} was told
    */
   public void ask(long connection, LongFunction<GroupEvent> event, Consumer<GroupReply> done) {
+    ask(connection, event, _ -> {}, done);
+  }
+
+  private void ask(
+      long connection,
+      LongFunction<GroupEvent> event,
+      Consumer<Groups> observer,
+      Consumer<GroupReply> done) {
     if (mailbox.depth() >= maxQueued) {
       done.accept(
           new GroupReply.Failed(
@@ -145,13 +155,42 @@ public final class Coordinator {
       return;
     }
     long ticket = tickets.incrementAndGet();
-    post(new Mail.Ask(ticket, connection, event.apply(ticket), done));
+    post(new Mail.Ask(ticket, connection, event.apply(ticket), observer, done));
   }
 
   /** Sends a request that belongs to no connection. The future completes on any thread. */
   public CompletableFuture<Result<GroupResult>> ask(LongFunction<GroupEvent> event) {
     var result = new CompletableFuture<Result<GroupResult>>();
     ask(0, event, reply -> result.complete(reply.toResult()));
+    return result;
+  }
+
+  /** The result of a request, and a part of the state right before and right after it. */
+  public record Observed<T>(GroupResult result, T before, T after) {
+    public boolean isChange() {
+      return !before.equals(after);
+    }
+  }
+
+  /**
+   * Like {@link #ask(LongFunction)}, but also returns what the request changed. Unlike a {@link
+   * #look}, it sees no effect of any other event.
+   *
+   * @param state must be short, and return a copy
+   */
+  public <T> CompletableFuture<Result<Observed<T>>> observe(
+      LongFunction<GroupEvent> event, Function<Groups, T> state) {
+    var result = new CompletableFuture<Result<Observed<T>>>();
+    List<T> states = new ArrayList<>(2);
+    ask(
+        0,
+        event,
+        groups -> states.add(state.apply(groups)),
+        reply ->
+            result.complete(
+                reply
+                    .toResult()
+                    .map(done -> new Observed<>(done, states.getFirst(), states.getLast()))));
     return result;
   }
 

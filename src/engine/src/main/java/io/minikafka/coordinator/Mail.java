@@ -12,9 +12,15 @@ sealed interface Mail {
   /**
    * A request.
    *
+   * @param observer reads the groups right before and right after the event
    * @param done gets what comes of it, once
    */
-  record Ask(long ticket, long connection, GroupEvent event, Consumer<GroupReply> done)
+  record Ask(
+      long ticket,
+      long connection,
+      GroupEvent event,
+      Consumer<Groups> observer,
+      Consumer<GroupReply> done)
       implements Mail {}
 
   /** Something has happened that nobody waits for an answer to. */

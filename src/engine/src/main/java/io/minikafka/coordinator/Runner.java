@@ -243,7 +243,9 @@ final class Runner implements Mailbox.Handler<Mail> {
     } else {
       waiting.enter(ask);
       round.asked.add(ask.ticket());
+      ask.observer().accept(groups);
       step(ask.event(), atNanos, round);
+      ask.observer().accept(groups);
     }
   }
 

@@ -14,6 +14,7 @@ import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -312,6 +313,19 @@ public final class Groups {
   /** Why no group can be called that; empty if one can. */
   public Optional<String> nameError(String group) {
     return Checks.groupName(table, group).map(GroupResult.Refused::message);
+  }
+
+  /** The instance ID of each member of a group; it is empty for a dynamic member. */
+  public Map<String, String> instancesByMember(String group) {
+    Map<String, String> instances = new HashMap<>();
+    table
+        .group(group)
+        .ifPresent(
+            found ->
+                found
+                    .describeMembers(0)
+                    .forEach(member -> instances.put(member.member(), member.instance())));
+    return instances;
   }
 
   /** Where a group is; empty if there is none of that name. */

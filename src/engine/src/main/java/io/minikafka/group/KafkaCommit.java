@@ -1,11 +1,16 @@
 package io.minikafka.group;
 
+import io.minikafka.PartitionId;
 import io.minikafka.transaction.PartitionOffset;
 import java.util.List;
 
 /** Kafka's OffsetCommit. The generation is negative if the sender is not a member. */
 public record KafkaCommit(MemberIdentity sender, int generation, List<PartitionOffset> offsets)
     implements KafkaRequest {
+  public List<PartitionId> partitions() {
+    return offsets.stream().map(PartitionOffset::partition).toList();
+  }
+
   @Override
   public void handle(Turn turn, long ticket, String group) {
     new KafkaCommits(turn, ticket, group).commit(this);

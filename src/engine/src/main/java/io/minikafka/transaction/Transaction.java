@@ -63,7 +63,7 @@ public record Transaction(
     return Stream.concat(groups.stream().flatMap(PendingOffsets::partitions), partitions.stream());
   }
 
-  PendingOffsets offsets(String group) {
+  public PendingOffsets offsets(String group) {
     return groups.stream()
         .filter(one -> one.group().equals(group))
         .findAny()

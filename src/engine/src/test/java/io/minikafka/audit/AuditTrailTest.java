@@ -32,6 +32,8 @@ class AuditTrailTest implements EventLog {
   private static final Caller ALICE = new Caller(1, "alice", "app", "10.0.0.1");
   private static final Result<String> DONE = Result.done("");
 
+  private static final int ALLOWANCE_BYTES = 2 << 20;
+
   private final HandTimers timers = new HandTimers();
   private final Deque<Runnable> writes = new ArrayDeque<>();
   private final List<Stored> stored = new ArrayList<>();
@@ -39,6 +41,7 @@ class AuditTrailTest implements EventLog {
       new AuditTrail(
           this,
           () -> true,
+          ALLOWANCE_BYTES,
           new AuditTrail.Surroundings(
               () -> Instant.EPOCH.plusNanos(timers.nanoTime()), timers, writes::add));
   private Optional<Refusal> failure = Optional.empty();
@@ -92,12 +95,7 @@ class AuditTrailTest implements EventLog {
   void aClientThatDisconnectsDoesNotAvoidItsEvent() {
     var deletion = new CompletableFuture<Result<String>>();
     trail
-        .<String>change(
-            ALICE,
-            TOPIC_DELETE,
-            "orders",
-            false,
-            change -> deletion.thenApply(change.onDone((_, _) -> {})))
+        .<String>change(ALICE, TOPIC_DELETE, "orders", false, () -> deletion, (_, _) -> {})
         .cancel(false);
     deletion.complete(DONE);
     write();
@@ -162,11 +160,7 @@ class AuditTrailTest implements EventLog {
             AuditAction.SCHEMA_REGISTER)) {
       var _ =
           trail.<String>change(
-              ALICE,
-              action,
-              "own",
-              false,
-              change -> completedFuture(DONE).thenApply(change.onDone((_, _) -> {})));
+              ALICE, action, "own", false, () -> completedFuture(DONE), (_, _) -> {});
     }
     write();
     assertEquals(6, stored.size());
@@ -222,6 +216,51 @@ class AuditTrailTest implements EventLog {
     var search = trail.access(ALICE, RECORDS_SEARCH, "orders", _ -> {});
     write();
     assertTrue(search.isDone());
+  }
+
+  @Test
+  void ifTheOpenFileLimitLeavesNoRoomForTheTrailOnlyDeletionsAreAppliedAndNoneIsAcknowledged() {
+    failure = Optional.of(Refusal.of(BrokerError.LIMIT_REACHED, "ulimit -n"));
+    var _ = trail.add(new EventDraft(Caller.BROKER, AuditAction.AUDIT_START, ""));
+    write();
+    assertRefused(
+        BrokerError.LIMIT_REACHED,
+        "nothing was changed",
+        trail.change(ALICE, AuditAction.GROUP_RESET, "g", false, _ -> completedFuture(DONE)));
+    var tooSmall = delete("small");
+    write();
+    assertRefused(BrokerError.STORAGE_FAILED, "the change was applied", tooSmall);
+
+    failure = Optional.empty();
+    var enough = delete("large");
+    write();
+    assertEquals(DONE, enough.resultNow());
+    assertEquals(
+        List.of("", "small", "large", ""),
+        events(Category.CHANGES).stream().map(AuditEvent::resource).toList());
+  }
+
+  @Test
+  void changesBeyondAUsersAllowanceAreKeptApartUntilTheNextDay() {
+    String name = "x".repeat(1000);
+    for (int i = 0; i < 2000; i++) {
+      var response = delete(name);
+      write();
+      assertEquals(DONE, response.resultNow());
+    }
+    List<AuditEvent> kept = events(Category.CHANGES);
+    assertTrue(kept.size() < ALLOWANCE_BYTES / 2000);
+    assertEquals("audit.overflow", kept.getLast().action());
+    assertEquals(2001, kept.size() + events(Category.ROUTINE).size());
+
+    var bob = new Caller(2, "bob", "", "");
+    var _ = trail.change(bob, TOPIC_DELETE, "b", false, () -> completedFuture(DONE), (_, _) -> {});
+    timers.advanceMs(86_400_000);
+    var _ = delete("a");
+    write();
+    assertEquals(
+        List.of("b", "a"),
+        events(Category.CHANGES).stream().skip(kept.size()).map(AuditEvent::resource).toList());
   }
 
   @Test

@@ -174,11 +174,11 @@ final class Assembly {
   }
 
   /** Records the start, or that the audit was turned off. Blocks. */
-  void startAudit(Optional<AuditStartup> audit, Topics topics) {
+  void startAudit(Optional<AuditStartup> audit, Topics topics, LogDirectory logs) {
     if (audit.isPresent()) {
       audit.get().recordStart(around.version);
     } else if (topics.topic(Topic.AUDIT).isPresent()) {
-      AuditStartup.recordDisabled(topics, auditSurroundings());
+      AuditStartup.recordDisabled(topics, logs.meta(), auditSurroundings());
     }
   }
 

@@ -220,7 +220,7 @@ final class Engine {
     if (!readGroups(madeCoordinator, openedLogs)) {
       return false;
     }
-    assembly.startAudit(madeAudit, madeTopics);
+    assembly.startAudit(madeAudit, madeTopics, openedLogs);
     audit = madeAudit;
     if (!createTopics(madeTopics, administration)) {
       return false;

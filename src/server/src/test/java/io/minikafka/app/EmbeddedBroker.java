@@ -14,6 +14,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
+import io.minikafka.topic.Topic;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -190,6 +191,12 @@ public final class EmbeddedBroker implements AutoCloseable {
             throw new DiskFullException("No space left on device", new IOException());
           }
         };
+  }
+
+  /** Only while the broker runs. */
+  boolean isOfAuditTrail(Path file) {
+    return file.toString()
+        .contains(value(controls().topics().describe(Topic.AUDIT)).entry().id().toString());
   }
 
   /** The audit events with this action or kind, oldest first. */

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.audit.AuditEvent;
 import io.minikafka.audit.AuditReader;
+import io.minikafka.broker.AuditedCluster;
+import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.health.Doctor;
 import io.minikafka.broker.health.Finding;
@@ -23,6 +25,10 @@ import io.minikafka.broker.topics.LogStart;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
+import io.minikafka.frontend.grpc.convert.RestoreMessages;
+import io.minikafka.membership.ClusterDeletion;
+import io.minikafka.membership.ClusterStatus;
+import io.minikafka.membership.Decommission;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.Partitioner;
@@ -39,6 +45,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +54,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -240,13 +250,24 @@ class EngineAuditTest {
   @Test
   void theResponseWaitsForTheFsyncOfTheEvent() throws Exception {
     start();
-    var released = broker.holdFsyncs(this::isOfTrail);
-    var creation = controls().topics().create(ALICE, "orders", 1, List.of(), false);
-    Poll.await(() -> controls().topics().describe("orders") instanceof Result.Done);
-    broker.controls().groups().configs().describe("g").join();
-    assertFalse(creation.isDone());
-    released.countDown();
-    assertEquals("orders", value(creation.get()).entry().name());
+    var fsyncBegan = new CountDownLatch(1);
+    var released =
+        broker.holdFsyncs(
+            file -> {
+              boolean held = broker.isOfAuditTrail(file);
+              if (held) {
+                fsyncBegan.countDown();
+              }
+              return held;
+            });
+    var response = emptyChange(ALICE, AuditAction.TOPIC_DELETE);
+    try {
+      assertTrue(fsyncBegan.await(30, TimeUnit.SECONDS));
+      assertFalse(response.isDone());
+    } finally {
+      released.countDown();
+    }
+    value(response.get());
   }
 
   @Test
@@ -261,7 +282,7 @@ class EngineAuditTest {
   void aDeletionWorksOnAFullDiskAndTheGapIsRecorded() {
     start();
     broker.createTopic("orders", 1);
-    broker.failWritesForLackOfSpace(this::isOfTrail);
+    broker.failWritesForLackOfSpace(broker::isOfAuditTrail);
     value(controls().topics().delete(ALICE, "orders", false).join());
     assertEquals(List.of("audit.start", "topic.create"), actions());
     assertEquals(List.of(Finding.Severity.BROKEN), findings());
@@ -274,6 +295,25 @@ class EngineAuditTest {
     assertEquals(List.of(), findings());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void aDiskThatIsFullForAWholeRunLeavesAGap(String enabled) {
+    start();
+    String trail = value(controls().topics().describe(AUDIT)).entry().id().toString();
+    broker.stop();
+    broker.failWritesForLackOfSpace(file -> file.toString().matches(".*" + trail + ".*\\.log"));
+    broker.restart("audit.enabled", enabled);
+    broker.stop();
+    broker.failWritesForLackOfSpace(_ -> false);
+    broker.restart("audit.enabled", "true");
+    broker.restart();
+    assertEquals(
+        List.of(
+            "audit.start", "audit.stop", "audit.gap", "audit.start", "audit.stop", "audit.start"),
+        actions());
+    assertEquals("unrecorded-run", events("audit.gap").getFirst().details().get("reason"));
+  }
+
   @Test
   void aCorruptTrailIsReportedAndCanBeRepaired() throws Exception {
     start();
@@ -282,7 +322,7 @@ class EngineAuditTest {
     try (var files = Files.walk(dir)) {
       segment =
           files
-              .filter(file -> isOfTrail(file) && file.toString().endsWith(".log"))
+              .filter(file -> broker.isOfAuditTrail(file) && file.toString().endsWith(".log"))
               .findAny()
               .orElseThrow();
     }
@@ -319,19 +359,46 @@ class EngineAuditTest {
   }
 
   @Test
-  void searchesFillOnlyTheirOwnPartitionAndPagesLoseNoEvent() throws Exception {
+  void aFloodOfOneUserKeepsTheEventsOfOthersAndItsLossIsReported() throws Exception {
     start("audit.retention-bytes", "1048576", "storage.retention-check-interval-ms", "100");
-    broker.createTopic("orders", 1);
+    var audit = controls().security().audit();
+    audit.access(new Caller(2, "bob", "", ""), AuditAction.RECORDS_READ, "t", _ -> {}).join();
+    search(_ -> ALICE);
+    Poll.await(() -> events("records").size() < 2000);
+    assertEquals(1, events("records.read").size());
+    assertEquals("alice", events("audit.overflow").getFirst().user());
+    assertEquals(List.of("partition 3"), problems("records.read"));
+  }
+
+  /** Records about 2.5 MB of searches, and 30 denials. */
+  private void search(IntFunction<Caller> users) {
     var audit = controls().security().audit();
     for (int round = 0; round < 30; round++) {
       IntStream.range(0, 100)
-          .mapToObj(_ -> audit.access(ALICE, AuditAction.RECORDS_SEARCH, "x".repeat(500), _ -> {}))
+          .mapToObj(users)
+          .map(user -> audit.access(user, AuditAction.RECORDS_SEARCH, "x".repeat(500), _ -> {}))
           .toList()
           .forEach(CompletableFuture::join);
       audit.count(ALICE, AuditAction.AUTH_DENIAL, "round " + round, "", BrokerError.FORBIDDEN);
       audit.flush().join();
     }
+  }
+
+  /** The partitions that have lost events to their size limit, for an action with few events. */
+  private List<String> problems(String action) {
+    return page(action, 1000, List.of()).problems().stream()
+        .map(problem -> problem.replaceFirst(" of the audit trail .*size limit.*", ""))
+        .toList();
+  }
+
+  @Test
+  void searchesFillOnlyTheirOwnPartitionAndPagesLoseNoEvent() throws Exception {
+    start("audit.retention-bytes", "1048576", "storage.retention-check-interval-ms", "100");
+    broker.createTopic("orders", 1);
+    search(i -> new Caller(i, "user" + i, "", ""));
     Poll.await(() -> events("records").size() < 2000);
+    assertEquals(List.of("partition 1"), problems("console.login"));
+    assertEquals(List.of(), problems("topic.create"));
     broker.restart("audit.retention-bytes", "33554432");
     List<AuditEvent> paged = new ArrayList<>();
     List<Long> from = List.of();
@@ -390,6 +457,86 @@ class EngineAuditTest {
     assertEquals(List.of("copy", "orders"), events("topic.restore").getFirst().topics());
   }
 
+  @Test
+  void whoMaySeeADeletedTopicSeesOnlyTheNameOfWhoDeletedIt() throws Exception {
+    Path password = Files.writeString(dir.resolve("password"), TestAcls.PASSWORD);
+    start(
+        "security.enabled",
+        "true",
+        "security.admin-password-file",
+        "" + password,
+        "audit.retention-bytes",
+        "1048576");
+    // The deletions then exceed their user's allowance, and are in another partition.
+    var bob = new Caller(2, "bob", "x".repeat(1000), "10.9.9.9");
+    List<TopicHistory.Point> points = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      value(emptyChange(bob, AuditAction.QUOTA_SET).join());
+    }
+    for (String name : List.of("orders", "salaries")) {
+      points.add(
+          new TopicHistory.Point(name, broker.createTopic(name, 1), 1, 1, 0, true, 0, false));
+      value(controls().topics().delete(bob, name, false).join());
+    }
+    TestAcls.set(controls().security(), "allow alice describe topic orders");
+
+    var shown =
+        RestoreMessages.points(
+                points, controls().security().access(ALICE), controls().auditTrail().get())
+            .join();
+
+    assertEquals(
+        List.of("orders bob"),
+        shown.getPointsList().stream()
+            .map(point -> point.getTopic().getName() + " " + point.getDeletedBy())
+            .toList());
+    assertFalse(shown.toString().matches("(?s).*(10\\.9|xxx).*"), shown::toString);
+  }
+
+  @Test
+  void theStepsOfClusterChangesAreRecorded() {
+    start();
+    var cluster = new AuditedCluster(new TwoStepCluster(), controls().security().audit());
+    for (boolean validateOnly : List.of(true, false, false)) {
+      value(cluster.decommission(ALICE, "node-4", validateOnly).join());
+      value(cluster.delete(ALICE, "old", validateOnly).join());
+    }
+    assertEquals(
+        List.of(
+            "alice cluster.decommission node-4 {done=false}",
+            "alice cluster.decommission node-4 {done=true}",
+            "alice cluster.delete old {done=false}",
+            "alice cluster.delete old {done=true}"),
+        events("cluster").stream()
+            .map(e -> String.join(" ", e.user(), e.action(), e.resource(), "" + e.details()))
+            .sorted()
+            .toList());
+  }
+
+  /** Each change is done when it is requested for the second time. */
+  private static final class TwoStepCluster implements ClusterAdministration {
+    private final Set<String> begun = new HashSet<>();
+
+    @Override
+    public CompletableFuture<Result<ClusterStatus>> describe() {
+      return Result.refusedFuture(BrokerError.NOT_POSSIBLE, "not a change");
+    }
+
+    @Override
+    public CompletableFuture<Result<Decommission>> decommission(
+        Caller caller, String address, boolean validateOnly) {
+      return CompletableFuture.completedFuture(
+          Result.done(new Decommission(null, !validateOnly && !begun.add(address))));
+    }
+
+    @Override
+    public CompletableFuture<Result<ClusterDeletion>> delete(
+        Caller caller, String clusterId, boolean validateOnly) {
+      return CompletableFuture.completedFuture(
+          Result.done(new ClusterDeletion(null, 0, !validateOnly && !begun.add(clusterId), "")));
+    }
+  }
+
   private static TopicHistory.Request restoreAs(String name) {
     return new TopicHistory.Request("orders", OptionalLong.empty(), name, true, false, false);
   }
@@ -418,6 +565,22 @@ class EngineAuditTest {
     assertEquals(Map.of("format", "" + before.format()), events("broker").getFirst().before());
   }
 
+  /** Has no I/O of its own, so that only its event can delay or fail it. */
+  private CompletableFuture<Result<String>> emptyChange(Caller caller, AuditAction action) {
+    return controls()
+        .security()
+        .audit()
+        .change(
+            caller,
+            action,
+            "",
+            false,
+            change -> {
+              change.applied(_ -> {});
+              return CompletableFuture.completedFuture(Result.done(""));
+            });
+  }
+
   private List<Finding.Severity> findings() {
     return new Doctor(controls(), Access.UNRESTRICTED, check -> check.id().equals("audit"))
         .check(Optional.empty(), Optional.empty(), true).join().findings().stream()
@@ -431,11 +594,6 @@ class EngineAuditTest {
             dir.resolve("data"),
             Stream.concat(Stream.of("audit.enabled", "true"), Stream.of(settings))
                 .toArray(String[]::new));
-  }
-
-  private boolean isOfTrail(Path file) {
-    return file.toString()
-        .contains(value(controls().topics().describe(AUDIT)).entry().id().toString());
   }
 
   private ControlPlane controls() {

@@ -3,7 +3,9 @@ package io.minikafka.broker.data;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.result.GroupResult;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,10 +31,19 @@ public final class GroupCall<R> implements Consumer<GroupReply> {
 
   @Override
   public void accept(GroupReply answer) {
+    complete(answer.toResult());
+  }
+
+  void fail(Throwable cause) {
+    System.getLogger(GroupCall.class.getName()).log(Level.ERROR, "Group request failed", cause);
+    complete(Result.refused(BrokerError.INTERNAL_ERROR, "Internal error; see the broker log"));
+  }
+
+  void complete(Result<GroupResult> outcome) {
     if (answered.compareAndSet(false, true)) {
       session.answered(this);
       done.accept(
-          switch (answer.toResult()) {
+          switch (outcome) {
             case Result.Done<GroupResult>(var result) -> reply.apply(result);
             case Result.Refused<GroupResult>(var why) -> Reply.failure(why);
           });

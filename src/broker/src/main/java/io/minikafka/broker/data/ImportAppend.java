@@ -1,14 +1,20 @@
 package io.minikafka.broker.data;
 
+import io.minikafka.audit.Audit;
+import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.caller.Caller;
 import io.minikafka.kafkabatch.ImportRange;
 import io.minikafka.kafkabatch.ImportedBatches;
 import io.minikafka.kafkabatch.InvalidBatchException;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,14 +27,61 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ImportAppend {
   private final DataPlane data;
+  private final Caller caller;
+  private final String topic;
   private final Partition partition;
   private final ImportRange range;
   private final CompletableFuture<Optional<Refused>> durable = new CompletableFuture<>();
 
-  public ImportAppend(DataPlane data, Partition partition, ImportRange range) {
+  /** The log start before the append. */
+  private final CompletableFuture<Result<Long>> finished = new CompletableFuture<>();
+
+  public ImportAppend(DataPlane data, Caller caller, Target target, ImportRange range) {
     this.data = data;
-    this.partition = partition;
+    this.caller = caller;
+    this.topic = target.topic().name();
+    this.partition = target.partition();
     this.range = range;
+  }
+
+  /**
+   * Returns the outcome, which completes after {@link #finish} and any audit event.
+   *
+   * @param onAllowed runs before this returns, unless the audit refuses the append
+   */
+  public CompletableFuture<Result<Long>> begin(Runnable onAllowed) {
+    return data.security()
+        .audit()
+        .change(
+            caller,
+            AuditAction.TOPIC_IMPORT,
+            topic,
+            false,
+            change -> {
+              onAllowed.run();
+              return finished.thenApply(result -> result.map(oldStart -> report(change, oldStart)));
+            });
+  }
+
+  /** A connection's first append to a topic has an event, and so has each that deletes records. */
+  private long report(Audit.Change change, long oldStart) {
+    Audit audit = data.security().audit();
+    boolean isFirst = audit.isFirstOnConnection(caller, AuditAction.TOPIC_IMPORT, topic);
+    long start = Math.max(oldStart, range.logStart());
+    if (isFirst || start > oldStart) {
+      int number = partition.id().partition();
+      String name = topic + "-" + number;
+      change.applied(
+          event ->
+              event
+                  .difference(Map.of(name, oldStart), Map.of(name, start))
+                  .detail("partition", number)
+                  .detail("offset", range.from())
+                  .routineIf(!isFirst));
+    } else {
+      audit.count(caller, AuditAction.TOPIC_IMPORT, topic, "", BrokerError.NONE);
+    }
+    return oldStart;
   }
 
   /** Validates on the worker. Completes when the records are written or refused. */
@@ -42,18 +95,22 @@ public final class ImportAppend {
   }
 
   /** Call it after {@link #durable} has completed. May block. */
-  public Optional<Refused> finish() {
-    Optional<Refused> refused = durable.join();
-    if (refused.isEmpty() && range.logStart() > partition.snapshot().start()) {
-      try {
+  public void finish() {
+    finished.complete(
+        durable.join().map(why -> Result.<Long>refused(why.refusal())).orElseGet(this::trim));
+  }
+
+  private Result<Long> trim() {
+    long oldStart = partition.snapshot().start();
+    try {
+      if (range.logStart() > oldStart) {
         partition.trimTo(Math.min(range.logStart(), partition.snapshot().durable()));
-      } catch (IOException e) {
-        return Optional.of(
-            new Refused(
-                BrokerError.STORAGE_FAILED, "Cannot move the log start: " + e.getMessage()));
       }
+      return Result.done(oldStart);
+    } catch (IOException e) {
+      return Result.refused(
+          BrokerError.STORAGE_FAILED, "Cannot move the log start: " + e.getMessage());
     }
-    return refused;
   }
 
   private CompletableFuture<Void> append(ByteBuffer records) {

@@ -324,6 +324,24 @@ public final class Session {
     }
   }
 
+  /** Like {@link #ask}, for a request that completes even if the client disconnects. */
+  public <R> void await(
+      CompletableFuture<Result<GroupResult>> sent,
+      Consumer<Reply<R>> done,
+      Function<GroupResult, Reply<R>> reply) {
+    GroupCall<R> call = new GroupCall<>(this, done, reply);
+    groupCalls.add(call);
+    var _ =
+        sent.whenComplete(
+            (result, failure) -> {
+              if (failure == null) {
+                call.complete(result);
+              } else {
+                call.fail(failure);
+              }
+            });
+  }
+
   /** On any thread. */
   void answered(GroupCall<?> call) {
     groupCalls.remove(call);

@@ -33,7 +33,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,9 +45,6 @@ public final class GroupConfiguration {
 
   private final Coordinator coordinator;
   private final Audit audit;
-
-  /** Guarded by this. */
-  private CompletableFuture<?> lastRecorded = CompletableFuture.completedFuture(null);
 
   GroupConfiguration(Coordinator coordinator, Audit audit) {
     this.audit = audit;
@@ -93,37 +89,12 @@ public final class GroupConfiguration {
         AuditAction.GROUP_CONFIGURE,
         group,
         validateOnly,
-        change -> {
-          Supplier<CompletableFuture<Result<GroupConfig>>> alter =
-              () -> alter(access, caller, group, set, reset, validateOnly);
-          return change.isRecorded() ? record(change, group, alter) : alter.get();
-        });
+        change -> alter(access, caller, group, set, reset, validateOnly, change));
   }
 
-  /** One at a time: a look also sees the later changes of the coordinator's batch. */
-  private synchronized CompletableFuture<Result<GroupConfig>> record(
-      Audit.Change change, String group, Supplier<CompletableFuture<Result<GroupConfig>>> alter) {
-    CompletableFuture<Result<GroupConfig>> result =
-        lastRecorded
-            .thenCompose(_ -> describe(group))
-            .thenCompose(old -> alter.get().thenApply(after -> compare(change, old, after)));
-    lastRecorded = result.handle((_, _) -> null);
-    return result;
-  }
-
-  private static Result<GroupConfig> compare(
-      Audit.Change change, Result<GroupConfig> old, Result<GroupConfig> after) {
-    if (after instanceof Result.Done<?> && !overrides(old).equals(overrides(after))) {
-      change.applied(event -> event.difference(overrides(old), overrides(after)));
-    }
-    return after;
-  }
-
-  private static Map<String, String> overrides(Result<GroupConfig> result) {
+  private static Map<String, String> overrides(GroupConfig config) {
     Map<String, String> values = new HashMap<>();
-    if (result instanceof Result.Done<GroupConfig>(GroupConfig config)) {
-      config.overrides().forEach((key, value) -> values.put(key.key(), value));
-    }
+    config.overrides().forEach((key, value) -> values.put(key.key(), value));
     return values;
   }
 
@@ -133,7 +104,8 @@ public final class GroupConfiguration {
       String group,
       Map<String, String> set,
       Collection<String> reset,
-      boolean validateOnly) {
+      boolean validateOnly,
+      Audit.Change change) {
     List<FieldError> errors = new ArrayList<>();
     if (group.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
       errors.add(new FieldError("group", "group is longer than " + MAX_NAME_BYTES + " bytes"));
@@ -166,17 +138,22 @@ public final class GroupConfiguration {
           access.isUnrestricted() ? "" : DeadLetterUser.format(access.storableCaller()));
     }
     return coordinator
-        .ask(ticket -> new AdminEvent.AlterConfig(ticket, group, stored, defaults, validateOnly))
+        .observe(
+            ticket -> new AdminEvent.AlterConfig(ticket, group, stored, defaults, validateOnly),
+            groups -> overrides(groups.config(group)))
         .thenApply(
             result -> {
               if (result instanceof Result.Refused<?>(Refusal why)
                   && why.error() == BrokerError.INVALID_REQUEST) {
                 return Result.refused(Refusal.invalid("set", why.message()));
               }
-              if (result instanceof Result.Done<?> && !validateOnly) {
+              if (result instanceof Result.Done(var observed) && !validateOnly) {
                 log(caller, group, values, defaults);
+                if (observed.isChange()) {
+                  change.applied(event -> event.difference(observed.before(), observed.after()));
+                }
               }
-              return result.map(done -> ((GroupResult.Configured) done).config());
+              return result.map(done -> ((GroupResult.Configured) done.result()).config());
             });
   }
 

@@ -1,11 +1,10 @@
 package io.minikafka.frontend.nativeprotocol;
 
 import io.minikafka.PartitionId;
-import io.minikafka.audit.Audit;
-import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Session;
+import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.nativeprotocol.NativeRequest;
@@ -23,7 +22,10 @@ import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * APIs 6 and 7: translates offset commits and fetches for the coordinator, which applies the rules.
@@ -38,10 +40,11 @@ final class CommitHandler {
   private final Coordinator coordinator;
   private final BrokerLimits limits;
   private final Topics topics;
-  private final Audit audit;
+  private final AuditedRequests audited;
 
-  CommitHandler(Coordinator coordinator, BrokerLimits limits, Topics topics, Audit audit) {
-    this.audit = audit;
+  CommitHandler(
+      Coordinator coordinator, BrokerLimits limits, Topics topics, AuditedRequests audited) {
+    this.audited = audited;
     this.topics = topics;
     this.coordinator = coordinator;
     this.limits = limits;
@@ -51,8 +54,16 @@ final class CommitHandler {
       OffsetCommit.RequestV0 request,
       Session session,
       Consumer<Reply<OffsetCommit.ResponseV0>> done) {
-    countOutsideCommit(session, request.group(), request.member());
-    session.ask(
+    send(
+        session,
+        request.group(),
+        request.member(),
+        () ->
+            topics
+                .topic(request.topic())
+                .map(topic -> new PartitionId(topic.id(), request.partition()))
+                .stream()
+                .toList(),
         ticket ->
             new NativeRequest.Commit0(
                 ticket,
@@ -73,7 +84,6 @@ final class CommitHandler {
     if (limits.rejects(request.partitions().size(), COMMIT_ANSWER_BYTES, done)) {
       return;
     }
-    countOutsideCommit(session, request.group(), request.member());
     List<CommitPart> parts =
         request.partitions().stream()
             .map(
@@ -85,7 +95,11 @@ final class CommitHandler {
                         part.epoch(),
                         part.metadata()))
             .toList();
-    session.ask(
+    send(
+        session,
+        request.group(),
+        request.member(),
+        () -> parts.stream().map(CommitPart::partition).toList(),
         ticket ->
             new NativeRequest.Commit(
                 ticket,
@@ -103,9 +117,19 @@ final class CommitHandler {
   }
 
   /** A commit without a member can move a group as a reset does. */
-  private void countOutsideCommit(Session session, String group, String member) {
-    if (member.isEmpty()) {
-      audit.count(session.caller(), AuditAction.GROUP_COMMIT, group, "", BrokerError.NONE);
+  private <R> void send(
+      Session session,
+      String group,
+      String member,
+      Supplier<List<PartitionId>> partitions,
+      LongFunction<GroupEvent> commit,
+      Consumer<Reply<R>> done,
+      Function<GroupResult, Reply<R>> reply) {
+    if (member.isEmpty() && audited.isEnabled()) {
+      session.await(
+          audited.commit(session.caller(), group, partitions.get(), "", commit), done, reply);
+    } else {
+      session.ask(commit, done, reply);
     }
   }
 

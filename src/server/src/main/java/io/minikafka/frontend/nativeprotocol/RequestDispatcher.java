@@ -5,6 +5,7 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
+import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Authenticate;
@@ -56,7 +57,7 @@ public final class RequestDispatcher {
     OffsetsHandler offsets = new OffsetsHandler(data);
     CreateTopicHandler createTopic = new CreateTopicHandler(administration);
     CommitHandler commits =
-        new CommitHandler(data.coordinator(), limits, data.topics(), data.security().audit());
+        new CommitHandler(data.coordinator(), limits, data.topics(), new AuditedRequests(data));
     MembershipHandler membership = new MembershipHandler();
     HelloHandler hello = new HelloHandler(identity, limits);
     on(CreateTopic.V0, createTopic::createVersion0);

@@ -92,18 +92,24 @@ public class EveryChangeAuditedIT {
               "native (HELLO|AUTHENTICATE|METADATA|LIST_OFFSETS|PRODUCE|INIT_PRODUCER|FETCH)",
               "native (OFFSET_FETCH|JOIN_GROUP|HEARTBEAT|LEAVE_GROUP)",
               "kafka (ApiVersions|SaslHandshake|SaslAuthenticate|FindCoordinator|Produce|Fetch)",
-              "kafka (InitProducerId|AddPartitionsToTxn|AddOffsetsToTxn|TxnOffsetCommit|EndTxn)",
-              "kafka (OffsetForLeaderEpoch|OffsetFetch|JoinGroup|SyncGroup|Heartbeat|LeaveGroup)",
+              "kafka (AddPartitionsToTxn|AddOffsetsToTxn|EndTxn)",
+              "kafka (OffsetForLeaderEpoch|OffsetFetch|JoinGroup|SyncGroup|Heartbeat)",
               "kafka ((Consumer|Share)Group(Heartbeat|Describe)|ShareFetch|ShareAcknowledge)"));
 
-  /** These need a bucket or old data; {@code EngineAuditTest} checks their events. */
+  /**
+   * These need a bucket, old data or running clients. {@code EngineAuditTest} and {@code
+   * ClientRequestsAuditTest} check their events.
+   */
   private static final List<String> IN_ENGINE_TEST =
       List.of(
           "TopicService Restore",
           "BucketService Claim",
           "BucketService EraseHistory",
           "BucketService AcceptLoss",
-          "BrokerService FinalizeUpgrade");
+          "BrokerService FinalizeUpgrade",
+          "kafka InitProducerId",
+          "kafka TxnOffsetCommit",
+          "kafka LeaveGroup");
 
   @TempDir Path dir;
   private SecuredBroker broker;
@@ -486,7 +492,7 @@ public class EveryChangeAuditedIT {
         () ->
             probes.nativeCall(
                 OffsetCommit.V0, new OffsetCommit.RequestV0("n", "", 0, "n", 0, 0), "admin"),
-        "group.commit n ok");
+        "group.reset n ok n-0: - → 0");
   }
 
   private void console() throws Exception {

@@ -4,15 +4,12 @@ import static io.minikafka.security.Operation.ALTER;
 import static io.minikafka.security.Operation.DELETE;
 import static io.minikafka.security.Operation.WRITE;
 
-import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.data.ImportAppend;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
 import io.minikafka.kafkabatch.ImportRange;
-import io.minikafka.partition.AppendResult.Refused;
-import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
@@ -45,7 +42,10 @@ final class ImportOperation {
   private final ProduceResponseData response = new ProduceResponseData();
   private final List<Part> parts = new ArrayList<>();
 
-  private record Part(ImportAppend append, ByteBuffer records, PartitionProduceResponse result) {}
+  /** They complete when a partition's result is set, and its audit event is durable. */
+  private final List<CompletableFuture<?>> results = new ArrayList<>();
+
+  private record Part(ImportAppend append, ByteBuffer records) {}
 
   private ImportOperation(KafkaBroker broker, KafkaCall call) {
     this.broker = broker;
@@ -66,14 +66,14 @@ final class ImportOperation {
 
   private void add(TopicProduceData data) {
     Optional<Topic> topic = broker.topic(data.topicId());
-    var results = new TopicProduceResponse().setTopicId(data.topicId());
-    response.responses().add(results);
+    var topicResult = new TopicProduceResponse().setTopicId(data.topicId());
+    response.responses().add(topicResult);
     // An import also bypasses the topic's limits and moves its log start.
     boolean denied =
         Stream.of(WRITE, ALTER, DELETE).anyMatch(need -> call.deniesTopic(need, true, "", topic));
     for (PartitionProduceData one : data.partitionData()) {
       var result = new PartitionProduceResponse().setIndex(one.index()).setBaseOffset(-1);
-      results.partitionResponses().add(result);
+      topicResult.partitionResponses().add(result);
       Optional<ImportRange> range =
           one.unknownTaggedFields().stream()
               .filter(field -> field.tag() == ImportRange.TAG)
@@ -96,18 +96,17 @@ final class ImportOperation {
           || records.sizeInBytes() > broker.data().limits().maxBatchBytes()) {
         fail(result, Errors.MESSAGE_TOO_LARGE, "The batch exceeds minikafka.net.max-frame-bytes");
       } else {
-        broker
-            .controls()
-            .security()
-            .audit()
-            .count(
-                call.caller(),
-                AuditAction.TOPIC_IMPORT,
-                target.topic().name(),
-                "",
-                BrokerError.NONE);
-        var append = new ImportAppend(broker.data(), target.partition(), range.get());
-        parts.add(new Part(append, records.buffer(), result));
+        var append = new ImportAppend(broker.data(), call.caller(), target, range.get());
+        // The writes begin after this loop. A part whose audit is refused is never written.
+        results.add(
+            append
+                .begin(() -> parts.add(new Part(append, records.buffer())))
+                .thenAccept(
+                    outcome -> {
+                      if (outcome instanceof Result.Refused<?>(var why)) {
+                        fail(result, KafkaErrors.of(why.error()), why.message());
+                      }
+                    }));
       }
     }
   }
@@ -121,17 +120,9 @@ final class ImportOperation {
     call.respond(
         CompletableFuture.allOf(
                 parts.stream().map(part -> part.append.durable()).toArray(CompletableFuture[]::new))
-            .thenApplyAsync(_ -> finish(), broker.data().worker()));
-  }
-
-  private ProduceResponseData finish() {
-    for (Part part : parts) {
-      Refused refused = part.append.finish().orElse(null);
-      if (refused != null) {
-        fail(part.result, KafkaErrors.of(refused.error()), refused.message());
-      }
-    }
-    return response;
+            .thenRunAsync(() -> parts.forEach(part -> part.append.finish()), broker.data().worker())
+            .thenCompose(_ -> CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)))
+            .thenApply(_ -> response));
   }
 
   private void fail(PartitionProduceResponse result, Errors error, @Nullable String message) {

@@ -1,10 +1,7 @@
 package io.minikafka.frontend.kafka.group;
 
-import io.minikafka.PartitionId;
-import io.minikafka.audit.Audit;
-import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.offsets.AuditedOffsetRequests;
+import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
@@ -24,8 +21,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +34,12 @@ final class CoordinatorCalls {
   private static final System.Logger LOG = System.getLogger(CoordinatorCalls.class.getName());
 
   private final KafkaBroker broker;
+  private final AuditedRequests audited;
   private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofSeconds(10));
 
   CoordinatorCalls(KafkaBroker broker) {
     this.broker = broker;
+    this.audited = new AuditedRequests(broker.data());
   }
 
   /**
@@ -59,35 +60,25 @@ final class CoordinatorCalls {
             Reply::answer);
   }
 
-  /** Like {@link #send}, for an operator's change of these partitions' offsets. */
+  /** Like {@link #send}, but through a method of {@link AuditedRequests} if the audit is on. */
   void sendAudited(
       KafkaCall call,
       String group,
       KafkaRequest request,
-      AuditAction action,
-      List<PartitionId> partitions,
+      BiFunction<AuditedRequests, LongFunction<GroupEvent>, CompletableFuture<Result<GroupResult>>>
+          method,
       Function<Errors, ApiMessage> onStatus,
       Function<GroupResult, ApiMessage> onResult) {
-    Audit audit = broker.data().security().audit();
-    if (!audit.isEnabled()) {
+    if (!audited.isEnabled()) {
       send(call, group, request, onStatus, onResult);
       return;
     }
     Consumer<Reply<GroupResult>> respond = responder(call, group, request, onStatus, onResult);
-    call.await(
-        new AuditedOffsetRequests(broker.data().topics(), broker.data().coordinator(), audit)
-            .send(
-                call.caller(),
-                action,
-                group,
-                partitions,
-                ticket -> new GroupEvent.Kafka(ticket, group, request)),
-        result ->
-            respond.accept(
-                switch (result) {
-                  case Result.Done<GroupResult>(var done) -> Reply.answer(done);
-                  case Result.Refused<GroupResult>(var why) -> Reply.failure(why);
-                }));
+    call.session()
+        .<GroupResult>await(
+            method.apply(audited, ticket -> new GroupEvent.Kafka(ticket, group, request)),
+            reply -> call.guard(() -> respond.accept(reply)),
+            Reply::answer);
   }
 
   private Consumer<Reply<GroupResult>> responder(

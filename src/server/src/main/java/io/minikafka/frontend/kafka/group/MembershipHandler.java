@@ -9,6 +9,7 @@ import io.minikafka.group.classic.ClassicRequest;
 import io.minikafka.group.classic.ClassicResponse;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.group.classic.MemberMetadata.Protocol;
+import io.minikafka.group.result.GroupResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -26,6 +28,7 @@ import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** JoinGroup, SyncGroup, Heartbeat and LeaveGroup. */
@@ -167,11 +170,8 @@ final class MembershipHandler {
                 .toList()
             : List.of(identity(request.memberId(), null));
     var response = new LeaveGroupResponseData();
-    coordinator.send(
-        call,
-        request.groupId(),
-        new ClassicRequest.Leave(members),
-        error -> response.setErrorCode(error.code()),
+    Function<Errors, ApiMessage> onStatus = error -> response.setErrorCode(error.code());
+    Function<GroupResult, ApiMessage> onResult =
         result -> {
           call.session().speaksForNobody();
           Iterator<Errors> errors = CoordinatorCalls.errors(result);
@@ -185,6 +185,20 @@ final class MembershipHandler {
                         .setErrorCode(call.noteError(errors.next())));
           }
           return batched ? response : response.setErrorCode(errors.next().code());
-        });
+        };
+    String group = request.groupId();
+    var leave = new ClassicRequest.Leave(members);
+    var own = call.session().member().filter(member -> member.group().equals(group));
+    if (own.isPresent() && members.stream().allMatch(one -> one.member().equals(own.get().id()))) {
+      coordinator.send(call, group, leave, onStatus, onResult);
+    } else {
+      coordinator.sendAudited(
+          call,
+          group,
+          leave,
+          (audited, event) -> audited.removeMembers(call.caller(), group, event),
+          onStatus,
+          onResult);
+    }
   }
 }

@@ -4,7 +4,6 @@ import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
-import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.data.pacing.ClientPacing;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
@@ -12,7 +11,6 @@ import io.minikafka.frontend.kafka.StaleCommits;
 import io.minikafka.group.KafkaCommit;
 import io.minikafka.group.KafkaOffsetDelete;
 import io.minikafka.group.result.GroupResult;
-import io.minikafka.result.BrokerError;
 import io.minikafka.topic.Topic;
 import io.minikafka.transaction.PartitionOffset;
 import java.util.ArrayList;
@@ -39,9 +37,6 @@ import org.apache.kafka.common.protocol.Errors;
 final class OffsetWriteHandler {
   private static final int COMMIT_REPORTS_UNKNOWN_GROUP = 9;
   private static final int COMMIT_USES_TOPIC_IDS = 10;
-
-  /** Only this tells a reset by Kafka's tools from the commit of a consumer that uses assign(). */
-  private static final String ADMIN_CLIENT_ID = "adminclient-";
 
   private final KafkaBroker broker;
   private final CoordinatorCalls coordinator;
@@ -122,21 +117,18 @@ final class OffsetWriteHandler {
           return response;
         };
     var commit = new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets);
-    boolean isMember = request.generationIdOrMemberEpoch() >= 0;
-    if (!isMember && call.clientId().startsWith(ADMIN_CLIENT_ID)) {
-      var partitions = offsets.stream().map(PartitionOffset::partition).toList();
+    String group = request.groupId();
+    if (request.generationIdOrMemberEpoch() >= 0) {
+      coordinator.send(call, group, commit, onStatus, onResult);
+    } else {
       coordinator.sendAudited(
-          call, request.groupId(), commit, AuditAction.GROUP_RESET, partitions, onStatus, onResult);
-      return;
+          call,
+          group,
+          commit,
+          (audited, event) -> audited.commit(call.caller(), group, commit.partitions(), "", event),
+          onStatus,
+          onResult);
     }
-    if (!isMember) {
-      broker
-          .data()
-          .security()
-          .audit()
-          .count(call.caller(), AuditAction.GROUP_COMMIT, request.groupId(), "", BrokerError.NONE);
-    }
-    coordinator.send(call, request.groupId(), commit, onStatus, onResult);
   }
 
   void delete(OffsetDeleteRequestData request, KafkaCall call) {
@@ -171,8 +163,7 @@ final class OffsetWriteHandler {
         call,
         request.groupId(),
         new KafkaOffsetDelete(ids),
-        AuditAction.GROUP_DELETE_OFFSETS,
-        ids,
+        (audited, event) -> audited.deleteOffsets(call.caller(), request.groupId(), ids, event),
         error -> new OffsetDeleteResponseData().setErrorCode(error.code()),
         result -> {
           Iterator<Errors> errors = CoordinatorCalls.errors(result);

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.kafka.transaction;
 
+import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
@@ -38,11 +39,12 @@ public final class TransactionCalls {
     if (id.isEmpty()) {
       return CompletableFuture.completedFuture(new Outcome(Errors.INVALID_REQUEST));
     }
-    return broker
-        .data()
-        .coordinator()
-        .ask(ticket -> new GroupEvent.Transactional(ticket, id, request))
-        .thenApply(reply -> outcome(call, id, reply));
+    LongFunction<GroupEvent> event = ticket -> new GroupEvent.Transactional(ticket, id, request);
+    var sent =
+        request instanceof TransactionRequest.Init init && init.current().equals(ProducerEpoch.NONE)
+            ? new AuditedRequests(broker.data()).initProducer(call.caller(), id, event)
+            : broker.data().coordinator().ask(event);
+    return sent.thenApply(reply -> outcome(call, id, reply));
   }
 
   /** Allocates the spare producer id that the request may need. */

@@ -2,6 +2,7 @@ package io.minikafka.frontend.kafka.transaction;
 
 import static io.minikafka.security.Operation.READ;
 
+import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
@@ -104,25 +106,27 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
             request.memberId(), Objects.requireNonNullElse(request.groupInstanceId(), ""));
     var commit = new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets);
     boolean addsGroup = call.version() >= ADDS_GROUP_SINCE;
-    return broker
-        .data()
-        .coordinator()
-        .ask(
-            ticket ->
-                new GroupEvent.TransactionalCommit(
-                    ticket, id, producer, addsGroup, request.groupId(), commit))
-        .thenApply(
-            reply ->
-                switch (reply) {
-                  case Result.Done(GroupResult.Statuses(var errors)) ->
-                      errors.stream().map(error -> forClient(KafkaErrors.of(error), call)).toList();
-                  case Result.Done(GroupResult.Status(var error)) ->
-                      Collections.nCopies(offsets.size(), forClient(KafkaErrors.of(error), call));
-                  default ->
-                      Collections.nCopies(
-                          offsets.size(),
-                          forClient(TransactionCalls.outcome(call, id, reply).error(), call));
-                });
+    String group = request.groupId();
+    LongFunction<GroupEvent> event =
+        ticket ->
+            new GroupEvent.TransactionalCommit(ticket, id, producer, addsGroup, group, commit);
+    var sent =
+        commit.generation() >= 0
+            ? broker.data().coordinator().ask(event)
+            : new AuditedRequests(broker.data())
+                .commit(call.caller(), group, commit.partitions(), id, event);
+    return sent.thenApply(
+        reply ->
+            switch (reply) {
+              case Result.Done(GroupResult.Statuses(var errors)) ->
+                  errors.stream().map(error -> forClient(KafkaErrors.of(error), call)).toList();
+              case Result.Done(GroupResult.Status(var error)) ->
+                  Collections.nCopies(offsets.size(), forClient(KafkaErrors.of(error), call));
+              default ->
+                  Collections.nCopies(
+                      offsets.size(),
+                      forClient(TransactionCalls.outcome(call, id, reply).error(), call));
+            });
   }
 
   private static Errors forClient(Errors error, KafkaCall call) {
