@@ -6,6 +6,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.bookkeeper.peer.RequestTimeouts;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
+import io.minikafka.storagenode.repair.RepairAudit;
+import io.minikafka.storagenode.repair.RepairPlacement;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Field;
 import java.time.Duration;
@@ -124,7 +126,7 @@ final class AutoRecovery {
       RepairAudit audit = new RepairAudit(client, queue, missing);
       audit.run();
       report(missing, audit);
-      boolean repaired = audit.queuedLedgers + audit.ledgersWithoutSpace == 0;
+      boolean repaired = audit.queuedLedgers() + audit.ledgersWithoutSpace() == 0;
       long pause = repaired ? HOURS.toNanos(1) : SECONDS.toNanos(Math.min(delayS, MAX_REPEAT_S));
       missing.forEach(node -> auditAtNanos.put(node, System.nanoTime() + pause));
     }
@@ -153,12 +155,12 @@ final class AutoRecovery {
   }
 
   private void report(Set<BookieId> lost, RepairAudit audit) {
-    boolean full = audit.ledgersWithoutSpace > 0;
+    boolean full = audit.ledgersWithoutSpace() > 0;
     String report =
         full
             ? "The other nodes have no space for some copies of the missing %s; start it again, delete data or add a storage node"
                 .formatted(lost)
-            : audit.queuedLedgers > 0
+            : audit.queuedLedgers() > 0
                 ? "Replacing the copies of the missing " + lost
                 : "No ledger needs the missing " + lost;
     if (!report.equals(lastReport)) {

@@ -5,6 +5,7 @@ import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.RequestTimeouts;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.storagenode.DataLoss.Gap;
+import io.minikafka.storagenode.repair.LedgerCopier;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

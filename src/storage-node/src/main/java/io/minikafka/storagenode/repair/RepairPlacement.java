@@ -1,4 +1,4 @@
-package io.minikafka.storagenode;
+package io.minikafka.storagenode.repair;
 
 import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import org.apache.bookkeeper.client.BookieInfoReader.BookieInfo;

@@ -1,4 +1,4 @@
-package io.minikafka.storagenode;
+package io.minikafka.storagenode.repair;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -28,21 +28,21 @@ import org.apache.bookkeeper.proto.checksum.DigestManager;
  * Copies the entries of one ledger that this bookie should have and lacks. It does not fence, so
  * the ledger's writer goes on. Blocks; one thread.
  */
-final class LedgerCopier {
+public final class LedgerCopier {
   /** About 8 MiB, which a source can queue for one connection without blocking. */
   private static final int ENTRIES_IN_FLIGHT = 32;
 
   /** How far the copy got. */
-  sealed interface Result {}
+  public sealed interface Result {}
 
   /** This bookie has every acknowledged entry that it should have. */
-  record Complete() implements Result {}
+  public record Complete() implements Result {}
 
   /** Only a bookie that does not respond may have the entry. */
-  record Unreachable(long entry, BookieId bookie) implements Result {}
+  public record Unreachable(long entry, BookieId bookie) implements Result {}
 
   /** Every holder has responded, and none has the entry. */
-  record Missing(long entry) implements Result {}
+  public record Missing(long entry) implements Result {}
 
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Response(BookieId bookie, int code, byte[] entry) {
@@ -65,7 +65,7 @@ final class LedgerCopier {
   private long corrupt;
   private Optional<BookieId> corruptSource = Optional.empty();
 
-  LedgerCopier(
+  public LedgerCopier(
       BookieId self, LedgerStorage storage, BookieClient client, long ledger, LedgerMetadata meta) {
     this.self = self;
     this.storage = storage;
@@ -75,28 +75,28 @@ final class LedgerCopier {
   }
 
   /** The first entry that may or may not have been acknowledged. */
-  static long openFrom(LedgerMetadata metadata) {
+  public static long openFrom(LedgerMetadata metadata) {
     return metadata.isClosed() ? Long.MAX_VALUE : metadata.getAllEnsembles().lastKey();
   }
 
-  long copied() {
+  public long copied() {
     return copied;
   }
 
   /** The copied entries of which no holder had an intact copy. */
-  long corrupt() {
+  public long corrupt() {
     return corrupt;
   }
 
   /** A holder whose copy of an entry was corrupt or unreadable. */
-  Optional<BookieId> corruptSource() {
+  public Optional<BookieId> corruptSource() {
     return corruptSource;
   }
 
   /**
    * @param skipMissing whether to go on after an entry that no holder has
    */
-  Result copy(boolean skipMissing) throws IOException, BookieException {
+  public Result copy(boolean skipMissing) throws IOException, BookieException {
     long end = end();
     for (long next = 0; next < end; ) {
       Map<Long, CompletableFuture<Response>> reads = new LinkedHashMap<>();

@@ -1,4 +1,4 @@
-package io.minikafka.storagenode;
+package io.minikafka.storagenode.repair;
 
 import java.io.IOException;
 import java.util.Collection;
@@ -21,7 +21,7 @@ import org.apache.bookkeeper.replication.ReplicationException;
  * One pass over the ledgers, which queues those of lost nodes for BookKeeper's replication workers,
  * as far as their copies fit on the other nodes. Queuing a ledger twice is harmless.
  */
-final class RepairAudit {
+public final class RepairAudit {
   private final BookKeeper client;
   private final LedgerUnderreplicationManager queue;
   private final Set<BookieId> lost;
@@ -29,16 +29,16 @@ final class RepairAudit {
   /** What each node can still take after the ledgers queued so far. */
   private final Map<BookieId, Long> spareBytes = new HashMap<>();
 
-  int queuedLedgers;
-  int ledgersWithoutSpace;
+  private int queuedLedgers;
+  private int ledgersWithoutSpace;
 
-  RepairAudit(BookKeeper client, LedgerUnderreplicationManager queue, Set<BookieId> lost) {
+  public RepairAudit(BookKeeper client, LedgerUnderreplicationManager queue, Set<BookieId> lost) {
     this.client = client;
     this.queue = queue;
     this.lost = lost;
   }
 
-  void run() throws IOException, BKException, ReplicationException, InterruptedException {
+  public void run() throws IOException, BKException, ReplicationException, InterruptedException {
     client
         .getBookieInfo()
         .forEach((node, volume) -> spareBytes.put(node, RepairPlacement.spareBytes(volume)));
@@ -56,6 +56,14 @@ final class RepairAudit {
         }
       }
     }
+  }
+
+  public int queuedLedgers() {
+    return queuedLedgers;
+  }
+
+  public int ledgersWithoutSpace() {
+    return ledgersWithoutSpace;
   }
 
   private void audit(long id, LedgerMetadata ledger) throws ReplicationException {
