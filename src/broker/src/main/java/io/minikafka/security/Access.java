@@ -173,11 +173,19 @@ public final class Access {
             .distinct();
   }
 
-  /** The caller, for storing it. Below format 6 it lacks a token's groups, which no ACL names. */
+  /**
+   * The caller, for decisions after its request. A token's groups become unknown, because the
+   * broker would never learn that they have changed. Formats below 6 can store only the name and
+   * host.
+   */
   public Caller storableCaller() {
-    return authorizer != null && authorizer.acceptsGroups()
-        ? caller
-        : new Caller(0, caller.principal(), "", caller.host());
+    boolean unknown = hasToken() && authorizer != null && authorizer.acceptsGroups();
+    return new Caller(
+        0, caller.principal(), "", caller.host(), unknown ? UserGroups.UNKNOWN : UserGroups.LOCAL);
+  }
+
+  boolean hasToken() {
+    return !caller.groups().equals(UserGroups.LOCAL);
   }
 
   boolean isCoveredBy(Acl acl, Operation operation) {

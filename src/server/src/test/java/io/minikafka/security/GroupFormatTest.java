@@ -51,7 +51,7 @@ class GroupFormatTest {
 
       done(broker.controls().upgrade().finalizeUpgrade(Caller.BROKER, false).join());
       assertEquals(both, done(acls.create(Caller.BROKER, both, false).join()));
-      assertEquals(Set.of("a"), token.storableCaller().groups().names());
+      assertEquals(UserGroups.UNKNOWN, token.storableCaller().groups());
     }
   }
 

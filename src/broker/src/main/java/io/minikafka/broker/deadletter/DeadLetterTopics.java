@@ -5,6 +5,7 @@ import static io.minikafka.security.ResourceType.TOPIC;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.caller.Caller;
+import io.minikafka.caller.UserGroups;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
@@ -119,10 +120,14 @@ public record DeadLetterTopics(
 
   private String denied(GroupConfig config, Operation operation, String topic) {
     boolean isKnown = topic.equals(config.deadLetterTopic()) || access(config).seesTopic(topic);
-    return "user '%s', who set the dead-letter configs, may not %s %s; grant that, or set them as another user"
+    Caller user = config.deadLetterUser().orElseThrow();
+    return "user '%s', who set the dead-letter configs, may not %s %s; %s"
         .formatted(
-            config.deadLetterUser().orElseThrow().principal(),
+            user.principal(),
             operation,
-            isKnown ? "topic '" + topic + "'" : "a topic of the group");
+            isKnown ? "topic '" + topic + "'" : "a topic of the group",
+            user.groups().equals(UserGroups.UNKNOWN)
+                ? "the token's groups are not stored, so every group's denies apply and no group's allows; grant that to the user, or set the configs as a user with a password or certificate"
+                : "grant that, or set them as another user");
   }
 }

@@ -4,33 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DeadLetterUserTest {
   @Test
   void storedTextIsStable() {
-    Map.of(
-            "a@b;c@::1",
-            UserGroups.LOCAL,
-            "a@b;c@::1;",
-            UserGroups.ofToken(List.of()),
-            "a@b;c@::1;?",
-            UserGroups.UNKNOWN,
-            "a@b;c@::1;%3F,x%40y%2C+z",
-            UserGroups.ofToken(List.of("x@y, z", "?")))
+    Map.of("a@b;c@::1", UserGroups.LOCAL, "a@b;c@::1;?", UserGroups.UNKNOWN)
         .forEach(
             (text, groups) -> {
               var caller = new Caller(0, "a@b;c", "", "::1", groups);
               assertEquals(text, DeadLetterUser.format(caller));
               assertEquals(caller, DeadLetterUser.parse(text));
             });
-  }
-
-  @Test
-  void groupsThatAreTooLongAreUnknown() {
-    var caller = new Caller(0, "a", "", "", UserGroups.ofToken(List.of("x".repeat(20_000))));
-    assertEquals("a@;?", DeadLetterUser.format(caller));
   }
 }

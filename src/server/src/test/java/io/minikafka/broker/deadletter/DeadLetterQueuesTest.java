@@ -217,21 +217,24 @@ class DeadLetterQueuesTest {
   }
 
   @Test
-  void lettersFollowTheGroupsOfTheTokenThatSetTheConfigs() throws Exception {
+  void lettersDoNotKeepTheGroupsOfTheTokenThatSetTheConfigs() throws Exception {
     start();
     produce("secret");
     work("g", 1, AcknowledgeType.REJECT);
     enableAcls();
-    var token = new Caller(1, "alice", "", "127.0.0.1", UserGroups.ofToken(List.of("a", "b")));
+    var token = new Caller(1, "alice", "", "127.0.0.1", UserGroups.ofToken(List.of("a")));
     TestAcls.set(broker.controls().security(), "allow Group:a all topic dlq.t");
     value(alterGroup(token, "g", Map.of(COPY, "true")));
     broker.createTopic(DLQ, 1, ENABLE, "true");
     TestAcls.set(
-        broker.controls().security(), "deny Group:b read topic t", "allow Group:a all topic *");
+        broker.controls().security(), "allow Group:a all topic *", "allow alice all topic dlq.t");
     broker.restart();
-    awaitProblem("may not READ topic 't'");
+    awaitProblem("may not READ a topic of the group; the token's groups are not stored");
+    String own = "allow alice all topic *";
+    TestAcls.set(broker.controls().security(), "deny Group:joined-later write topic dlq.t", own);
+    awaitProblem("may not WRITE topic 'dlq.t'");
     assertEquals(0, queues().written());
-    TestAcls.set(broker.controls().security(), "allow Group:a all topic *");
+    TestAcls.set(broker.controls().security(), own);
     await(() -> lag("g") == 0);
   }
 
