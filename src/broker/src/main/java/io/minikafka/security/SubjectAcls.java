@@ -82,9 +82,11 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
   @Override
   public String user() {
     // A token's groups cannot be looked up later, so they are stored with its name.
-    return Stream.concat(
-            Stream.of(access.principal()), access.tokenGroupsThatWrite().limit(MAX_STORED_GROUPS))
-        .collect(Collectors.joining(SEPARATOR));
+    // Without any, the separator keeps it from getting the groups of a local user with that name.
+    Stream<String> groups = access.tokenGroupsThatWrite().limit(MAX_STORED_GROUPS);
+    return access.hasToken()
+        ? access.principal() + SEPARATOR + groups.collect(Collectors.joining(SEPARATOR))
+        : access.principal();
   }
 
   @Override
@@ -135,18 +137,20 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
 
   private boolean allowsRecordOf(String topic, Operation operation, String subject) {
     List<Acl> grants = grantsByName(operation, subject);
-    if (grants.stream().anyMatch(acl -> !acl.prefixed())) {
-      return true;
-    }
+    // As in release 0.5.0, a user's allow with the subject's name overrides that user's deny on the
+    // topic. Groups have no such exception.
+    boolean excepted = grants.stream().anyMatch(acl -> !acl.prefixed() && !acl.forGroup());
     // Without that topic, a hyphen may be part of the record's name, as in a JSON Schema's title.
-    boolean denied =
+    Stream<String> candidates =
         exists(topic)
-            ? isDenied(operation, topic)
+            ? Stream.of(topic)
             : IntStream.rangeClosed(1, topic.length())
-                .anyMatch(
-                    end ->
-                        subject.charAt(end) == '-'
-                            && isDenied(operation, subject.substring(0, end)));
+                .filter(end -> subject.charAt(end) == '-')
+                .mapToObj(end -> subject.substring(0, end));
+    boolean denied =
+        candidates
+            .flatMap(name -> denies(operation, name))
+            .anyMatch(acl -> acl.forGroup() || !excepted);
     // In permissive mode, a topic without ACLs must not open a subject that has some.
     boolean onlySubjectHasAcls =
         access.topicAcls(topic).findAny().isEmpty()
@@ -208,9 +212,13 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
   }
 
   private boolean isDenied(Operation operation, String resource) {
+    return denies(operation, resource).findAny().isPresent();
+  }
+
+  private Stream<Acl> denies(Operation operation, String resource) {
     return access
         .topicAcls(resource)
-        .anyMatch(acl -> acl.deny() && access.isCoveredBy(acl, operation));
+        .filter(acl -> acl.deny() && access.isCoveredBy(acl, operation));
   }
 
   private List<Acl> grantsByName(Operation operation, String subject) {

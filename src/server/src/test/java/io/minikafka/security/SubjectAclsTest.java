@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -416,6 +417,37 @@ class SubjectAclsTest {
         200 eve DELETE /subjects/hr.Salary
         200 ci POST /subjects/payroll-hr.Salary/versions money
         403 hr POST /subjects/payroll-hr.Bonus/versions money
+        """);
+  }
+
+  @Test
+  void onlyAUsersDenyOnATopicYieldsToItsOwnAllowOnASubject() {
+    add("allow ann describe topic payroll-hr.Salary");
+    add("deny Group:temps all topic payroll");
+    add("allow Group:audit describe topic payroll-hr.Salary");
+    run(
+        """
+        200 hr POST /subjects/payroll-hr.Salary/versions money
+        200 ann+staff GET /subjects/payroll-hr.Salary/versions/1
+        403 ann+temps GET /subjects/payroll-hr.Salary/versions/1
+        404 ann+temps GET /schemas/ids/1
+        200 bob+audit GET /schemas/ids/1
+        404 eve+audit GET /schemas/ids/1
+        """);
+  }
+
+  @Test
+  void aProducersTokenDoesNotGetTheGroupsOfALocalUser() throws IOException {
+    TestAcls.done(
+        security.users().create(Caller.BROKER, "hr", "password", Set.of("shop"), false).join());
+    add("allow Group:shop write topic orders");
+    add("allow clerk read topic payroll");
+    run("200 hr+other POST /subjects/hr.Salary/versions money");
+    restart();
+    run(
+        """
+        200 clerk GET /schemas/ids/1
+        404 reader GET /schemas/ids/1
         """);
   }
 
