@@ -154,7 +154,6 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   }
 
   private final DataPlane data;
-  private final Access access;
   private final Session session;
   private final List<Position> positions;
   private final FetchEncoder encoder;
@@ -220,7 +219,6 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       int rotation,
       long totalMaxBytes) {
     this.data = session.data();
-    this.access = session.access();
     this.session = session;
     this.positions = positions;
     this.encoder = encoder;
@@ -320,12 +318,14 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     long first = limits.sharing == Sharing.IN_ORDER && left >= limits.maxBytes ? 0 : rotation;
     full = omitsRecords;
     boolean awaitsBucket = false;
+    // While the fetch was parked, the ACLs or the connection's token may have changed.
+    Access access = session.access();
     PartitionData[] results = new PartitionData[positions.size()];
     try {
       for (int i = 0; i < results.length; i++) {
         int index = (int) ((first + i) % results.length);
         Position at = positions.get(index);
-        results[index] = readPartition(at);
+        results[index] = readPartition(at, access);
         int length = results[index].records.length();
         at.availableBytes = length;
         bytes += length;
@@ -342,10 +342,9 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     return new Attempt<>(Arrays.asList(results), complete, awaitsBucket, records, bytes);
   }
 
-  private PartitionData readPartition(Position at) {
+  private PartitionData readPartition(Position at, Access access) {
     Partition partition = at.partition;
     at.awaitsBucket = false;
-    // Checked at every read: access may have been revoked while the fetch was parked.
     if (at.denied || (partition != null && access.denies(READ, TOPIC, at.topic))) {
       return new PartitionData(BrokerError.FORBIDDEN, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
     }

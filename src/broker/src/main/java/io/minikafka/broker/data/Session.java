@@ -56,8 +56,10 @@ public final class Session {
   private final Optional<ClientPacing> pacing;
   private final Burst burst = new Burst();
 
+  /** Written by the connection's thread. */
+  private volatile Caller caller;
+
   // Touched only by the connection's thread.
-  private Caller caller;
   private final Queue<FetchRun<?>> reads = new ArrayDeque<>();
   private boolean startingReads;
   private int workerReads;
@@ -145,6 +147,7 @@ public final class Session {
     return positions;
   }
 
+  /** Any thread. Do not keep the result, because a new token can have other groups. */
   public Access access() {
     return data.security().access(caller);
   }
