@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A refusal is UNAUTHENTICATED, or THROTTLED if the credentials could not be checked.
  */
 public final class Authenticator {
+  static final String SSO_PREFIX = "sso:";
+
   private static final System.Logger LOG = System.getLogger(Authenticator.class.getName());
 
   private final Users users;
@@ -191,11 +193,11 @@ public final class Authenticator {
   }
 
   /**
-   * The login of an account that the console's identity provider has authenticated. The names of
-   * local users cannot have a colon, so its principal is none of them.
+   * The login of an account that the console's identity provider has authenticated. No user, token
+   * or certificate can have its principal.
    */
   public Result<Login> singleSignOn(String account, UserGroups groups, long lifetimeMs) {
-    String principal = "sso:" + account;
+    String principal = SSO_PREFIX + account;
     if (account.isEmpty()
         || principal.length() > User.MAX_NAME_CHARS
         || !account.equals(Printable.of(account).strip())) {

@@ -103,7 +103,8 @@ public record User(String name, List<ScramCredential> credentials, Set<String> g
     return name.equals(Caller.ANONYMOUS)
         || name.equals(Security.ANONYMOUS_USER)
         || name.equals(Caller.BROKER.principal())
-        || name.equals("*");
+        || name.equals("*")
+        || name.startsWith(Authenticator.SSO_PREFIX);
   }
 
   /** The same rules for a user of the broker's configuration, where admin and broker are usual. */

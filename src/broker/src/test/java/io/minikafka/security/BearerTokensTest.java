@@ -270,7 +270,8 @@ class BearerTokensTest {
     for (String name : List.of("system:serviceaccount:a:b", "auth0|1", "José")) {
       assertEquals(name, value(verify(token(c -> c.setClaim("azp", name)))).principal());
     }
-    for (String name : List.of("admin", "anonymous", "broker", "*", "", "a\nb", "x".repeat(256))) {
+    for (String name :
+        List.of("admin", "anonymous", "broker", "*", "sso:a", "", "a\nb", "x".repeat(256))) {
       assertRefused("principal", verify(token(c -> c.setClaim("azp", name))));
     }
   }

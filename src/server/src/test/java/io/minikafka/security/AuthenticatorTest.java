@@ -128,6 +128,7 @@ class AuthenticatorTest {
         "true|CN=a\\,b,O=c|a,b",
         "true|O=c|O=c",
         "true|CN=broker|",
+        "true|CN=sso:ada|",
         "false|''|"
       })
   void mapsCertificatesToPrincipals(boolean commonName, String subject, String expected) {
