@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** ACLs. An item of the file stands for one ACL per operation. */
 final class AclSection implements Section {
@@ -87,6 +88,9 @@ final class AclSection implements Section {
     UserServiceListResponse caller = UserSection.list(admin);
     Map<Acl, YamlValue> missing = new LinkedHashMap<>(declared);
     existing.forEach(missing::remove);
+    Stream.concat(existing.stream(), missing.keySet().stream())
+        .filter(Acl::getDeny)
+        .forEach(acl -> plan.memberships().onDeny(acl.getPrincipal()));
 
     // Denies are created first and deleted last, so a failure halfway leaves no allow without its
     // deny.
@@ -112,13 +116,14 @@ final class AclSection implements Section {
 
     for (var entry : missing.entrySet().stream().sorted(Map.Entry.comparingByKey(order)).toList()) {
       Acl acl = entry.getKey();
-      if (!acl.getDeny() && !controlsAdministration(acl, caller)) {
-        plan.beginAllows();
-      }
       plan.check(
           entry.getValue(),
           () -> {
-            create(plan, acl);
+            Step step = create(plan, acl);
+            plan.validateAndAdd(step);
+            if (!acl.getDeny() && !controlsAdministration(acl, caller)) {
+              plan.memberships().onAllow(step);
+            }
             if ((acl.getDeny() && controlsAdministration(acl, caller))
                 || (isOnCluster(acl) && grants.isEmpty())) {
               refuseLockout(caller);
@@ -128,7 +133,11 @@ final class AclSection implements Section {
     for (Acl acl : pruned) {
       plan.checkPruning(
           () -> {
-            plan.validateAndAdd(delete(acl));
+            Step step = delete(acl);
+            plan.validateAndAdd(step);
+            if (!acl.getDeny()) {
+              plan.memberships().onAllow(step);
+            }
             boolean replaced =
                 grants.stream()
                     .anyMatch(grant -> List.of("*", acl.getHost()).contains(grant.getHost()));
@@ -166,17 +175,16 @@ final class AclSection implements Section {
     }
   }
 
-  private void create(Plan plan, Acl acl) throws IOException {
+  private Step create(Plan plan, Acl acl) {
     var request = AclServiceCreateRequest.newBuilder().addAcls(acl);
-    plan.validateAndAdd(
-        step(
-            Step.Action.CREATE,
-            acl,
-            validate ->
-                admin
-                    .acls(stub -> stub.create(request.setValidateOnly(validate).build()))
-                    .getAclsList()
-                    .forEach(created -> plan.warn(created.getWarning()))));
+    return step(
+        Step.Action.CREATE,
+        acl,
+        validate ->
+            admin
+                .acls(stub -> stub.create(request.setValidateOnly(validate).build()))
+                .getAclsList()
+                .forEach(created -> plan.warn(created.getWarning())));
   }
 
   private Step delete(Acl acl) {

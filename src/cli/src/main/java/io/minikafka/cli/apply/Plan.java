@@ -26,13 +26,11 @@ final class Plan {
   private final boolean allowDataLoss;
   private final List<Step> changes = new ArrayList<>();
   private final List<Step> deletions = new ArrayList<>();
+  private final MembershipOrder memberships = new MembershipOrder();
   private final List<Step> last = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
   private int takenWarnings;
-
-  /** The index in {@link #changes} of the first allow, or -1. */
-  private int firstAllow = -1;
 
   interface Check {
     void run() throws IOException;
@@ -106,14 +104,8 @@ final class Plan {
     (step.action() == Step.Action.DELETE ? deletions : changes).add(step);
   }
 
-  /** Call before adding an ACL that allows something. */
-  void beginAllows() {
-    firstAllow = firstAllow < 0 ? changes.size() : firstAllow;
-  }
-
-  /** Adds a validated step between the new denies and the new allows. */
-  void addBeforeAllows(Step step) {
-    changes.add(firstAllow < 0 ? changes.size() : firstAllow++, step);
+  MembershipOrder memberships() {
+    return memberships;
   }
 
   /** Adds a validated step after which the caller's credentials no longer work. */
@@ -128,9 +120,9 @@ final class Plan {
     }
   }
 
-  /** Nothing is deleted before its replacement exists. */
+  /** Deletions follow their replacements, except where {@link MembershipOrder} moves them. */
   List<Step> steps() {
-    return Stream.of(changes, deletions, last).flatMap(List::stream).toList();
+    return Stream.concat(memberships.merge(changes, deletions).stream(), last.stream()).toList();
   }
 
   List<String> errors() {

@@ -64,13 +64,13 @@ final class UserSection implements Section {
         plan.check(item, () -> create(plan, name, item));
       }
     }
-    for (String name :
+    for (User user :
         plan.toPrune(
             "users",
             "user",
-            stored(listing).map(User::getName).filter(user -> !declared.containsKey(user)).toList(),
-            user -> user)) {
-      plan.checkPruning(() -> delete(plan, name, name.equals(listing.getCaller())));
+            stored(listing).filter(one -> !declared.containsKey(one.getName())).toList(),
+            User::getName)) {
+      plan.checkPruning(() -> delete(plan, user, user.getName().equals(listing.getCaller())));
     }
   }
 
@@ -88,7 +88,8 @@ final class UserSection implements Section {
     UserGroupsSupport.require(admin, request);
     Step.Call call =
         validate -> admin.users(stub -> stub.create(request.setValidateOnly(validate).build()));
-    plan.validateAndAdd(
+    validateAndAdd(
+        plan,
         new Step(
             Step.Action.CREATE,
             "user",
@@ -96,7 +97,9 @@ final class UserSection implements Section {
             request.getGroupsCount() == 0
                 ? List.of()
                 : List.of("groups " + request.getGroupsList()),
-            call));
+            call),
+        List.of(),
+        request.getGroupsList());
   }
 
   private static List<String> groups(YamlValue item) throws LineException {
@@ -131,11 +134,19 @@ final class UserSection implements Section {
         UserServiceSetGroupsRequest.newBuilder().setName(user.getName()).addAllGroups(wanted);
     Step.Call call =
         validate -> admin.users(stub -> stub.setGroups(request.setValidateOnly(validate).build()));
-    call.send(true);
     String change = "groups %s -> %s".formatted(user.getGroupsList(), wanted);
-    // A failure halfway then leaves no new allow without the denies of the user's groups.
-    plan.addBeforeAllows(
-        new Step(Step.Action.UPDATE, "user", user.getName(), List.of(change), call));
+    var step = new Step(Step.Action.UPDATE, "user", user.getName(), List.of(change), call);
+    validateAndAdd(plan, step, user.getGroupsList(), wanted);
+  }
+
+  private static void validateAndAdd(
+      Plan plan, Step step, List<String> oldGroups, List<String> newGroups) throws IOException {
+    step.call().send(true);
+    if (oldGroups.equals(newGroups)) {
+      plan.add(step);
+    } else {
+      plan.memberships().add(step, oldGroups, newGroups);
+    }
   }
 
   private void setPassword(Plan plan, String name, YamlValue item, boolean isCaller)
@@ -164,7 +175,8 @@ final class UserSection implements Section {
     }
   }
 
-  private void delete(Plan plan, String name, boolean isCaller) throws IOException {
+  private void delete(Plan plan, User user, boolean isCaller) throws IOException {
+    String name = user.getName();
     if (isCaller) {
       throw new IOException(
           "cannot delete user '%s', who runs this command; add the user to the file"
@@ -173,7 +185,11 @@ final class UserSection implements Section {
     var request = UserServiceDeleteRequest.newBuilder().setName(name);
     Step.Call call =
         validate -> admin.users(stub -> stub.delete(request.setValidateOnly(validate).build()));
-    plan.validateAndAdd(new Step(Step.Action.DELETE, "user", name, List.of(), call));
+    validateAndAdd(
+        plan,
+        new Step(Step.Action.DELETE, "user", name, List.of(), call),
+        user.getGroupsList(),
+        List.of());
   }
 
   private String password(YamlValue source) throws LineException {

@@ -245,6 +245,46 @@ class ApplyIT {
   }
 
   @Test
+  void noUserGetsAnAllowThatNeitherTheOldNorTheNewFileGivesIt() throws IOException {
+    ok(
+        apply(
+            """
+            users:
+              - {name: a, passwordFile: first, groups: [temps]}
+              - {name: gone, passwordFile: first, groups: [left]}
+            acls:
+              - {principal: a, topic: "*", operations: read}
+              - {principal: "Group:temps", topic: secret, operations: read, deny: true}
+              - {principal: "Group:temps", topic: news, operations: read}
+              - {principal: "Group:staff", topic: old, operations: read}
+              - {principal: "Group:fresh", topic: old, operations: read}
+            """));
+    assertEquals(
+        """
+        created acl Group:staff: allow read on topic news
+        deleted acl User:a: allow read on topic *
+        deleted acl Group:fresh: allow read on topic old
+        deleted acl Group:staff: allow read on topic old
+        updated user a: groups [temps] -> [staff]
+        created user b: groups [fresh]
+        deleted user gone
+        created acl Group:left: allow read on topic new
+        deleted acl Group:temps: allow read on topic news
+        deleted acl Group:temps: deny read on topic secret
+        10 changes made
+        """,
+        ok(
+            apply(
+                """
+                users: [{name: a, groups: [staff]}, {name: b, passwordFile: first, groups: [fresh]}]
+                acls:
+                  - {principal: "Group:left", topic: new, operations: read}
+                  - {principal: "Group:staff", topic: news, operations: read}
+                """,
+                "--prune")));
+  }
+
+  @Test
   void callerIsNotLockedOutThroughAGroup() throws IOException {
     String grant = "acls: [{principal: 'Group:ops', cluster: true, operations: all}";
     ok(apply("users: [{name: ci, passwordFile: first, groups: [ops]}]\n" + grant + "]"));
