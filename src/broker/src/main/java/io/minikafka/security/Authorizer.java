@@ -56,10 +56,17 @@ public final class Authorizer {
     return acls().all();
   }
 
+  /** Refused if the data's format cannot store the ACL yet. */
+  public Result<Acl> checkFormat(Acl acl) {
+    return acl.forGroup() && !acceptsGroups()
+        ? Result.refused(StoredValue.NEEDS_FINALIZE)
+        : Result.done(acl);
+  }
+
   /** Adds ACLs atomically and returns those that are new. */
   public CompletableFuture<Result<List<Acl>>> create(
       Caller caller, List<Acl> acls, boolean validateOnly) {
-    if (acls.stream().anyMatch(Acl::forGroup) && !stored.acceptsGroups()) {
+    if (acls.stream().anyMatch(acl -> checkFormat(acl) instanceof Result.Refused<?>)) {
       return Result.refusedFuture(StoredValue.NEEDS_FINALIZE);
     }
     for (Acl acl : acls) {

@@ -10,10 +10,21 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.result.Result;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +63,34 @@ class GroupFormatTest {
       done(broker.controls().upgrade().finalizeUpgrade(Caller.BROKER, false).join());
       assertEquals(both, done(acls.create(Caller.BROKER, both, false).join()));
       assertEquals(UserGroups.UNKNOWN, token.storableCaller().groups());
+    }
+  }
+
+  @Test
+  void createAclsRefusesOnlyTheEntryForAGroup(@TempDir Path dir) throws Exception {
+    EmbeddedBroker.unpackFixture("v5/clean.tar.gz", data);
+    String password = Files.writeString(dir.resolve("password"), TestAcls.PASSWORD).toString();
+    try (var broker =
+            EmbeddedBroker.start(
+                data, "security.enabled", "true", "security.admin-password-file", password);
+        var admin = TestAcls.kafkaLogin(broker.port(), "admin")) {
+      var request = new CreateAclsRequestData();
+      for (String principal : List.of("Group:a", "User:a")) {
+        request
+            .creations()
+            .add(
+                CreateAclsRequest.aclCreation(
+                    new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
+                        new AccessControlEntry(
+                            principal, "*", AclOperation.READ, AclPermissionType.ALLOW))));
+      }
+      CreateAclsResponseData response = admin.call(request, 3);
+      assertTrue(response.results().get(0).errorMessage().contains("upgrade finalize"));
+      assertEquals(0, response.results().get(1).errorCode());
+      assertEquals(
+          List.of(done(TestAcls.parse("allow a read topic t"))),
+          done(broker.controls().security().authorizer()).list());
     }
   }
 

@@ -125,6 +125,37 @@ class ImportSecurityIT {
     }
   }
 
+  @Test
+  void aclsOfGroupsAreCopiedAndNoAllowWithoutTheirDenies() throws Exception {
+    Path old = Files.createDirectory(dir.resolve("target"));
+    EmbeddedBroker.unpackFixture("v5/clean.tar.gz", old);
+    try (EmbeddedBroker source = secured("source", TestAcls.PASSWORD);
+        EmbeddedBroker target =
+            EmbeddedBroker.start(
+                old,
+                "security.enabled",
+                "true",
+                "security.admin-password-file",
+                "" + dir.resolve("password"))) {
+      source.createTopic("t", 1);
+      Security security = source.controls().security();
+      TestAcls.set(
+          security,
+          "allow * read topic t",
+          "allow Group:pay write topic t",
+          "deny Group:temps read topic t");
+      Authorizer copy = TestAcls.done(target.controls().security().authorizer());
+
+      run("admin", source, target, "--copy", "acls").expect(1, "upgrade finalize");
+      assertEquals(List.of(), copy.list());
+
+      TestAcls.done(target.controls().upgrade().finalizeUpgrade(Caller.BROKER, false).join());
+      run("admin", source, target, "--copy", "acls")
+          .expect(0, "members cannot be copied", "Group:pay; Group:temps");
+      assertEquals(TestAcls.done(security.authorizer()).list(), copy.list());
+    }
+  }
+
   private ImportRun run(String user, EmbeddedBroker from, EmbeddedBroker to, String... options)
       throws IOException {
     String login =

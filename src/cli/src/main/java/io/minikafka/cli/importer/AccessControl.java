@@ -136,6 +136,10 @@ record AccessControl(Cluster source, Cluster target, Scope scope, Report report)
             .toList();
     requireCopy(Part.ACLS, "ACL", missing.stream().map(AccessControl::describe).toList(), mode);
     if (mode == Mode.COPY && !missing.isEmpty()) {
+      // A target that is not finalized refuses only these, and would keep the allows.
+      List<AclBinding> groupDenies =
+          missing.stream().filter(acl -> isDeny(acl) && isForGroup(acl)).toList();
+      target.get("cannot copy the denies of groups", target.admin().createAcls(groupDenies).all());
       // In one request, so that no allow is in force without the denies.
       var results = target.admin().createAcls(missing).values();
       for (AclBinding acl : missing) {
@@ -154,8 +158,8 @@ record AccessControl(Cluster source, Cluster target, Scope scope, Report report)
     }
     List<String> groups =
         acls.stream()
+            .filter(AccessControl::isForGroup)
             .map(acl -> acl.entry().principal())
-            .filter(principal -> principal.startsWith("Group:"))
             .distinct()
             .sorted()
             .toList();
@@ -178,12 +182,18 @@ record AccessControl(Cluster source, Cluster target, Scope scope, Report report)
     }
   }
 
+  private static boolean isForGroup(AclBinding acl) {
+    return acl.entry().principal().startsWith("Group:");
+  }
+
+  private static boolean isDeny(AclBinding acl) {
+    return acl.entry().permissionType() == AclPermissionType.DENY;
+  }
+
   /** A deny is always kept: without it, a copied prefix or wildcard would allow more. */
   private boolean isSelected(AclBinding acl) {
     String name = acl.pattern().name();
-    if (acl.entry().permissionType() == AclPermissionType.DENY
-        || acl.pattern().patternType() != PatternType.LITERAL
-        || name.equals("*")) {
+    if (isDeny(acl) || acl.pattern().patternType() != PatternType.LITERAL || name.equals("*")) {
       return true;
     }
     return switch (acl.pattern().resourceType()) {

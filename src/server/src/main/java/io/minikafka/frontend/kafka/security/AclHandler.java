@@ -56,7 +56,9 @@ public final class AclHandler {
 
   private void create(CreateAclsRequestData request, KafkaCall call) {
     List<Result<Acl>> parsed =
-        request.creations().stream().map(one -> authorizer.flatMap(_ -> parse(one))).toList();
+        request.creations().stream()
+            .map(one -> authorizer.flatMap(acls -> parse(one).flatMap(acls::checkFormat)))
+            .toList();
     call.respond(
         authorizer
             .compose(acls -> acls.create(call.caller(), valid(parsed), false))
