@@ -78,7 +78,9 @@ async function main() {
       return logIn(provider, ctx);
     }
     await next();
-    if (ctx.path === '/token' && ctx.body.id_token) {
+    if (ctx.path === '/token' && ctx.oidc.params?.code === 'stall') {
+      await require('node:timers/promises').setTimeout(60_000);
+    } else if (ctx.path === '/token' && ctx.body.id_token) {
       ctx.body.id_token = withFault(ctx.body.id_token);
     } else if (ctx.path === '/me') {
       USER_INFO[ctx.body.sub]?.(ctx);

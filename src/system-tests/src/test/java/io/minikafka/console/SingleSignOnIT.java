@@ -10,6 +10,7 @@ import io.minikafka.it.fixture.Launcher;
 import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.net.CookieManager;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -17,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -320,6 +323,23 @@ class SingleSignOnIT {
         assertEquals(200, anonymous.post("/ui/login/sso").statusCode());
       }
       assertEquals(303, visitor.get(callback).statusCode());
+    }
+  }
+
+  @Test
+  void slowCallbacksFromOneAddressDoNotLockOutAnother() throws Exception {
+    var elsewhere = HttpClient.newBuilder().localAddress(InetAddress.ofLiteral("127.0.0.2"));
+    try (Visitor visitor = visitor(origin);
+        var anonymous = new Visitor(elsewhere.cookieHandler(new CookieManager()), origin);
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      String own = callback(visitor, "alice");
+      String slow = callback(anonymous, "bob").replaceFirst("code=[^&]*", "code=stall");
+      var responses = new ExecutorCompletionService<HttpResponse<String>>(threads);
+      for (int i = 0; i < 9; i++) {
+        var _ = responses.submit(() -> anonymous.get(slow));
+      }
+      assertTrue(responses.take().get().body().contains("Too many logins"));
+      assertEquals(303, visitor.get(own).statusCode());
     }
   }
 

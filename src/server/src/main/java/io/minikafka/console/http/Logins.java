@@ -92,7 +92,7 @@ final class Logins {
       return new Response.Redirect(LOGIN.with("next", next), "");
     }
     try {
-      return sso.get().start(exchange, destination(next));
+      return sso.get().start(exchange, channels.host(exchange.request), destination(next));
     } catch (StatusRuntimeException e) {
       return failSingleSignOn(exchange, next, e);
     }
@@ -106,7 +106,7 @@ final class Logins {
     try {
       PendingLogin login = sso.get().find(exchange, url);
       next = login.next();
-      Account account = sso.get().complete(exchange, login, url);
+      Account account = sso.get().complete(exchange, channels.host(exchange.request), login, url);
       Identity identity =
           channels.singleSignOn(account.name(), account.groups(), account.lifetime());
       closeSession(exchange);

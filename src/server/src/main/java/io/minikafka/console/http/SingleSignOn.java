@@ -11,6 +11,7 @@ import io.minikafka.console.ui.Url;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.Supplier;
 
 /** Sends a visitor to the identity provider, and receives the response. Thread-safe. */
 final class SingleSignOn {
@@ -19,11 +20,16 @@ final class SingleSignOn {
   /** The cookie holds the address, and ingress-nginx allows 4 KiB for all response headers. */
   private static final int MAX_NEXT_CHARS = 1400;
 
-  /** With the wait for {@link #calls}, below the ten seconds that the HTTP port allows. */
+  private static final String BUSY = "Too many logins are in progress. Try again.";
+
+  /** With the waits for a call, below the ten seconds that the HTTP port allows. */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   /** Each holds a connection to the provider and its response. Anyone can cause one. */
-  private final Limit calls = new Limit(8, 2_000, "Too many logins are in progress. Try again.");
+  private final Limit calls = new Limit(8, 1_000, BUSY);
+
+  /** Only the provider can tell a real callback from a forged one, so no address gets all calls. */
+  private final HostLimit callsPerHost = new HostLimit(() -> new Limit(4, 2_000, BUSY));
 
   private final PendingLogins pending = new PendingLogins(InstantSource.system());
   private final OpenIdClient client;
@@ -42,7 +48,7 @@ final class SingleSignOn {
   }
 
   /** Responds to a POST, which {@link SiteGuard} accepts only from the console's own pages. */
-  Page start(Exchange exchange, Url next) {
+  Page start(Exchange exchange, String host, Url next) {
     String origin = exchange.origin();
     if (!guard.isOwnOrigin(origin)) {
       throw OpenIdClient.refused(
@@ -53,10 +59,7 @@ final class SingleSignOn {
         new PendingLogin(
             URI.create(origin + Logins.SSO_CALLBACK.path()),
             next.toString().length() <= MAX_NEXT_CHARS ? next.toString() : "");
-    URI url;
-    try (var _ = calls.acquire()) {
-      url = client.authorizationUrl(login);
-    }
+    URI url = callProvider(host, () -> client.authorizationUrl(login));
     exchange.setCookie(COOKIE, pending.encrypt(login), PendingLogins.LIFETIME.toSeconds());
     // Browsers apply the policy's form-action to a form's redirects, including the provider's own.
     exchange.setHeader("Refresh", "0; url=" + url.toASCIIString());
@@ -78,10 +81,22 @@ final class SingleSignOn {
     return login;
   }
 
-  Account complete(Exchange exchange, PendingLogin login, Url response) {
-    try (var _ = calls.acquire()) {
-      exchange.setCookie(COOKIE, "", 0);
-      return client.complete(login, response.query());
-    }
+  Account complete(Exchange exchange, String host, PendingLogin login, Url response) {
+    return callProvider(
+        host,
+        () -> {
+          exchange.setCookie(COOKIE, "", 0);
+          return client.complete(login, response.query());
+        });
+  }
+
+  private <T> T callProvider(String host, Supplier<T> call) {
+    return callsPerHost.call(
+        host,
+        () -> {
+          try (var _ = calls.acquire()) {
+            return call.get();
+          }
+        });
   }
 }

@@ -108,6 +108,11 @@ public class LocalChannels {
     }
   }
 
+  /** The visitor's address, also if a standby has relayed the request. */
+  public String host(HttpServerRequest request) {
+    return client(request).host();
+  }
+
   private ClientOrigin client(HttpServerRequest request) {
     return ClientOrigin.of(request, broker).orElseThrow();
   }
