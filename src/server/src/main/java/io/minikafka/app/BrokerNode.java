@@ -191,6 +191,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
         }
         SecuritySetup.warning(settings, made.listeners())
             .ifPresent(line -> LOG.log(Level.WARNING, line));
+        SecuritySetup.superUserWarnings(
+                settings, KafkaEnv.installed().security(), made.controls().orElseThrow().security())
+            .forEach(line -> LOG.log(Level.WARNING, line));
       }
     } catch (StartRefused e) {
       LOG.log(Level.DEBUG, "Startup refused", e);

@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -63,33 +64,37 @@ public final class SecuritySetup {
               .map(_ -> OAuthSetup.start(settings.security(), surroundings));
       Security security = new Security(options, tokens, surroundings);
       if (options.enabled()) {
-        if (options.superUsers().stream().anyMatch(name -> name.startsWith("Group:"))) {
-          System.getLogger(SecuritySetup.class.getName())
-              .log(
-                  System.Logger.Level.WARNING,
-                  "minikafka.security.super-users names only users, so Group:NAME makes no member of that group a superuser; give the group ACLs instead");
-        }
         kafka.users().forEach(security.users()::configure);
         passwordFile.ifPresent(
             file -> new AdminPasswordFile(file, security.users(), surroundings).start());
-        if (needsSuperUser(settings.security(), kafka)
-            && passwordFile.isEmpty()
-            && tokens.isEmpty()
-            && settings.console().ssoIssuer().isEmpty()
-            && !security.isSuperUser(Security.ANONYMOUS_USER)
-            && settings.tls().clientCaFile().isEmpty()
-            && security.users().list().stream()
-                .noneMatch(user -> security.isSuperUser(user.name()))) {
-          System.getLogger(SecuritySetup.class.getName())
-              .log(
-                  System.Logger.Level.WARNING,
-                  "No superuser can authenticate: none of minikafka.security.super-users has a password. Set minikafka.security.admin-password-file or minikafka.tls.client-ca-file");
-        }
       }
       return security;
     } catch (UncheckedIOException e) {
       throw new StartRefused(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** The warnings about {@code super-users}, to be logged after the ready line. */
+  public static List<String> superUserWarnings(
+      BrokerSettings all, KafkaSecurity kafka, Security security) {
+    SecuritySettings settings = all.security();
+    List<String> warnings = new ArrayList<>();
+    if (settings.enabled()
+        && superUsers(settings).stream().anyMatch(name -> name.startsWith("Group:"))) {
+      warnings.add(
+          "minikafka.security.super-users names only users, so Group:NAME makes no member of that group a superuser; give the group ACLs instead");
+    }
+    if (needsSuperUser(settings, kafka)
+        && settings.adminPasswordFile().isEmpty()
+        && security.tokens().isEmpty()
+        && all.console().ssoIssuer().isEmpty()
+        && !security.isSuperUser(Security.ANONYMOUS_USER)
+        && all.tls().clientCaFile().isEmpty()
+        && security.users().list().stream().noneMatch(user -> security.isSuperUser(user.name()))) {
+      warnings.add(
+          "No superuser can authenticate: none of minikafka.security.super-users has a password. Set minikafka.security.admin-password-file or minikafka.tls.client-ca-file");
+    }
+    return warnings;
   }
 
   /**

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.LogLines;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.app.TestSettings;
 import io.minikafka.app.kafkaenv.KafkaSecurity;
@@ -16,6 +15,7 @@ import io.minikafka.protocol.StorePasswords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,10 +50,12 @@ class SecuritySetupTest {
 
   @Test
   void warnsIfNoSuperuserCanAuthenticate() throws Exception {
-    try (LogLines log = new LogLines(SecuritySetup.class.getName());
-        var _ =
-            EmbeddedBroker.start(dir, "security.enabled", "true", "security.super-users", "ops")) {
-      assertTrue(log.lines().stream().anyMatch(line -> line.startsWith("No superuser can")));
+    String[] settings = {"security.enabled", "true", "security.super-users", "ops"};
+    try (var broker = EmbeddedBroker.start(dir, settings)) {
+      List<String> warnings =
+          SecuritySetup.superUserWarnings(
+              TestSettings.of(dir, settings), KafkaSecurity.NONE, broker.controls().security());
+      assertTrue(warnings.getFirst().startsWith("No superuser can"));
     }
   }
 

@@ -15,9 +15,12 @@ import io.minikafka.admin.v1.LogServiceTailRequest;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.SecuredBroker;
 import io.minikafka.security.TestIssuer;
+import io.minikafka.suite.Poll;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -37,9 +40,9 @@ class GroupAclsIT {
   @BeforeAll
   static void start() throws Exception {
     issuer = new TestIssuer();
-    broker =
-        BrokerProcess.start(
-            dir.resolve("data"), GroupAclTable.flags(dir, issuer).toArray(String[]::new));
+    List<String> flags = new ArrayList<>(GroupAclTable.flags(dir, issuer));
+    flags.add("-Dminikafka.security.super-users=Group:admin");
+    broker = BrokerProcess.start(dir.resolve("data"), flags.toArray(String[]::new));
     table = new GroupAclTable(dir, issuer, broker.port(), broker.httpPort());
     table.createResources();
   }
@@ -88,6 +91,13 @@ class GroupAclsIT {
     } finally {
       channel.shutdownNow();
     }
+  }
+
+  @Test
+  void theWarningAboutAGroupAsSuperuserFollowsTheReadyLine() throws Exception {
+    Poll.await(() -> broker.output().contains("super-users names only users"));
+    String log = broker.output();
+    assertTrue(log.indexOf(" serves: ") < log.indexOf("super-users names only users"), log);
   }
 
   @Test
