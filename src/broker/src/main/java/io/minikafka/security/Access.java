@@ -32,7 +32,7 @@ public final class Access {
   public static final Access UNRESTRICTED = new Access(null, Caller.BROKER);
 
   static final String UNKNOWN_GROUPS =
-      "the token's groups are unknown, so the denies of all groups apply and their allows do not";
+      "the token's groups are unknown (its groups claim is missing or incomplete), so the denies of all groups apply and their allows do not";
 
   private static final int MAX_SHOWN_CHARS = 255;
 

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * Reads the groups from the claims of a token.
  *
  * @param name a claim, or a path such as {@code realm_access.roles}
- * @param required whether a token without the claim has unknown groups. Otherwise it has none,
- *     because most issuers omit an empty list.
+ * @param optional whether a token without the claim has no groups. Otherwise they are unknown,
+ *     because its owner may have left out the scope that adds the claim.
  */
-public record GroupsClaim(String name, boolean required) {
+public record GroupsClaim(String name, boolean optional) {
   public static final GroupsClaim DEFAULT = new GroupsClaim("groups", false);
 
   /** Limits the heap of one login. */
@@ -30,7 +30,7 @@ public record GroupsClaim(String name, boolean required) {
       return UserGroups.UNKNOWN;
     }
     return switch (value) {
-      case null -> required ? UserGroups.UNKNOWN : UserGroups.ofToken(List.of());
+      case null -> optional ? UserGroups.ofToken(List.of()) : UserGroups.UNKNOWN;
       // AD FS sends a single group without a list.
       case String group -> UserGroups.ofToken(List.of(group));
       case List<?> list
@@ -38,6 +38,13 @@ public record GroupsClaim(String name, boolean required) {
           UserGroups.ofToken(list.stream().map(String.class::cast).toList());
       default -> UserGroups.UNKNOWN;
     };
+  }
+
+  /** Whether the claims say nothing about groups, not even that they were left out. */
+  public boolean isMissing(Map<String, ?> claims) {
+    return !new GroupsClaim(name, true)
+        .read(claims)
+        .equals(new GroupsClaim(name, false).read(claims));
   }
 
   private @Nullable Object nested(Map<String, ?> claims) {

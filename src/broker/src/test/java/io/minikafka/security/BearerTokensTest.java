@@ -281,6 +281,7 @@ class BearerTokensTest {
     maxReauthMs = 1000;
     restart("url");
     Login login = value(verify(token(c -> c.setClaim("groups", List.of("a", "b")))));
+    assertEquals(UserGroups.UNKNOWN, value(verify(token(_ -> {}))).groups());
     assertEquals(UserGroups.ofToken(List.of("a", "b")), security.forSaslSession(login).groups());
     assertEquals(
         UserGroups.UNKNOWN, value(verify(token(c -> c.setClaim("hasgroups", true)))).groups());

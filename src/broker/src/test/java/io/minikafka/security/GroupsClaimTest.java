@@ -41,14 +41,14 @@ class GroupsClaimTest {
         "unknown".equals(expected)
             ? UserGroups.UNKNOWN
             : UserGroups.ofToken(expected == null ? List.of() : List.of(expected.split(" "))),
-        new GroupsClaim(claim, false).read(JsonUtil.parseJson(json)));
+        new GroupsClaim(claim, true).read(JsonUtil.parseJson(json)));
   }
 
   @Test
-  void aRequiredClaimMayBeEmptyButNotAbsent() {
-    var required = new GroupsClaim("groups", true);
-    assertEquals(UserGroups.UNKNOWN, required.read(Map.of()));
-    assertEquals(UserGroups.ofToken(List.of()), required.read(Map.of("groups", List.of())));
+  void byDefaultTheClaimMayBeEmptyButNotAbsent() {
+    assertEquals(UserGroups.UNKNOWN, GroupsClaim.DEFAULT.read(Map.of()));
+    assertEquals(
+        UserGroups.ofToken(List.of()), GroupsClaim.DEFAULT.read(Map.of("groups", List.of())));
   }
 
   @Test

@@ -64,7 +64,7 @@ final class AclExplainCommand extends AdminCommand {
       description = "The groups in the user's token. Default: a local user's groups.")
   List<String> memberOf = new ArrayList<>();
 
-  @Option(names = "--groups-unknown", description = "The user's token has its groups left out.")
+  @Option(names = "--groups-unknown", description = "The user's token lacks the groups claim.")
   boolean groupsUnknown;
 
   @Override

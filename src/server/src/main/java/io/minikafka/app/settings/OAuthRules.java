@@ -21,7 +21,7 @@ public final class OAuthRules {
   }
 
   public static GroupsClaim groupsClaim(SecuritySettings settings) {
-    return new GroupsClaim(settings.oauthGroupsClaim(), settings.oauthRequireGroupsClaim());
+    return new GroupsClaim(settings.oauthGroupsClaim(), settings.oauthAllowMissingGroupsClaim());
   }
 
   /** At most one line. */

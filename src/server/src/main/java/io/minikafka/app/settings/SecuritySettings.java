@@ -102,13 +102,13 @@ public interface SecuritySettings {
   String oauthGroupsClaim();
 
   /**
-   * Whether the denies of all groups apply to a token without the groups claim. Set it if a client
-   * can get such a token by leaving out a scope.
+   * Whether a bearer token without the groups claim is in no group. Otherwise the denies of all
+   * groups apply to it. Set it only if no client can drop the claim by leaving out a scope.
    */
   @Shared
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
-  boolean oauthRequireGroupsClaim();
+  boolean oauthAllowMissingGroupsClaim();
 
   /** PEM file with the issuer's private CA. */
   @Local

@@ -117,17 +117,20 @@ public final class OpenIdClient {
       OIDCProviderMetadata provider = cachedMetadata().orElseGet(() -> discover(http));
       OIDCTokens tokens = redeem(http, provider, login, code(provider, login, query));
       IDTokenClaimsSet idToken = validate(keys(http, provider), tokens, login);
-      Map<String, Object> claims = new HashMap<>(idToken.toJSONObject());
+      Map<String, Object> claims = idToken.toJSONObject();
       Optional<String> name = name(claims);
+      var claim = new GroupsClaim(config.groupsClaim().name(), grantedAllScopes(provider, tokens));
+      UserGroups groups = claim.read(claims);
       // The specification lets a provider leave all claims but the subject out of the ID token.
-      if ((name.isEmpty() || lacksGroups(claims)) && provider.getUserInfoEndpointURI() != null) {
+      if ((name.isEmpty() || claim.isMissing(claims))
+          && provider.getUserInfoEndpointURI() != null) {
         Map<String, Object> userInfo = userInfo(http, provider, tokens, claims.get("sub"));
         name = name.or(() -> name(userInfo));
-        userInfo.forEach(claims::putIfAbsent);
+        groups = claim.isMissing(claims) ? claim.read(userInfo) : groups;
       }
       return new Account(
           name.orElseThrow(this::noName),
-          groups(claims, grantedAllScopes(provider, tokens)),
+          groups,
           Duration.between(Instant.now(), idToken.getExpirationTime().toInstant()));
     }
   }
@@ -298,15 +301,6 @@ public final class OpenIdClient {
     Scope granted = tokens.getAccessToken().getScope();
     return scope(provider).toStringList().stream()
         .allMatch(name -> name.equals("openid") || (granted != null && granted.contains(name)));
-  }
-
-  private UserGroups groups(Map<String, Object> claims, boolean absentMeansNone) {
-    GroupsClaim claim = config.groupsClaim();
-    return (absentMeansNone ? claim : new GroupsClaim(claim.name(), true)).read(claims);
-  }
-
-  private boolean lacksGroups(Map<String, Object> claims) {
-    return groups(claims, false).equals(UserGroups.UNKNOWN);
   }
 
   /** At many providers, anyone can enter another person's address. Cognito's flag is a string. */

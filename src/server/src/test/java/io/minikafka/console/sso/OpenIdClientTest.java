@@ -50,6 +50,7 @@ class OpenIdClientTest {
   private HttpServer server;
   private Optional<Path> caFile = Optional.empty();
   private Optional<String> scopes = Optional.empty();
+  private GroupsClaim groupsClaim = GroupsClaim.DEFAULT;
   private Duration timeout = Duration.ofMinutes(1);
 
   @BeforeEach
@@ -90,7 +91,7 @@ class OpenIdClientTest {
   private OpenIdClient client() {
     return new OpenIdClient(
         new SsoConfig(
-            issuer(), "console", dir.resolve("secret"), caFile, scopes, "sub", GroupsClaim.DEFAULT),
+            issuer(), "console", dir.resolve("secret"), caFile, scopes, "sub", groupsClaim),
         timeout);
   }
 
@@ -130,6 +131,24 @@ class OpenIdClientTest {
             .formatted(
                 granted == null ? "" : "\"scope\":\"" + granted + "\",", key.sign(claims())));
     assertEquals(source, client().complete(login, Map.of("code", "c")).groups().source());
+  }
+
+  @Test
+  void userInfoMayHaveANestedClaimWhoseParentIsInTheIdToken() {
+    TestKey key = TestKey.of("ES256", "first");
+    JwtClaims claims = claims();
+    claims.setClaim("access", Map.of("level", 1));
+    groupsClaim = new GroupsClaim("access.roles", false);
+    serve(DISCOVERY, metadata().replace("{", "{\"userinfo_endpoint\": \"" + issuer() + "/me\","));
+    serve("/jwks", TestKey.jwks(key));
+    serve("/me", "{\"sub\": \"alice\", \"access\": {\"roles\": [\"temps\"]}}");
+    serve(
+        "/token",
+        "{\"scope\":\"profile email\",\"token_type\":\"Bearer\",\"access_token\":\"a\",\"id_token\":\"%s\"}"
+            .formatted(key.sign(claims)));
+    assertEquals(
+        UserGroups.ofToken(List.of("temps")),
+        client().complete(login, Map.of("code", "c")).groups());
   }
 
   @Test

@@ -53,7 +53,8 @@ public final class GroupAclTable {
       cara           | groups=payments,temps,…  | describe read       |                     | describe read
       ann            | groups=admin             |                     |                     | describe read
       Group:payments | none                     |                     |                     | describe read
-      boss           | none                     | describe read write | describe read write | describe read write
+      boss           | groups=other             | describe read write | describe read write | describe read write
+      boss           | none                     | describe read       |                     | describe read write
       boss           | overage                  | describe read       |                     | describe read write
       """;
 
@@ -138,8 +139,8 @@ public final class GroupAclTable {
       throws IOException {
     String groups =
         switch (claims) {
-          case "password", "none" -> "";
-          case "overage" -> " --groups-unknown";
+          case "password" -> "";
+          case "none", "overage" -> " --groups-unknown";
           default -> claims.replace("groups=", " --member-of ").replace(",…", "");
         };
     return admin(
