@@ -198,19 +198,6 @@ public record Acl(
     return (forGroup ? GROUP : USER) + grantee;
   }
 
-  /**
-   * The group's ACL that the command line of 0.5.0 would turn into this one. It reads Group:NAME as
-   * a user and exports it as ":NAME", so its {@code apply --prune} would replace a group's deny
-   * with one that matches nobody.
-   */
-  Optional<Acl> misreadGroupAcl() {
-    if (forGroup || !(grantee.startsWith(GROUP) || grantee.startsWith(":"))) {
-      return Optional.empty();
-    }
-    String group = grantee.substring(grantee.indexOf(':') + 1);
-    return Optional.of(new Acl(true, group, host, operation, type, name, prefixed, deny));
-  }
-
   /** The user, or someone who is only in the group and whom no ACL names as a user. */
   Caller typicalCaller() {
     return forGroup

@@ -69,14 +69,6 @@ public final class Authorizer {
     if (acls.stream().anyMatch(acl -> checkFormat(acl) instanceof Result.Refused<?>)) {
       return Result.refusedFuture(StoredValue.NEEDS_FINALIZE);
     }
-    for (Acl acl : acls) {
-      if (!acls().contains(acl) && acl.misreadGroupAcl().filter(acls()::contains).isPresent()) {
-        return Result.refusedFuture(
-            BrokerError.INVALID_REQUEST,
-            "'%s' is a user, but the same ACL exists for a group; groups need the command line of 0.6.0 or later"
-                .formatted(acl.principal()));
-      }
-    }
     List<Acl> added = new ArrayList<>();
     return change(
         caller,

@@ -114,22 +114,6 @@ class GroupAclsTest {
     assertFalse(reads("ann"));
   }
 
-  /** What {@code apply} of release 0.5.0 validates before it prunes the group's ACL. */
-  @ParameterizedTest
-  @ValueSource(strings = {"User:Group:a", "User::a"})
-  void anOldCommandLineCannotReplaceAGroupWithAUser(String principal) {
-    String misread = "deny " + principal + " read topic pay";
-    List<Acl> request = List.of(done(TestAcls.parse(misread)));
-    Authorizer acls = done(security.authorizer());
-    set(security, "deny Group:a read topic pay");
-    assertInstanceOf(Result.Refused.class, acls.create(Caller.BROKER, request, true).join());
-
-    set(security, "deny Group:a read topic other");
-    assertEquals(request, done(acls.create(Caller.BROKER, request, true).join()));
-    set(security, "deny Group:a read topic pay", misread);
-    assertEquals(List.of(), done(acls.create(Caller.BROKER, request, true).join()));
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"Group:", "Group:*", "Group:a\0b", "User:\0a"})
   void rejectsPrincipalsThatCouldNeverMatch(String principal) {

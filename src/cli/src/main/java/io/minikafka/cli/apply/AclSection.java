@@ -256,7 +256,7 @@ final class AclSection implements Section {
   private List<Acl> list() throws IOException {
     try {
       return admin
-          .acls(stub -> stub.list(AclServiceListRequest.getDefaultInstance()))
+          .acls(stub -> stub.list(AclServiceListRequest.newBuilder().setAcceptGroups(true).build()))
           .getAclsList();
     } catch (CallFailedException e) {
       if (e.reason().equals("SECURITY_DISABLED")) {

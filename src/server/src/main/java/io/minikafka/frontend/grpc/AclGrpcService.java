@@ -11,6 +11,7 @@ import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.AclServiceListResponse;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Acl;
@@ -63,8 +64,18 @@ public class AclGrpcService implements AclService {
   @Blocking
   public Uni<AclServiceListResponse> list(AclServiceListRequest request) {
     return ask(
-        (authorizer, _, _) -> CompletableFuture.completedFuture(Result.done(authorizer.list())),
+        (authorizer, _, _) ->
+            CompletableFuture.completedFuture(checkUnderstood(authorizer.list(), request)),
         acls -> AclServiceListResponse.newBuilder().addAllAcls(acls).build());
+  }
+
+  /** Release 0.5.0 exports a group as a user, and an incomplete list would lose denies too. */
+  private static Result<List<Acl>> checkUnderstood(List<Acl> acls, AclServiceListRequest request) {
+    return request.getAcceptGroups() || acls.stream().noneMatch(Acl::forGroup)
+        ? Result.done(acls)
+        : Result.refused(
+            BrokerError.NOT_POSSIBLE,
+            "Some ACLs are for groups; use the command line of 0.6.0 or later, or set accept_groups in the request");
   }
 
   @Override

@@ -10,6 +10,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.minikafka.admin.v1.AclServiceGrpc;
+import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.LogServiceTailRequest;
 import io.minikafka.it.fixture.BrokerProcess;
@@ -100,6 +102,23 @@ class GroupAclsIT {
     assertTrue(log.indexOf(" serves: ") < log.indexOf("super-users names only users"), log);
   }
 
+  /** The request of release 0.5.0, whose {@code export} would write a group as a user. */
+  @Test
+  void aClientThatKnowsNoGroupsCannotListTheirAcls() {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forAddress("127.0.0.1", broker.httpPort()).usePlaintext().build();
+    try {
+      var acls = AclServiceGrpc.newBlockingStub(SecuredBroker.as("admin", channel));
+      var refused =
+          assertThrows(
+              StatusRuntimeException.class,
+              () -> acls.list(AclServiceListRequest.getDefaultInstance()));
+      assertEquals(Status.Code.FAILED_PRECONDITION, refused.getStatus().getCode());
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
   @Test
   void reauthenticationReplacesTheGroups() throws Exception {
     try (TopicCalls cara = connect("cara", "groups=payments")) {
@@ -113,12 +132,14 @@ class GroupAclsIT {
   void theConsoleManagesGroups() throws Exception {
     try (TopicCalls admin = connect("admin", "password")) {
       assertTrue(admin.http("/ui/users/create", FORM, "name=eve&password=p&repeated=p&groups=x"));
+      assertTrue(admin.http("/ui/acls", "", ""));
       assertTrue(admin.http("/ui/users/groups?user=eve", "", ""));
       assertTrue(admin.http("/ui/users/groups?user=eve", FORM, "groups=x,+ops"));
       assertTrue(
           admin.http(
               "/ui/acls/allow", FORM, "principal=group:+ops&role=producer&topics=logs&host=*"));
     }
+    assertTrue(table.admin("acl list").contains("Group:ops"));
     assertTrue(table.admin("user list --output json").contains("\"groups\":[\"ops\",\"x\"]"));
     assertTrue(
         table
