@@ -1,6 +1,6 @@
 package io.minikafka.app;
 
-import io.minikafka.app.settings.SettingNormalizer;
+import io.minikafka.app.settings.reader.SettingNormalizer;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.File;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.minikafka.app.process.Descriptors;
 import io.minikafka.app.process.DirectoryKind;
 import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.app.settings.SettingsReader;
+import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.app.tls.TlsSetup;
 import io.minikafka.text.Printable;
 import io.quarkus.runtime.Quarkus;

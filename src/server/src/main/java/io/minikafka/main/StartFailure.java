@@ -2,7 +2,7 @@ package io.minikafka.main;
 
 import io.minikafka.app.listener.HttpAddress;
 import io.minikafka.app.process.StartRefused;
-import io.minikafka.app.settings.ConfigProblems;
+import io.minikafka.app.settings.reader.ConfigProblems;
 import io.smallrye.config.ConfigValidationException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -6,7 +6,7 @@ import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.app.settings.DeploymentConfig;
-import io.minikafka.app.settings.SettingsReader;
+import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.bookkeeper.Leadership;
 import io.minikafka.bookkeeper.StorageClient;
 import io.minikafka.bookkeeper.StorageOptions;

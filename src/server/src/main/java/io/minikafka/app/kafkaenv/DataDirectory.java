@@ -3,7 +3,7 @@ package io.minikafka.app.kafkaenv;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.minikafka.app.settings.ListenerSyntax;
-import io.minikafka.app.settings.SettingNormalizer;
+import io.minikafka.app.settings.reader.SettingNormalizer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.minikafka.app.kafkaenv;
 
-import io.minikafka.app.settings.DerivedSettings;
+import io.minikafka.app.settings.reader.DerivedSettings;
 import io.minikafka.text.Printable;
 import io.minikafka.topic.TopicSettings;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
-import io.minikafka.app.settings.SettingBounds;
-import io.minikafka.app.settings.UnreadVariables;
+import io.minikafka.app.settings.reader.SettingBounds;
+import io.minikafka.app.settings.reader.UnreadVariables;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.StringReader;

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * <p>Each method here and in the nested groups is the only declaration of its setting: the name,
  * default, range and description. docs/reference/settings.md is written from them, so descriptions
- * may contain Markdown links. The config library checks only types; {@link SettingBounds} checks
+ * may contain Markdown links. The config library checks only types; {@code SettingBounds} checks
  * the ranges.
  */
 @ConfigMapping(prefix = "minikafka")

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells a cluster on a bucket from one with storage nodes, and has the defaults that differ. */
 public final class ClusterMode {
-  static final String PEERS = "minikafka.cluster.peers";
-  static final String BUCKET_URL = "minikafka.bucket.url";
-  static final String SESSION_TIMEOUT = "minikafka.cluster.session-timeout-ms";
+  public static final String PEERS = "minikafka.cluster.peers";
+  public static final String BUCKET_URL = "minikafka.bucket.url";
+  public static final String SESSION_TIMEOUT = "minikafka.cluster.session-timeout-ms";
 
   private ClusterMode() {}
 
@@ -26,19 +26,19 @@ public final class ClusterMode {
     return isBucket(settings.cluster().peers().orElse(""));
   }
 
-  static boolean isBucket(String peers) {
+  public static boolean isBucket(String peers) {
     return BucketLocation.resembles(peers);
   }
 
   /** Earlier releases accepted shorter ones, so those are raised and not refused. */
-  static String sessionTimeoutOnBucket(String value) {
+  public static String sessionTimeoutOnBucket(String value) {
     return value.matches("[0-9]{1,9}")
         ? "" + Math.max(Long.parseLong(value), BucketElection.MIN_TIMEOUT_MS)
         : value;
   }
 
   /** Null if the setting has its usual default. */
-  static @Nullable String defaultOnBucket(String name, String peers) {
+  public static @Nullable String defaultOnBucket(String name, String peers) {
     return switch (name) {
       case BUCKET_URL -> peers;
       case SESSION_TIMEOUT -> "" + ClusterMarker.DEFAULT_TIMEOUT_MS;

@@ -23,7 +23,7 @@ public final class DeploymentConfig {
   }
 
   /** Call it once the bucket's URL is known to be valid. */
-  static Optional<String> error(BrokerSettings settings) {
+  public static Optional<String> error(BrokerSettings settings) {
     try {
       Deployment deployment = of(settings);
       if (settings.bucket().url().isPresent() || deployment.onStorageNodes()) {

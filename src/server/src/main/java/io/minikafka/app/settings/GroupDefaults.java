@@ -56,7 +56,7 @@ public final class GroupDefaults {
         .collect(Collectors.joining(","));
   }
 
-  static Optional<String> error(BrokerSettings settings) {
+  public static Optional<String> error(BrokerSettings settings) {
     try {
       var _ = of(settings);
       return Optional.empty();

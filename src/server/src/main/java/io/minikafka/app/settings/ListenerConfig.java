@@ -79,7 +79,7 @@ public record ListenerConfig(
   }
 
   /** Why the listeners are malformed or contradict the other settings. */
-  static Optional<String> error(BrokerSettings settings) {
+  public static Optional<String> error(BrokerSettings settings) {
     List<ListenerConfig> all;
     try {
       all = all(settings);

@@ -15,9 +15,9 @@ import java.util.TreeMap;
  *
  * @param range present if the setting is numeric
  */
-record Setting(String name, String defaultValue, Method method, Optional<ValidRange> range) {
+public record Setting(String name, String defaultValue, Method method, Optional<ValidRange> range) {
   /** Every setting, by its full name. */
-  static final SortedMap<String, Setting> ALL = declared();
+  public static final SortedMap<String, Setting> ALL = declared();
 
   private static SortedMap<String, Setting> declared() {
     SortedMap<String, Setting> all = new TreeMap<>();
@@ -48,13 +48,13 @@ record Setting(String name, String defaultValue, Method method, Optional<ValidRa
   }
 
   /** The values that a {@link Range} or {@link RangeOf} allows. */
-  record ValidRange(long min, long max, OptionalLong special, String unitSuffix) {
-    boolean contains(long value) {
+  public record ValidRange(long min, long max, OptionalLong special, String unitSuffix) {
+    public boolean contains(long value) {
       return (min <= value && value <= max) || special.equals(OptionalLong.of(value));
     }
 
     /** The wording of error messages and docs/reference/settings.md. */
-    String text() {
+    public String text() {
       String range = (max == Long.MAX_VALUE ? "at least " + min : min + " to " + max) + unitSuffix;
       return special.isPresent() ? special.getAsLong() + " or " + range : range;
     }

@@ -69,7 +69,7 @@ public record StartupTopic(
                 .formatted(name, String.join(", ", differences)));
   }
 
-  static Optional<String> error(BrokerSettings settings) {
+  public static Optional<String> error(BrokerSettings settings) {
     try {
       var _ = all(settings);
       return Optional.empty();

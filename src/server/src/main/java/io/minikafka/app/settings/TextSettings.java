@@ -22,12 +22,12 @@ public final class TextSettings {
 
   private TextSettings() {}
 
-  static boolean isPath(String name) {
+  public static boolean isPath(String name) {
     return name.endsWith("-dir") || name.endsWith("-file");
   }
 
   /** One line for each host or path that is rejected. */
-  static List<String> errors(SmallRyeConfig config) {
+  public static List<String> errors(SmallRyeConfig config) {
     List<String> errors = new ArrayList<>();
     // The other hosts default to the first, and one mistake gets one message.
     Set<String> seen = new HashSet<>(Set.of(""));

@@ -1,8 +1,6 @@
 /**
- * Declares, reads and validates the broker's settings. {@link
- * io.minikafka.app.settings.SettingsReader} produces the immutable {@link
- * io.minikafka.app.settings.BrokerSettings} at startup. Names, defaults and ranges are derived from
- * that interface. No threads of its own.
+ * Declares the broker's settings, and parses those with a syntax of their own. Names, defaults and
+ * ranges are derived from {@link io.minikafka.app.settings.BrokerSettings}. No threads of its own.
  */
 @org.jspecify.annotations.NullMarked
 package io.minikafka.app.settings;

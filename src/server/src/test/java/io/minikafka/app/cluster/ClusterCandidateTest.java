@@ -7,7 +7,7 @@ import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ChangedSettings;
 import io.minikafka.app.settings.ClusterMode;
-import io.minikafka.app.settings.SettingBounds;
+import io.minikafka.app.settings.reader.SettingBounds;
 import io.minikafka.membership.SettingsRules;
 import io.minikafka.membership.SharedSettings;
 import io.minikafka.membership.StoredSettings;

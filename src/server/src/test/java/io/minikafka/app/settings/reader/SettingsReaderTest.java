@@ -1,10 +1,13 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.app.settings.SettingsReader.Outcome;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.Setting;
+import io.minikafka.app.settings.TopicDefaults;
+import io.minikafka.app.settings.reader.SettingsReader.Outcome;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;

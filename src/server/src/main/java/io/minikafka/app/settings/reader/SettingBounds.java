@@ -1,5 +1,14 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.BucketSettings;
+import io.minikafka.app.settings.ClusterMode;
+import io.minikafka.app.settings.DeploymentConfig;
+import io.minikafka.app.settings.GroupDefaults;
+import io.minikafka.app.settings.ListenerConfig;
+import io.minikafka.app.settings.OAuthRules;
+import io.minikafka.app.settings.Setting;
+import io.minikafka.app.settings.StartupTopic;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.bucket.BucketLocation;
 import io.smallrye.config.SmallRyeConfig;

@@ -1,5 +1,6 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
+import io.minikafka.app.settings.Setting;
 import io.minikafka.topic.SettingKey;
 import io.smallrye.config.ConfigValidationException;
 import java.util.LinkedHashSet;

@@ -1,5 +1,7 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.TextSettings;
 import io.quarkus.runtime.configuration.ConfigUtils;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.ConfigValue;

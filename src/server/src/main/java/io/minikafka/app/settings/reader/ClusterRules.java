@@ -1,5 +1,9 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.ChangedSettings;
+import io.minikafka.app.settings.ClusterMode;
+import io.minikafka.app.settings.ClusterSettings;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
 import io.minikafka.bucket.BucketLocation;

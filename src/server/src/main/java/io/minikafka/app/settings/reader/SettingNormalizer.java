@@ -1,6 +1,8 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
 import io.minikafka.TransferLimits;
+import io.minikafka.app.settings.ClusterMode;
+import io.minikafka.app.settings.TextSettings;
 import io.minikafka.text.Units;
 import io.minikafka.text.UserPath;
 import io.smallrye.config.ConfigSourceInterceptor;

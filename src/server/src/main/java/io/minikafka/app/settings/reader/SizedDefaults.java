@@ -1,6 +1,7 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
 import io.minikafka.TransferLimits;
+import io.minikafka.app.settings.ClusterMode;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 

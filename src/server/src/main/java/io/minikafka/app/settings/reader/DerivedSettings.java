@@ -1,5 +1,6 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
+import io.minikafka.app.settings.ChangedSettings;
 import java.util.Map;
 import java.util.Set;
 import org.eclipse.microprofile.config.spi.ConfigSource;

@@ -1,6 +1,7 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
 import io.minikafka.Spelling;
+import io.minikafka.app.settings.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,10 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.minikafka.TransferLimits;
+import io.minikafka.app.settings.ClusterMode;
 import org.junit.jupiter.api.Test;
 
 class SizedDefaultsTest {

@@ -1,7 +1,8 @@
-package io.minikafka.app.settings;
+package io.minikafka.app.settings.reader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.app.settings.Setting;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
