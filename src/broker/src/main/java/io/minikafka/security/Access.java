@@ -184,7 +184,12 @@ public final class Access {
         0, caller.principal(), "", caller.host(), unknown ? UserGroups.UNKNOWN : UserGroups.LOCAL);
   }
 
-  boolean hasToken() {
+  /** What {@link #storableCaller} may do. */
+  public Access storable() {
+    return new Access(authorizer, storableCaller());
+  }
+
+  public boolean hasToken() {
     return !caller.groups().equals(UserGroups.LOCAL);
   }
 

@@ -130,17 +130,32 @@ public final class GroupConfiguration {
       return Result.refusedFuture(denied.get());
     }
     Map<GroupConfigKey, String> stored = new HashMap<>(values);
+    var checked = CompletableFuture.completedFuture(Result.done(topic));
     if (Stream.concat(values.keySet().stream(), defaults.stream())
         .anyMatch(GroupConfigKey::controlsDeadLetters)) {
+      if (access.hasToken()) {
+        boolean keepsTopic =
+            !values.containsKey(GroupConfigKey.DEAD_LETTER_TOPIC)
+                && !defaults.contains(GroupConfigKey.DEAD_LETTER_TOPIC);
+        checked =
+            (keepsTopic ? look(groups -> groups.config(group).deadLetterTopic()) : checked)
+                .thenApply(found -> found.flatMap(name -> checkWithoutGroups(access, name)));
+      }
       // The group's future topics are unknown, so this user's ACLs are checked for each letter.
       stored.put(
           GroupConfigKey.DEAD_LETTER_USER,
           access.isUnrestricted() ? "" : DeadLetterUser.format(access.storableCaller()));
     }
-    return coordinator
-        .observe(
-            ticket -> new AdminEvent.AlterConfig(ticket, group, stored, defaults, validateOnly),
-            groups -> overrides(groups.config(group)))
+    return checked
+        .thenCompose(
+            allowed ->
+                allowed.compose(
+                    _ ->
+                        coordinator.observe(
+                            ticket ->
+                                new AdminEvent.AlterConfig(
+                                    ticket, group, stored, defaults, validateOnly),
+                            groups -> overrides(groups.config(group)))))
         .thenApply(
             result -> {
               if (result instanceof Result.Refused<?>(Refusal why)
@@ -155,6 +170,15 @@ public final class GroupConfiguration {
               }
               return result.map(done -> ((GroupResult.Configured) done.result()).config());
             });
+  }
+
+  /** Letters are written without a token's groups, so they would otherwise wait indefinitely. */
+  private static Result<String> checkWithoutGroups(Access access, String topic) {
+    return topic.isEmpty() || access.storable().allows(Operation.WRITE, ResourceType.TOPIC, topic)
+        ? Result.done(topic)
+        : Result.refused(
+            BrokerError.FORBIDDEN,
+            "Dead letters are written as the user who sets these configs, with no allows of a token's groups and the denies of all groups. That user could not WRITE the dead-letter topic; allow it by the user's name, or set the configs as a user with a password or certificate");
   }
 
   private static Map<GroupConfigKey, String> parse(

@@ -224,6 +224,11 @@ class DeadLetterQueuesTest {
     enableAcls();
     var token = new Caller(1, "alice", "", "127.0.0.1", UserGroups.ofToken(List.of("a")));
     TestAcls.set(broker.controls().security(), "allow Group:a all topic dlq.t");
+    assertRefused(BrokerError.FORBIDDEN, alterGroup(token, "g", Map.of(NAME, DLQ)));
+    assertRefused(BrokerError.FORBIDDEN, alterGroup(token, "g", Map.of(COPY, "true")));
+    value(alterGroup(token, "g", Map.of("share.delivery.count.limit", "3")));
+    value(alterGroup(token, "without-topic", Map.of(NAME, "", COPY, "true")));
+    TestAcls.set(broker.controls().security(), "allow alice all topic dlq.t");
     value(alterGroup(token, "g", Map.of(COPY, "true")));
     broker.createTopic(DLQ, 1, ENABLE, "true");
     TestAcls.set(
