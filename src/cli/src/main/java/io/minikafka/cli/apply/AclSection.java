@@ -1,8 +1,10 @@
 package io.minikafka.cli.apply;
 
+import io.grpc.Status;
 import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.AclServiceCreateRequest;
 import io.minikafka.admin.v1.AclServiceDeleteRequest;
+import io.minikafka.admin.v1.AclServiceExplainRequest;
 import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.UserServiceListResponse;
 import io.minikafka.cli.command.AdminOption;
@@ -25,6 +27,9 @@ final class AclSection implements Section {
   private static final String USER = "User:";
   private static final String GROUP = "Group:";
   private static final String CLUSTER_NAME = "kafka-cluster";
+
+  /** Stands for a user and a transactional ID that nobody has. */
+  private static final String UNUSED_NAME = "minikafka-apply";
 
   private final AdminOption admin;
 
@@ -122,7 +127,7 @@ final class AclSection implements Section {
             Step step = create(plan, acl);
             plan.validateAndAdd(step);
             if (!acl.getDeny() && !controlsAdministration(acl, caller)) {
-              plan.memberships().onAllow(step);
+              plan.memberships().onAllow(step, acl);
             }
             if ((acl.getDeny() && controlsAdministration(acl, caller))
                 || (isOnCluster(acl) && grants.isEmpty())) {
@@ -136,7 +141,7 @@ final class AclSection implements Section {
             Step step = delete(acl);
             plan.validateAndAdd(step);
             if (!acl.getDeny()) {
-              plan.memberships().onAllow(step);
+              plan.memberships().onAllow(step, acl);
             }
             boolean replaced =
                 grants.stream()
@@ -145,6 +150,51 @@ final class AclSection implements Section {
               refuseLockout(caller);
             }
           });
+    }
+  }
+
+  @Override
+  public void finishPlan(Plan plan) throws IOException {
+    List<Acl> placeholders =
+        plan.memberships().movedAllows().stream().map(AclSection::placeholder).distinct().toList();
+    if (!placeholders.isEmpty() && mayBePermissive()) {
+      placeholders.forEach(
+          acl -> plan.memberships().addPlaceholder(create(plan, acl), delete(acl)));
+    }
+  }
+
+  /** Keeps the allow's resource from being open in permissive mode, and has no other effect. */
+  private static Acl placeholder(Acl allow) {
+    return allow.toBuilder()
+        .setPrincipal(USER + UNUSED_NAME)
+        .setHost("*")
+        .setOperation("DESCRIBE")
+        .setDeny(true)
+        .build();
+  }
+
+  /** The API does not report the mode, but only strict mode denies a resource that has no ACL. */
+  private boolean mayBePermissive() throws IOException {
+    var request =
+        AclServiceExplainRequest.newBuilder()
+            .setPrincipal(USER + UNUSED_NAME)
+            .setOperation("DESCRIBE")
+            .setResourceType("TRANSACTIONAL_ID")
+            .setResourceName(UNUSED_NAME)
+            .build();
+    boolean mayHaveAcl =
+        list().stream()
+            .filter(acl -> acl.getResourceType().equals(request.getResourceType()))
+            .map(Acl::getResourceName)
+            .anyMatch(name -> name.equals("*") || UNUSED_NAME.startsWith(name));
+    try {
+      return mayHaveAcl || admin.acls(stub -> stub.explain(request)).getAllowed();
+    } catch (CallFailedException e) {
+      // Release 0.5.0 cannot explain.
+      if (e.code() == Status.Code.UNIMPLEMENTED) {
+        return true;
+      }
+      throw e;
     }
   }
 

@@ -138,6 +138,9 @@ public final class ApplyCommand extends ChangeCommand {
       section.plan(plan);
     }
     failOn(plan.errors());
+    for (Section section : sections) {
+      section.finishPlan(plan);
+    }
     plan.takeWarnings().forEach(err()::println);
     try {
       return apply(plan.steps());

@@ -30,6 +30,9 @@ interface Section {
   /** Compares the items with the broker, which validates each difference. Changes nothing. */
   void plan(Plan plan) throws IOException;
 
+  /** Adds the steps that depend on those of later sections. Changes nothing. */
+  default void finishPlan(Plan plan) throws IOException {}
+
   /** The broker's resources as items of a file. */
   List<Map<String, Object>> export(Consumer<String> warnings) throws IOException;
 }

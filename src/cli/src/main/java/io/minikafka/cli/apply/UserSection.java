@@ -142,11 +142,7 @@ final class UserSection implements Section {
   private static void validateAndAdd(
       Plan plan, Step step, List<String> oldGroups, List<String> newGroups) throws IOException {
     step.call().send(true);
-    if (oldGroups.equals(newGroups)) {
-      plan.add(step);
-    } else {
-      plan.memberships().add(step, oldGroups, newGroups);
-    }
+    plan.memberships().add(step, oldGroups, newGroups);
   }
 
   private void setPassword(Plan plan, String name, YamlValue item, boolean isCaller)

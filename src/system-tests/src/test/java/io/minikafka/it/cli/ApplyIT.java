@@ -285,6 +285,68 @@ class ApplyIT {
   }
 
   @Test
+  void usersWithoutGroupsGetNoAllowOfTheOtherFile() throws IOException {
+    String text =
+        """
+        users: [{name: %1$s, passwordFile: first}]
+        acls: [{principal: "*", topic: %1$s, operations: read}]
+        """;
+    ok(apply(text.formatted("old")));
+    assertEquals(
+        """
+        deleted acl User:*: allow read on topic old
+        created user new
+        deleted user old
+        created acl User:*: allow read on topic new
+        4 changes made
+        """,
+        ok(apply(text.formatted("new"), "--prune")));
+  }
+
+  @Test
+  void permissiveModeOpensNoResourceWhileItsAclsAreReplaced() throws Exception {
+    try (var permissive =
+        BrokerProcess.start(
+            dir.resolve("permissive"),
+            "-Dminikafka.security.enabled=true",
+            "-Dminikafka.security.acl-mode=permissive",
+            "-Dminikafka.security.admin-password-file=" + dir.resolve("first"))) {
+      String[] flags = {"--admin", address(permissive), "--prune", "--allow-data-loss"};
+      ok(
+          apply(
+              """
+              topics: [{name: gone}]
+              users: [{name: a, passwordFile: first, groups: [x]}]
+              acls:
+                - {principal: "Group:y", topic: gone, operations: read}
+                - {principal: "Group:y", topic: pay, prefixed: true, operations: read}
+              """,
+              flags));
+      assertEquals(
+          """
+          created acl User:minikafka-apply: deny describe on topic prefix pay
+          created acl User:minikafka-apply: deny describe on topic gone
+          deleted acl Group:y: allow read on topic gone
+          deleted acl Group:y: allow read on topic prefix pay
+          updated user a: groups [x] -> [y]
+          created acl Group:x: allow read on topic prefix pay
+          deleted topic gone (can delete data)
+          deleted acl User:minikafka-apply: deny describe on topic prefix pay
+          deleted acl User:minikafka-apply: deny describe on topic gone
+          9 changes made
+          """,
+          ok(
+              apply(
+                  """
+                  topics: []
+                  users: [{name: a, groups: [y]}]
+                  acls: [{principal: "Group:x", topic: pay, prefixed: true, operations: read}]
+                  """,
+                  flags)));
+    }
+  }
+
+  @Test
   void callerIsNotLockedOutThroughAGroup() throws IOException {
     String grant = "acls: [{principal: 'Group:ops', cluster: true, operations: all}";
     ok(apply("users: [{name: ci, passwordFile: first, groups: [ops]}]\n" + grant + "]"));
