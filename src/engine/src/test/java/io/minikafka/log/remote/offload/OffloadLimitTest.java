@@ -61,6 +61,8 @@ class OffloadLimitTest {
         });
     bench.directory.startOffloading(() -> owned);
     bench.advanceMs(1_000);
+    // The check spreads its uploads over the next second.
+    bench.advanceMs(999);
     assertEquals(PARTITIONS, offloads.size());
     while (!offloads.isEmpty()) {
       runUntilItWaits(offloads.remove());
@@ -77,7 +79,8 @@ class OffloadLimitTest {
     }
     owned = true;
     bucket.always(MemoryBucket.Fault.NONE);
-    bench.advanceMs(1_000);
+    bench.advanceMs(1);
+    bench.advanceMs(999);
     while (!offloads.isEmpty()) {
       offloads.remove().run();
     }
