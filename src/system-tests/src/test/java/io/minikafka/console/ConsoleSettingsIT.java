@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.it.fixture.Strace;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console's settings and defenses, over plain HTTP. */
 @Timeout(120)
@@ -53,11 +56,44 @@ class ConsoleSettingsIT {
     }
   }
 
-  /** The JDK's client does not let a test choose the Host header. */
+  /** Both requests wait for the fsync of their audit event. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "GET /ui/topics/t/records/download HTTP/1.1\r\n%s\r\n",
+        "POST /ui/topics/t/records?q=x HTTP/1.1\r\n%sContent-Length: 3\r\n\r\na=b"
+      })
+  @Slow
+  void aSlowResponseDoesNotCountTowardTheRequestTimeout(String request) throws Exception {
+    try (var broker =
+            BrokerProcess.start(
+                dir.resolve("data"),
+                "-Dminikafka.http.request-timeout-ms=3s",
+                "-Dminikafka.audit.enabled=true");
+        var visitor =
+            new Visitor(HttpClient.newBuilder(), "http://127.0.0.1:" + broker.httpPort())) {
+      visitor.change("/ui/topics/~create", "name", "t", "partitions", "1");
+      Process strace =
+          Strace.injectIntoFsyncs(broker.pid(), "delay_enter=5s:when=1", dir.resolve("strace"));
+      try {
+        String response =
+            send(request.formatted("Host: localhost\r\nConnection: close\r\n"), broker);
+        assertTrue(response.startsWith("HTTP/1.1 200"), response);
+      } finally {
+        strace.destroy();
+      }
+    }
+  }
+
   private static String getAs(String host, BrokerProcess broker) throws IOException {
+    return send(
+        "GET /ui/backup HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n", broker);
+  }
+
+  /** The JDK's client does not let a test choose the Host header, and repeats a failed GET. */
+  private static String send(String request, BrokerProcess broker) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), broker.httpPort())) {
       socket.setSoTimeout(60_000);
-      String request = "GET /ui/backup HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }

@@ -178,7 +178,6 @@ final class RegistryCall {
   }
 
   private void dispatch(RestApi api, SubjectAccess who) {
-    OpenCalls.of(request).ifPresent(OpenCalls::requestReceived);
     String type = header("content-type").split(";", 2)[0].strip();
     if (body.length() > 0
         && !type.isEmpty()

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * One connection of the HTTP port as its bounds see it: the first handler of its pipeline, before
  * anything is decoded, which looks at what goes by and changes nothing.
  *
- * <p>Over HTTP/1 a request is what comes before the next answer: from its first byte it has one
- * time limit, however slowly it drips. Over HTTP/2 the codec knows the streams: one whose request
- * came whole, or that is being answered, keeps its connection for as long as it is open; all others
- * do not, and nor do pings.
+ * <p>Over HTTP/1 a request has one time limit, from its first byte until {@link #requestReceived}
+ * or the response. Over HTTP/2 the codec knows the streams: one whose request came whole, or that
+ * is being answered, keeps its connection for as long as it is open; all others do not, and nor do
+ * pings.
  *
  * <p><b>Life-cycle.</b> Begins with the channel's activity and ends with it. Who takes all handlers
  * out for another protocol (an upgrade to HTTP/2 does) does not take this one out: it comes back.

@@ -9,7 +9,9 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AttributeKey;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,9 +109,24 @@ public final class OpenCalls {
     http1Body = bytes;
   }
 
-  /** Stops the request timeout, which would otherwise run until an HTTP/1 response begins. */
-  public void requestReceived() {
-    connection.requestReceived();
+  /**
+   * Stops the request timeout when this request is complete. Over HTTP/1 it would otherwise run
+   * until the response begins.
+   */
+  public void watchForEnd(HttpServerRequest request) {
+    if (request.version() == HttpVersion.HTTP_2) {
+      return;
+    }
+    // A paused request does not report its end, and a route may never resume one without a body.
+    String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+    boolean hasBody =
+        request.headers().contains(HttpHeaders.TRANSFER_ENCODING)
+            || (length != null && !length.equals("0"));
+    if (hasBody && !request.isEnded()) {
+      request.end().onSuccess(_ -> connection.requestReceived());
+    } else {
+      connection.requestReceived();
+    }
   }
 
   /** A call of this connection had valid credentials. */

@@ -10,7 +10,9 @@ import jakarta.enterprise.event.Observes;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** Tells {@link OpenCalls} the size of each request, on any route. Runs on event loops. */
+/**
+ * Tells {@link OpenCalls} the size and the end of each request, on any route. Runs on event loops.
+ */
 @ApplicationScoped
 public class CallAdmission {
   /** Before all other filters. */
@@ -35,6 +37,7 @@ public class CallAdmission {
         });
     LongSupplier bytes =
         () -> headerBytes + BODY_COPIES * request.bytesRead() + responseBytes.get();
+    OpenCalls.of(request).ifPresent(calls -> calls.watchForEnd(request));
     if (OpenCalls.of(request)
         .map(calls -> calls.admit(routing.response().streamId(), bytes))
         .orElse(true)) {

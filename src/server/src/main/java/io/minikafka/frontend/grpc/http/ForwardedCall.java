@@ -1,7 +1,6 @@
 package io.minikafka.frontend.grpc.http;
 
 import io.grpc.Status;
-import io.minikafka.net.http.OpenCalls;
 import io.minikafka.registry.RegistryError;
 import io.minikafka.registry.rest.RestPaths;
 import io.minikafka.registry.rest.RestResponse;
@@ -59,16 +58,11 @@ final class ForwardedCall {
         .onFailure(cause -> abort(exchange, cause));
     if (request.isEnded()) {
       call.end();
-      received(request);
     } else {
       call.setChunked(!call.headers().contains(HttpHeaders.CONTENT_LENGTH));
       // A truncated request must not look complete.
-      request.pipe().endOnFailure(false).to(call).onSuccess(_ -> received(request));
+      var _ = request.pipe().endOnFailure(false).to(call);
     }
-  }
-
-  private static void received(HttpServerRequest request) {
-    OpenCalls.of(request).ifPresent(OpenCalls::requestReceived);
   }
 
   static void cancel(HttpClientRequest call) {
