@@ -15,10 +15,7 @@ public interface HttpSettings {
   @Range(min = 4, max = 1_000_000)
   int maxConnections();
 
-  /**
-   * Time allowed to send a request, from connecting or from its first byte. On HTTP/1 it includes
-   * the first response byte, except for schema registry requests and those that a standby forwards.
-   */
+  /** Time allowed to send a request, from connecting or from its first byte. */
   @Local
   @WithDefault("10000")
   @Range(min = 1, max = DAY_MS)
