@@ -20,16 +20,10 @@ public record GroupsClaim(String name, boolean optional) {
 
   /** Never fails: a claim that cannot be used in full gives {@link UserGroups#UNKNOWN}. */
   public UserGroups read(Map<String, ?> claims) {
-    Object value = claims.containsKey(name) ? claims.get(name) : nested(claims);
-    // Entra marks the claim "groups" as left out even if it was to send them as "roles".
-    boolean overage =
-        (value == null || name.equals(DEFAULT.name))
-            && (isDistributed(claims, DEFAULT.name)
-                || String.valueOf(claims.get("hasgroups")).equalsIgnoreCase("true"));
-    if (overage || isDistributed(claims, name)) {
+    if (isLeftOut(claims)) {
       return UserGroups.UNKNOWN;
     }
-    return switch (value) {
+    return switch (value(claims)) {
       case null -> optional ? UserGroups.ofToken(List.of()) : UserGroups.UNKNOWN;
       // AD FS sends a single group without a list.
       case String group -> UserGroups.ofToken(List.of(group));
@@ -42,12 +36,22 @@ public record GroupsClaim(String name, boolean optional) {
 
   /** Whether the claims say nothing about groups, not even that they were left out. */
   public boolean isMissing(Map<String, ?> claims) {
-    return !new GroupsClaim(name, true)
-        .read(claims)
-        .equals(new GroupsClaim(name, false).read(claims));
+    return value(claims) == null && !isLeftOut(claims);
   }
 
-  private @Nullable Object nested(Map<String, ?> claims) {
+  private boolean isLeftOut(Map<String, ?> claims) {
+    // Entra marks the claim "groups" as left out even if it was to send them as "roles".
+    boolean overage =
+        (name.equals(DEFAULT.name) || value(claims) == null)
+            && (isDistributed(claims, DEFAULT.name)
+                || String.valueOf(claims.get("hasgroups")).equalsIgnoreCase("true"));
+    return overage || isDistributed(claims, name);
+  }
+
+  private @Nullable Object value(Map<String, ?> claims) {
+    if (claims.containsKey(name)) {
+      return claims.get(name);
+    }
     Object value = claims;
     for (String part : name.split("\\.", -1)) {
       value = value instanceof Map<?, ?> object ? object.get(part) : null;
