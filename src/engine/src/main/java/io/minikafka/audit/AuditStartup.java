@@ -86,9 +86,7 @@ public final class AuditStartup {
                         stored.getOrDefault(SettingKey.RETENTION_MS, ""),
                         stored.getOrDefault(SettingKey.RETENTION_BYTES, "")),
                     limits(Long.toString(retentionMs), Long.toString(retentionBytes))));
-    if (trail.add(start.detail("version", version)).join().isPresent()) {
-      markUnrecordedRun(topics, meta);
-    }
+    recordOrMarkRun(trail, start.detail("version", version), topics, meta);
   }
 
   private Optional<String> gapReason(Optional<AuditEvent> last) {
@@ -111,7 +109,11 @@ public final class AuditStartup {
    * If this run never writes an event, the trail still ends with the previous {@code audit.stop}.
    * The mark uses the space that is reserved for deletions, and any later event outdates it.
    */
-  private static void markUnrecordedRun(Topics topics, MetaStore meta) {
+  private static void recordOrMarkRun(
+      AuditTrail trail, EventDraft event, Topics topics, MetaStore meta) {
+    if (trail.add(event).join().isEmpty()) {
+      return;
+    }
     try {
       long version = meta.read(UNRECORDED_RUN).map(MetaStore.Versioned::version).orElse(0L);
       var _ = meta.replaceFromReserve(UNRECORDED_RUN, end(topics), version);
@@ -135,12 +137,8 @@ public final class AuditStartup {
     if (lastEvent(topics).filter(last -> last.is(AuditAction.AUDIT_DISABLE)).isEmpty()) {
       var unchanged = new AuditTopic(topics, List.of());
       var trail = new AuditTrail(unchanged, () -> true, Long.MAX_VALUE, around);
-      if (trail
-          .add(new EventDraft(Caller.BROKER, AuditAction.AUDIT_DISABLE, ""))
-          .join()
-          .isPresent()) {
-        markUnrecordedRun(topics, meta);
-      }
+      var disable = new EventDraft(Caller.BROKER, AuditAction.AUDIT_DISABLE, "");
+      recordOrMarkRun(trail, disable, topics, meta);
     }
   }
 

@@ -176,7 +176,7 @@ public final class AuditTrail implements Audit {
     public synchronized void applied(Consumer<EventDraft> describe) {
       var draft = new EventDraft(caller, action, resource);
       describe.accept(draft);
-      AuditEvent event = draft.build(around.now(), BrokerError.NONE, 1);
+      EventLog.Entry event = encode(draft);
       // Only deletions help against a full disk, so they must work.
       written =
           written.thenCombine(
@@ -191,24 +191,27 @@ public final class AuditTrail implements Audit {
   }
 
   /** Charges the event to its user's allowance. */
-  private EventQueue queueFor(Caller caller, Category category, AuditEvent event) {
+  private EventQueue queueFor(Caller caller, Category category, EventLog.Entry event) {
     if (category == Category.ROUTINE) {
       return queue(category);
     }
-    var verdict =
-        allowances.charge(
-            event.user(), category, EventJson.write(event).length, around.timers.nanoTime());
+    String user = EventDraft.clip(caller.principal());
+    var verdict = allowances.charge(user, category, event.json().length, around.timers.nanoTime());
     if (verdict == Allowances.Verdict.REACHED) {
       var overflow =
           new EventDraft(caller, AuditAction.AUDIT_OVERFLOW, "")
               .detail("partition", category.partition);
-      var _ = queue(category).add(overflow.build(event.time(), BrokerError.NONE, 1));
+      var _ = queue(category).add(encode(overflow));
     }
     return queue(verdict == Allowances.Verdict.WITHIN ? category : Category.ROUTINE);
   }
 
   CompletableFuture<Optional<Refusal>> add(EventDraft draft) {
-    return queue(draft.category()).add(draft.build(around.now(), BrokerError.NONE, 1));
+    return queue(draft.category()).add(encode(draft));
+  }
+
+  private EventLog.Entry encode(EventDraft draft) {
+    return EventLog.Entry.of(draft.build(around.now(), BrokerError.NONE, 1));
   }
 
   @Override
@@ -219,7 +222,7 @@ public final class AuditTrail implements Audit {
     }
     var draft = new EventDraft(caller, action, resource);
     describe.accept(draft);
-    AuditEvent event = draft.build(around.now(), BrokerError.NONE, 1);
+    EventLog.Entry event = encode(draft);
     return withTimeout(queueFor(caller, draft.category(), event).offer(event));
   }
 
@@ -266,10 +269,10 @@ public final class AuditTrail implements Audit {
   /** Completes after an attempt to write all events so far. */
   private CompletableFuture<Void> writeSummaries() {
     for (AuditEvent summary : denials.drain()) {
-      var _ = queue(Category.DENIALS).offer(summary);
+      var _ = queue(Category.DENIALS).offer(EventLog.Entry.of(summary));
     }
     for (AuditEvent summary : routine.drain()) {
-      var _ = queue(Category.ROUTINE).offer(summary);
+      var _ = queue(Category.ROUTINE).offer(EventLog.Entry.of(summary));
     }
     return CompletableFuture.allOf(
         queues.values().stream().map(EventQueue::attempted).toArray(CompletableFuture<?>[]::new));

@@ -7,7 +7,11 @@ import java.util.Optional;
 /** Stores encoded events. */
 interface EventLog {
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record Entry(long timeMs, byte[] json) {}
+  record Entry(long timeMs, byte[] json) {
+    static Entry of(AuditEvent event) {
+      return new Entry(event.time().toEpochMilli(), EventJson.write(event));
+    }
+  }
 
   /** Blocks until all are durable. After an error, they may be stored all the same. */
   Optional<Refusal> append(Category category, List<Entry> entries);

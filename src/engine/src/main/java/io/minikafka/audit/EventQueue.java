@@ -72,10 +72,10 @@ final class EventQueue {
   }
 
   /** Like {@link #add}, but drops the event if the queue is full. */
-  CompletableFuture<Optional<Refusal>> offer(AuditEvent event) {
+  CompletableFuture<Optional<Refusal>> offer(EventLog.Entry event) {
     synchronized (this) {
       if (isFull()) {
-        openGap(event.time(), backlog());
+        openGap(Instant.ofEpochMilli(event.timeMs()), backlog());
         lost++;
         return CompletableFuture.completedFuture(Optional.of(backlog()));
       }
@@ -84,14 +84,13 @@ final class EventQueue {
   }
 
   /** Completes after the first attempt to write the event, with its error. */
-  CompletableFuture<Optional<Refusal>> add(AuditEvent event) {
+  CompletableFuture<Optional<Refusal>> add(EventLog.Entry event) {
     Pending pending = enqueue(event);
     startWriting();
     return pending.written;
   }
 
-  private Pending enqueue(AuditEvent event) {
-    var entry = new EventLog.Entry(event.time().toEpochMilli(), EventJson.write(event));
+  private Pending enqueue(EventLog.Entry entry) {
     var pending = new Pending(entry, new CompletableFuture<>());
     synchronized (this) {
       queue.add(pending);
@@ -154,13 +153,13 @@ final class EventQueue {
       batch.forEach(_ -> bytes -= queue.removeFirst().entry.json().length);
       if (gap != null) {
         LOG.log(Level.INFO, "Audit events are written again; {0} were lost", lost);
-        var _ =
-            enqueue(
-                new EventDraft(Caller.BROKER, AuditAction.AUDIT_GAP, "")
-                    .detail("reason", EventDraft.text(gap.reason))
-                    .detail("from", gap.from)
-                    .detail("lost", lost)
-                    .build(around.now(), BrokerError.NONE, 1));
+        AuditEvent event =
+            new EventDraft(Caller.BROKER, AuditAction.AUDIT_GAP, "")
+                .detail("reason", EventDraft.text(gap.reason))
+                .detail("from", gap.from)
+                .detail("lost", lost)
+                .build(around.now(), BrokerError.NONE, 1);
+        var _ = enqueue(EventLog.Entry.of(event));
         gap = null;
         lost = 0;
       }
