@@ -22,7 +22,7 @@ final class SingleSignOn {
 
   private static final String BUSY = "Too many logins are in progress. Try again.";
 
-  /** With the waits for a call, below the ten seconds that the HTTP port allows. */
+  /** Short, because a provider that hangs holds one of the few calls for this long. */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   /** Each holds a connection to the provider and its response. Anyone can cause one. */
