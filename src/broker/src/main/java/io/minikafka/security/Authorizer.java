@@ -56,6 +56,11 @@ public final class Authorizer {
     return acls().all();
   }
 
+  /** Whether a resource without an ACL is denied. */
+  public boolean isStrict() {
+    return !openWithoutAcls;
+  }
+
   /** Refused if the data's format cannot store the ACL yet. */
   public Result<Acl> checkFormat(Acl acl) {
     return acl.forGroup() && !acceptsGroups()

@@ -1,11 +1,10 @@
 package io.minikafka.cli.apply;
 
-import io.grpc.Status;
 import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.AclServiceCreateRequest;
 import io.minikafka.admin.v1.AclServiceDeleteRequest;
-import io.minikafka.admin.v1.AclServiceExplainRequest;
 import io.minikafka.admin.v1.AclServiceListRequest;
+import io.minikafka.admin.v1.AclServiceListResponse;
 import io.minikafka.admin.v1.UserServiceListResponse;
 import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.command.CallFailedException;
@@ -28,7 +27,7 @@ final class AclSection implements Section {
   private static final String GROUP = "Group:";
   private static final String CLUSTER_NAME = "kafka-cluster";
 
-  /** Stands for a user and a transactional ID that nobody has. */
+  /** A user name that nobody has. */
   private static final String UNUSED_NAME = "minikafka-apply";
 
   private final AdminOption admin;
@@ -89,7 +88,7 @@ final class AclSection implements Section {
 
   @Override
   public void plan(Plan plan) throws IOException {
-    List<Acl> existing = list().stream().map(AclSection::withoutWarning).toList();
+    List<Acl> existing = list().getAclsList().stream().map(AclSection::withoutWarning).toList();
     UserServiceListResponse caller = UserSection.list(admin);
     Map<Acl, YamlValue> missing = new LinkedHashMap<>(declared);
     existing.forEach(missing::remove);
@@ -157,7 +156,7 @@ final class AclSection implements Section {
   public void finishPlan(Plan plan) throws IOException {
     List<Acl> placeholders =
         plan.memberships().movedAllows().stream().map(AclSection::placeholder).distinct().toList();
-    if (!placeholders.isEmpty() && mayBePermissive()) {
+    if (!placeholders.isEmpty() && !list().getStrict()) {
       placeholders.forEach(
           acl -> plan.memberships().addPlaceholder(create(plan, acl), delete(acl)));
     }
@@ -171,31 +170,6 @@ final class AclSection implements Section {
         .setOperation("DESCRIBE")
         .setDeny(true)
         .build();
-  }
-
-  /** The API does not report the mode, but only strict mode denies a resource that has no ACL. */
-  private boolean mayBePermissive() throws IOException {
-    var request =
-        AclServiceExplainRequest.newBuilder()
-            .setPrincipal(USER + UNUSED_NAME)
-            .setOperation("DESCRIBE")
-            .setResourceType("TRANSACTIONAL_ID")
-            .setResourceName(UNUSED_NAME)
-            .build();
-    boolean mayHaveAcl =
-        list().stream()
-            .filter(acl -> acl.getResourceType().equals(request.getResourceType()))
-            .map(Acl::getResourceName)
-            .anyMatch(name -> name.equals("*") || UNUSED_NAME.startsWith(name));
-    try {
-      return mayHaveAcl || admin.acls(stub -> stub.explain(request)).getAllowed();
-    } catch (CallFailedException e) {
-      // Release 0.5.0 cannot explain.
-      if (e.code() == Status.Code.UNIMPLEMENTED) {
-        return true;
-      }
-      throw e;
-    }
   }
 
   private static boolean isOnCluster(Acl acl) {
@@ -261,7 +235,7 @@ final class AclSection implements Section {
   @Override
   public List<Map<String, Object>> export(Consumer<String> warnings) throws IOException {
     Map<Acl, List<String>> operations = new LinkedHashMap<>();
-    for (Acl acl : list()) {
+    for (Acl acl : list().getAclsList()) {
       operations
           .computeIfAbsent(
               withoutWarning(acl).toBuilder().clearOperation().build(), _ -> new ArrayList<>())
@@ -303,14 +277,13 @@ final class AclSection implements Section {
   }
 
   /** Empty on a broker without authentication, which also refuses to create an ACL. */
-  private List<Acl> list() throws IOException {
+  private AclServiceListResponse list() throws IOException {
     try {
-      return admin
-          .acls(stub -> stub.list(AclServiceListRequest.newBuilder().setAcceptGroups(true).build()))
-          .getAclsList();
+      return admin.acls(
+          stub -> stub.list(AclServiceListRequest.newBuilder().setAcceptGroups(true).build()));
     } catch (CallFailedException e) {
       if (e.reason().equals("SECURITY_DISABLED")) {
-        return List.of();
+        return AclServiceListResponse.getDefaultInstance();
       }
       throw e;
     }

@@ -63,10 +63,13 @@ public class AclGrpcService implements AclService {
   @Override
   @Blocking
   public Uni<AclServiceListResponse> list(AclServiceListRequest request) {
+    var response = AclServiceListResponse.newBuilder();
     return ask(
-        (authorizer, _, _) ->
-            CompletableFuture.completedFuture(checkUnderstood(authorizer.list(), request)),
-        acls -> AclServiceListResponse.newBuilder().addAllAcls(acls).build());
+        (authorizer, _, _) -> {
+          response.setStrict(authorizer.isStrict());
+          return CompletableFuture.completedFuture(checkUnderstood(authorizer.list(), request));
+        },
+        acls -> response.addAllAcls(acls).build());
   }
 
   /** Release 0.5.0 exports a group as a user, and an incomplete list would lose denies too. */
