@@ -17,6 +17,8 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,9 @@ final class Lease {
 
   /** A colon and the reason why the lease has expired; otherwise empty. */
   private volatile String leaseError = "";
+
+  /** Whether {@link #isHeld} has returned false since the last renewal. */
+  private final AtomicBoolean missed = new AtomicBoolean();
 
   Lease(
       BrokerSettings settings,
@@ -124,17 +129,17 @@ final class Lease {
   }
 
   private void renewLease(Election election, Replica opened, StandbyLoop standby) {
+    boolean renewedAsLeader = false;
     while (!closed) {
       boolean leading = standby.isDone();
+      long beganNanos = System.nanoTime();
       try {
         if (!election.renew()) {
           fail("another broker has become the leader");
           return;
         }
-        if (!leaseError.isEmpty()) {
-          LOG.log(Level.INFO, "The lease is renewed");
-          leaseError = "";
-        }
+        logRenewal(missed.getAndSet(false) && renewedAsLeader, beganNanos);
+        renewedAsLeader = leading;
         standby.checkReplay();
         if (cacheProbe.isStalled(opened.status().position())) {
           abandonHungDisk(election);
@@ -157,6 +162,20 @@ final class Lease {
     }
   }
 
+  /** A slow renewal has no error, so nothing else would say why clients were disconnected. */
+  private void logRenewal(boolean late, long beganNanos) {
+    if (!leaseError.isEmpty()) {
+      LOG.log(Level.INFO, "The lease is renewed");
+      leaseError = "";
+    } else if (late && !closed && failure.isEmpty()) {
+      long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+      LOG.log(
+          Level.WARNING,
+          "The lease expired before its renewal, which disconnects clients. The renewal took %d ms; check the latency of %s and this broker's CPU"
+              .formatted(tookMs, traits.name()));
+    }
+  }
+
   void fail(String reason) {
     exit(
         reason,
@@ -175,7 +194,11 @@ final class Lease {
 
   boolean isHeld() {
     Election election = leadership;
-    return election != null && election.holdsLease() && failure.isEmpty();
+    boolean held = election != null && election.holdsLease() && failure.isEmpty();
+    if (!held) {
+      missed.set(true);
+    }
+    return held;
   }
 
   Optional<String> failure() {

@@ -21,6 +21,7 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -106,6 +107,16 @@ class BucketClusterHealthIT {
       storage.delete("root");
     }
     awaitProblem("root is missing");
+  }
+
+  @Test
+  void aLeaseThatExpiresWithoutAnErrorIsLogged() throws Exception {
+    leader.node().start().awaitOutput(" serves: ");
+    leader.proxy().delay(Duration.ofMillis(1_200));
+    leader.node().awaitOutput("The lease expired before its renewal");
+
+    leader.proxy().delay(Duration.ZERO);
+    Node.await("readiness", leader.operator()::isReady);
   }
 
   @Test
