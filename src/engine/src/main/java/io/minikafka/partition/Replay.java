@@ -32,7 +32,8 @@ public final class Replay {
   private final boolean afterCheck;
   private final List<Damage> damage = new ArrayList<>();
 
-  private ByteBuffer buffer = allocate(READ_BYTES);
+  /** Grows to the largest read, because most internal logs are small. */
+  private ByteBuffer buffer = allocate(0);
 
   /** Whether the entries that are read next may skip offsets. */
   private boolean insideCompacted = true;
