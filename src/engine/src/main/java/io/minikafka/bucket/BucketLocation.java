@@ -16,6 +16,8 @@ public record BucketLocation(Provider provider, String bucket, String prefix) {
   private static final String FORMS = "s3://NAME/PREFIX, az://NAME/PREFIX or gs://NAME/PREFIX";
   private static final Pattern URL =
       Pattern.compile("\\w+://(?<bucket>[\\w.-]{3,255})(/(?<prefix>[^\\p{Cntrl}]*?))?/*");
+  private static final Pattern SIMILAR =
+      Pattern.compile("(?is)(s3\\w?|r2|gc?s|az|azure|azblob|abfss?|wasbs?):/.*|.*=.*");
 
   /** The API that a URL's scheme selects. */
   public enum Provider {
@@ -47,7 +49,7 @@ public record BucketLocation(Provider provider, String bucket, String prefix) {
    * can report the mistake without quoting a secret.
    */
   public static boolean resembles(String text) {
-    return text.matches("(?is)(s3\\w?|r2|gc?s|az|azure|azblob|abfss?|wasbs?):/.*|.*=.*");
+    return SIMILAR.matcher(text).matches();
   }
 
   /** Throws {@link IllegalArgumentException} with a message for the operator. */

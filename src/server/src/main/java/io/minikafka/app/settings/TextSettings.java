@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 public final class TextSettings {
   private static final String COMMENT = "put a comment on its own line";
 
+  private static final Pattern WITH_COMMENT = Pattern.compile(".*\\s#.*");
   private static final Pattern HOST_NAME = Pattern.compile("(?:[\\p{L}\\p{N}_-]+\\.?)++");
   private static final Pattern LISTENER =
       Pattern.compile("(?:\\w+://)?(?:\\[(?<v6>[^]]+)]|(?<host>[\\w.-]*))(?::(?<port>\\d+))?/?");
@@ -38,10 +39,12 @@ public final class TextSettings {
       }
     }
     for (String name : Setting.ALL.keySet()) {
-      String path = isPath(name) ? value(config, name) : "";
-      pathHint(path)
-          .filter(_ -> !new File(path).exists())
-          .ifPresent(hint -> errors.add(line(name, path, hint)));
+      if (isPath(name)) {
+        String path = value(config, name);
+        pathHint(path)
+            .filter(_ -> !new File(path).exists())
+            .ifPresent(hint -> errors.add(line(name, path, hint)));
+      }
     }
     return errors;
   }
@@ -56,7 +59,7 @@ public final class TextSettings {
             "using %s because it exists; move it before you correct the setting"
                 .formatted(new File(value).getAbsolutePath());
         warnings.add(line(name, value, hint));
-      } else if (value.matches(".*\\s#.*")) {
+      } else if (WITH_COMMENT.matcher(value).matches()) {
         warnings.add(line(name, value, "the # is part of the value, so " + COMMENT));
       }
     }

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
   public static final String IMAGE_DATA_DIR = "MINIKAFKA_DEFAULT_DATA_DIR";
 
   static final String PREFIX = "minikafka.";
+  private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
   private static final long serialVersionUID = 1;
 
   /** Names as they were written, by canonical name, where the two differ. */
@@ -122,7 +124,7 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
       // Stripping a space from the name of an existing directory would hide its data.
       return value;
     }
-    String unquoted = value.strip().replaceAll("^([\"'])(.*)\\1$", "$2");
+    String unquoted = QUOTED.matcher(value.strip()).replaceAll("$2");
     if (TextSettings.isPath(name)) {
       return UserPath.expand(unquoted);
     }
