@@ -1,6 +1,7 @@
 package io.minikafka.it.startup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -41,6 +42,17 @@ class AotCacheIT {
     try (BrokerProcess broker = BrokerProcess.start(dir.resolve("data"))) {
       String maps = Files.readString(Path.of("/proc/" + broker.pid() + "/maps"));
       assertTrue(maps.contains(APP.resolve("broker.aot").toRealPath().toString()), maps);
+    }
+  }
+
+  /** The first collection adds about 12 MiB to an idle broker. */
+  @Test
+  void anIdleBrokerNeedsNoCollection() throws Exception {
+    Path log = dir.resolve("gc.log");
+    String options = "JAVA_OPTS=-XX:MaxRAM=1g -XX:ActiveProcessorCount=2 -Xlog:gc:file=" + log;
+    try (var broker = BrokerProcess.startBy(List.of("env", options), dir.resolve("data"))) {
+      assertEquals(143, broker.terminate());
+      assertLinesMatch(List.of(".* Using Serial"), Files.readAllLines(log));
     }
   }
 
