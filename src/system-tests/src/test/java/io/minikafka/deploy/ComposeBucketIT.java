@@ -40,6 +40,8 @@ class ComposeBucketIT {
       }
       try (var broker = startBroker(compose, "second", server)) {
         Tools.run(new ProcessBuilder(command(broker, List.of("topic", "describe", "orders"))), 0);
+        // As Compose stops it. After a kill, the next broker waits to see if this one still writes.
+        broker.terminate();
       }
       // The check runs again and again, so creating the bucket must not have emptied it.
       awaitSuccess(List.of("sh", "-c", check.get(1).asText()), server);
