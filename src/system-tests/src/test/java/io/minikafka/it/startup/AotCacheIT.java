@@ -124,6 +124,8 @@ class AotCacheIT {
         List.of("cp", "-a", whole + "/minikafka", whole + "/quarkus-app", dir.toString());
     assertEquals(0, Launcher.runCommand(Map.of(), copy).exitCode());
     Path cache = dir.toRealPath().resolve("quarkus-app/broker.aot");
+    // The launcher would not even check the cache of a moved installation.
+    Files.writeString(cache.resolveSibling("broker.aot.home"), dir.toRealPath() + "\n");
     try (FileChannel channel = FileChannel.open(cache, StandardOpenOption.WRITE)) {
       channel.write(ByteBuffer.allocate((int) (channel.size() / 2)), channel.size() / 8);
     }
