@@ -201,7 +201,8 @@ public final class AuditTrail implements Audit {
       var overflow =
           new EventDraft(caller, AuditAction.AUDIT_OVERFLOW, "")
               .detail("partition", category.partition);
-      var _ = queue(category).add(encode(overflow));
+      AuditEvent notice = overflow.build(Instant.ofEpochMilli(event.timeMs()), BrokerError.NONE, 1);
+      var _ = queue(category).add(EventLog.Entry.of(notice));
     }
     return queue(verdict == Allowances.Verdict.WITHIN ? category : Category.ROUTINE);
   }
