@@ -35,6 +35,9 @@ final class AclSection implements Section {
   /** In the form in which the broker lists them. */
   private final Map<Acl, YamlValue> declared = new LinkedHashMap<>();
 
+  /** The broker's ACL mode, as {@link #plan} found it. */
+  private boolean strict;
+
   AclSection(AdminOption admin) {
     this.admin = admin;
   }
@@ -88,7 +91,9 @@ final class AclSection implements Section {
 
   @Override
   public void plan(Plan plan) throws IOException {
-    List<Acl> existing = list().getAclsList().stream().map(AclSection::withoutWarning).toList();
+    AclServiceListResponse listed = list();
+    strict = listed.getStrict();
+    List<Acl> existing = listed.getAclsList().stream().map(AclSection::withoutWarning).toList();
     UserServiceListResponse caller = UserSection.list(admin);
     Map<Acl, YamlValue> missing = new LinkedHashMap<>(declared);
     existing.forEach(missing::remove);
@@ -153,12 +158,12 @@ final class AclSection implements Section {
   }
 
   @Override
-  public void finishPlan(Plan plan) throws IOException {
-    List<Acl> placeholders =
-        plan.memberships().movedAllows().stream().map(AclSection::placeholder).distinct().toList();
-    if (!placeholders.isEmpty() && !list().getStrict()) {
-      placeholders.forEach(
-          acl -> plan.memberships().addPlaceholder(create(plan, acl), delete(acl)));
+  public void finishPlan(Plan plan) {
+    if (!strict) {
+      plan.memberships().movedAllows().stream()
+          .map(AclSection::placeholder)
+          .distinct()
+          .forEach(acl -> plan.memberships().addPlaceholder(create(plan, acl), delete(acl)));
     }
   }
 
