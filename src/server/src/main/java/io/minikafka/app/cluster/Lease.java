@@ -48,7 +48,10 @@ final class Lease {
   /** A colon and the reason why the lease has expired; otherwise empty. */
   private volatile String leaseError = "";
 
-  /** Whether {@link #isHeld} has returned false since the last renewal. */
+  /** A standby has no lease, so it cannot miss one. */
+  private volatile boolean wasEverHeld;
+
+  /** Whether {@link #isHeld} has found the lease expired since the last renewal. */
   private final AtomicBoolean missed = new AtomicBoolean();
 
   Lease(
@@ -129,7 +132,6 @@ final class Lease {
   }
 
   private void renewLease(Election election, Replica opened, StandbyLoop standby) {
-    boolean renewedAsLeader = false;
     while (!closed) {
       boolean leading = standby.isDone();
       long beganNanos = System.nanoTime();
@@ -138,8 +140,7 @@ final class Lease {
           fail("another broker has become the leader");
           return;
         }
-        logRenewal(missed.getAndSet(false) && renewedAsLeader, beganNanos);
-        renewedAsLeader = leading;
+        logRenewal(missed.getAndSet(false) && standby.isDone(), beganNanos);
         standby.checkReplay();
         if (cacheProbe.isStalled(opened.status().position())) {
           abandonHungDisk(election);
@@ -195,7 +196,9 @@ final class Lease {
   boolean isHeld() {
     Election election = leadership;
     boolean held = election != null && election.holdsLease() && failure.isEmpty();
-    if (!held) {
+    if (held && !wasEverHeld) {
+      wasEverHeld = true;
+    } else if (!held && wasEverHeld) {
       missed.set(true);
     }
     return held;
