@@ -67,6 +67,9 @@ public final class TextSettings {
   }
 
   private static Optional<String> pathHint(String path) {
+    if (path.isEmpty()) {
+      return Optional.empty();
+    }
     if (path.matches(".*\\s[#;].*")) {
       return Optional.of(COMMENT);
     }
