@@ -155,14 +155,15 @@ class ClusterSpaceIT {
       assertHolds(cluster, "filler", filled);
 
       operator.run(0, "topic delete filler --yes");
-      long began = System.nanoTime();
-      long freedBytes = (long) filled * RECORD_BYTES;
-      operator.await("the topic's space", status -> status.getUsableBytes() > freedBytes / 2);
-      System.out.printf("%d MiB: half usable after %d s%n", freedBytes / MIB, secondsSince(began));
+      operator.run(0, "topic create filler --config segment.bytes=4194304");
+      // The leader frees space early only while it is low, so only writes show that it returns.
+      // BookKeeper keeps a file until a fifth of it is deleted.
+      int most = filled * 3 / 4;
       try (var producer = producer(cluster)) {
-        // The leader measures its own figure once a second, so the status can be ahead of it.
         Node.await("a write", () -> trySend(producer, "kept", RECORDS));
+        sendAll(producer, "filler", most);
       }
+      assertHolds(cluster, "filler", fillTopic(cluster, most));
       assertHolds(cluster, "kept", RECORDS + 1);
     }
   }
@@ -432,7 +433,8 @@ class ClusterSpaceIT {
       throws Exception {
     for (int i = 0; i < count; i++) {
       int offset = i;
-      Node.await("space", () -> trySend(producer, topic, offset));
+      Node.await(
+          "space for record " + offset + " of " + count, () -> trySend(producer, topic, offset));
     }
   }
 
