@@ -305,10 +305,11 @@ class ClusterSpaceIT {
       }
       for (Node node : cluster.storage()) {
         node.kill();
-        long ledgers = ledgersOnMissingNode();
+        long bytes = bytesOnMissingNode();
+        assertTrue(bytes > 0, node + " has no copies");
         // Nothing marks the absence of a repair. It took a session timeout and a few seconds.
         Thread.sleep(TestCluster.PATIENT_SESSION_MS + 20_000);
-        assertTrue(ledgersOnMissingNode() >= ledgers, "the copies of " + node + " were replaced");
+        assertTrue(bytesOnMissingNode() >= bytes, "the copies of " + node + " were replaced");
         node.start().awaitOutput(" serves: ");
         awaitStatus(
             "its return",
@@ -318,14 +319,15 @@ class ClusterSpaceIT {
     }
   }
 
-  private long ledgersOnMissingNode() throws Exception {
+  /** Not the number of ledgers: an empty log ledger leaves the node at its first write. */
+  private long bytesOnMissingNode() throws Exception {
     return awaitStatus(
             "the loss",
             status ->
                 status.hasUnderReplicated()
                     && status.getProblemsList().toString().contains("is missing"))
         .getUnderReplicated()
-        .getLedgerCount();
+        .getSizeBytes();
   }
 
   private void mount(TestCluster cluster, int nodes, int mebibytes) throws IOException {
