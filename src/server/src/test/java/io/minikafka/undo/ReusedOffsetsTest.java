@@ -52,6 +52,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -206,11 +207,8 @@ class ReusedOffsetsTest extends UndoRig {
   @Test
   void anotherMemberCanFinishAReset() throws Exception {
     cutAndGrow();
-    var partition = new OffsetCommitRequestPartition().setCommittedOffset(-1);
-    var topic = new OffsetCommitRequestTopic().setName("t").setPartitions(List.of(partition));
-    try (var wire = new KafkaWire(broker.port());
-        var next = broker.consumer("group.id", "g")) {
-      wire.call(new OffsetCommitRequestData().setGroupId("g").setTopics(List.of(topic)), 5);
+    commitOnNewConnection("g", -1);
+    try (var next = broker.consumer("group.id", "g")) {
       next.assign(List.of(T0));
       assertEquals(3, next.position(T0));
     }
@@ -291,7 +289,7 @@ class ReusedOffsetsTest extends UndoRig {
   }
 
   @Test
-  void aParkedFetchIsNotResetToTheEndByACut() throws Exception {
+  void aFetchThatIsParkedDuringACutSkipsNothing() throws Exception {
     produce("t", "lost", 4);
     try (var wire = new KafkaWire(broker.port())) {
       var topic = new DataRequests("t", Uuid.ZERO_UUID);
@@ -299,6 +297,47 @@ class ReusedOffsetsTest extends UndoRig {
       broker.awaitGauge("minikafka.parked.fetches", 1);
       cut();
       assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, DataRequests.error(wire.receive()));
+
+      produce("t", "new", 10);
+      assertEquals(Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(wire.call(topic.fetch(7), 11)));
+      assertEquals(3, DataRequests.listed(wire.call(topic.listOffsets(-1), 3)).offset());
+    }
+  }
+
+  @Test
+  void aCrashDuringTheCheckDoesNotResetANewConsumer() throws Exception {
+    List<String> all = concat(kept, cutAndGrow());
+    kill();
+    broker.restart();
+    var consumer = addUnvalidating();
+    readAll(all);
+    assertEquals(all, seen.get("unvalidating"));
+    assertEquals(produce("t", "later", 1), consumer.poll());
+  }
+
+  @Test
+  void aStaleCommitIsRefusedBesideAValidReaderWithTheSameClientId() throws Exception {
+    cutAndGrow();
+    var topic = new DataRequests("t", Uuid.ZERO_UUID);
+    try (var valid = new KafkaWire(broker.port());
+        var stale = new KafkaWire(broker.port())) {
+      assertEquals(Errors.NONE, DataRequests.error(valid.call(topic.fetch(3), 11)));
+      assertEquals(Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(stale.call(topic.fetch(7), 11)));
+      assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("stale", 7));
+      assertEquals(Errors.NONE, commitOnNewConnection("valid", 13));
+
+      assertEquals(Errors.NONE, DataRequests.error(stale.call(topic.fetch(3), 11)));
+      assertEquals(Errors.NONE, commitOnNewConnection("stale", 7));
+    }
+  }
+
+  private Errors commitOnNewConnection(String group, long offset) throws IOException {
+    var partition = new OffsetCommitRequestPartition().setCommittedOffset(offset);
+    var topic = new OffsetCommitRequestTopic().setName("t").setPartitions(List.of(partition));
+    try (var wire = new KafkaWire(broker.port())) {
+      OffsetCommitResponseData response =
+          wire.call(new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic)), 5);
+      return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
     }
   }
 

@@ -28,6 +28,15 @@ public final class ConnectionPositions {
 
   final Map<PartitionId, Verified> verified = new ConcurrentHashMap<>();
 
+  /**
+   * The leader epoch in which each partition has passed the native check. Every Kafka fetch passes
+   * that check, so it must not count as {@link #verified}.
+   */
+  final Map<PartitionId, Integer> nativeEpochs = new ConcurrentHashMap<>();
+
+  /** The offsets of refused fetches, until a valid one follows. */
+  final Map<PartitionId, Long> refusedFetches = new ConcurrentHashMap<>();
+
   /** The partitions that were refused, and whose reset has not arrived yet. */
   final Set<PartitionId> resetting = ConcurrentHashMap.newKeySet();
 

@@ -130,14 +130,15 @@ public final class StalePositions {
     }
     PartitionId id = partition.id();
     long end = epochs.endOfLogEpoch(id, lastEpoch);
+    Map<PartitionId, Integer> passed = session.positions().nativeEpochs;
     // Gaps have no epoch, so a reader can pass the end and still send an older one.
-    if (end == Long.MAX_VALUE || session.positions().verified(id, epochs.current(id)).isPresent()) {
+    if (end == Long.MAX_VALUE || Objects.equals(passed.get(id), epochs.current(id))) {
       return OptionalLong.empty();
     }
     if (lastEpoch > 0 && offset > end && !hasOnlyGaps(partition, end, offset)) {
       return OptionalLong.of(end);
     }
-    session.positions().onFetch(id, epochs.current(id), offset, offset);
+    passed.put(id, epochs.current(id));
     return OptionalLong.empty();
   }
 
@@ -212,9 +213,11 @@ public final class StalePositions {
         connection.mayBeStale(loss) && !isExplained(session, clientId, partition, loss, offset);
     if (connection.verified(id, loss.epoch()).isPresent() || !(outOfRange || unexplained)) {
       connection.resetting.remove(id);
+      connection.refusedFetches.remove(id);
       connection.onFetch(id, loss.epoch(), offset, offset);
       return Verdict.VALID;
     }
+    connection.refusedFetches.put(id, offset);
     if (isRejoining(session, clientId, loss)) {
       return Verdict.REJOINING;
     }
@@ -293,6 +296,11 @@ public final class StalePositions {
     }
     // An admin client does not fetch, and may set any offset.
     Set<ConnectionPositions> readers = fetching.getOrDefault(client(session, clientId), Set.of());
+    // A valid reader can have the same client ID as a refused one.
+    if (readers.stream()
+        .anyMatch(reader -> offset <= reader.refusedFetches.getOrDefault(partition.id(), -1L))) {
+      return true;
+    }
     return readers.stream().anyMatch(reader -> reader.mayBeStale(loss))
         && readers.stream()
             .flatMap(reader -> reader.verified(partition.id(), loss.epoch()).stream())
