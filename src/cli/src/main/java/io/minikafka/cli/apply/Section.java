@@ -31,7 +31,7 @@ interface Section {
   void plan(Plan plan) throws IOException;
 
   /** Adds the steps that depend on those of later sections. Changes nothing. */
-  default void finishPlan(Plan plan) throws IOException {}
+  default void finishPlan(Plan plan) {}
 
   /** The broker's resources as items of a file. */
   List<Map<String, Object>> export(Consumer<String> warnings) throws IOException;

@@ -48,7 +48,7 @@ final class Lease {
   /** A colon and the reason why the lease has expired; otherwise empty. */
   private volatile String leaseError = "";
 
-  /** A standby has no lease, so it cannot miss one. */
+  /** Whether {@link #isHeld} has ever returned true. A standby has no lease to miss. */
   private volatile boolean wasEverHeld;
 
   /** Whether {@link #isHeld} has found the lease expired since the last renewal. */
