@@ -230,6 +230,7 @@ public final class Coordinator {
   public CompletableFuture<Void> expectRemoval(Set<String> topics) {
     return look(groups -> {
           removedMembers().addSubscribers(groups, topics::contains, nowMs());
+          removedMembers().noteEnds(around.topics().partitions(), nowMs());
           return groups;
         })
         .handle((_, _) -> null);

@@ -1,7 +1,13 @@
 package io.minikafka.coordinator;
 
+import io.minikafka.PartitionId;
 import io.minikafka.group.Groups;
 import io.minikafka.group.result.GroupSummary;
+import io.minikafka.partition.Partition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -11,11 +17,16 @@ public final class RemovedMembers {
   /** Limits the memory; only the latest removals matter. */
   private static final int MAX_EARLIER = 1000;
 
+  /** Members of an earlier removal may not have joined again yet. */
+  private static final long KEEP_ENDS_MS = 600_000;
+
   /** Hashes, because the names can be long and are no longer in the groups' memory budget. */
   private record Client(int groupHash, int clientIdHash) {}
 
   private final Set<Client> clients = ConcurrentHashMap.newKeySet();
   private final Set<Integer> clientIdHashes = ConcurrentHashMap.newKeySet();
+  private volatile Map<PartitionId, Long> ends = Map.of();
+  private long endsAtMs;
 
   void addAll(Groups groups, long nowMs) {
     addSubscribers(groups, _ -> true, nowMs);
@@ -34,6 +45,24 @@ public final class RemovedMembers {
         }
       }
     }
+  }
+
+  /** Call it after adding members, on the coordinator's thread. */
+  void noteEnds(List<Partition> partitions, long nowMs) {
+    if (clients.isEmpty()) {
+      return;
+    }
+    Map<PartitionId, Long> earlier = nowMs - endsAtMs < KEEP_ENDS_MS ? ends : Map.of();
+    Map<PartitionId, Long> all = new HashMap<>();
+    partitions.forEach(
+        one -> all.put(one.id(), earlier.getOrDefault(one.id(), one.lastStableOffset())));
+    ends = all;
+    endsAtMs = nowMs;
+  }
+
+  /** Where the partition ended when the members were removed. */
+  public Optional<Long> endAtRemoval(PartitionId id) {
+    return Optional.ofNullable(ends.get(id));
   }
 
   public boolean contains(String group, String clientId) {

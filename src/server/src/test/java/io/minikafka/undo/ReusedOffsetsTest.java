@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -302,6 +303,48 @@ class ReusedOffsetsTest extends UndoRig {
       assertEquals(Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(wire.call(topic.fetch(7), 11)));
       assertEquals(3, DataRequests.listed(wire.call(topic.listOffsets(-1), 3)).offset());
     }
+  }
+
+  /** Java's consumer keeps its fetch session while the topic is deleted. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10})
+  void aFetchSessionThatFindsARestoredTopicSkipsNothing(int newRecords) throws Exception {
+    produce("other", "", 1);
+    delete("other");
+    TopicHistory.Request earlierPoint = as("t", false);
+    produce("t", "lost", 4);
+    delete("t");
+    try (var wire = new KafkaWire(broker.port())) {
+      var session = new SessionReader(wire, 7);
+      // Opens a session after the epoch has started, and before the topic is published.
+      broker.beforeEachFsync(() -> assertDoesNotThrow(session::fetch));
+      restore(earlierPoint);
+      broker.beforeEachFsync(() -> {});
+      produce("t", "new", newRecords);
+
+      assertEquals(Errors.OFFSET_OUT_OF_RANGE, session.fetch());
+      produce("t", "later", 2);
+      var latest = new DataRequests("t", Uuid.ZERO_UUID).listOffsets(-1);
+      assertEquals(3, DataRequests.listed(wire.call(latest, 3)).offset());
+    }
+  }
+
+  /** librdkafka and KafkaJS commit only partitions from which they have read. */
+  @Test
+  void aRemovedMemberSkipsNothingInAnotherTopicWithoutACommit() throws Exception {
+    produce("t", "lost", 4);
+    produce("quiet", "old", 2);
+    var quiet = new TopicPartition("quiet", 0);
+    var member = addJava("g", "heartbeat.interval.ms", "100", "enable.auto.commit", "false");
+    member.subscribe(List.of("t", "quiet"));
+    readAll(kept);
+    assertEquals(2, member.position(quiet));
+    // The removal ends the pause, and discards the positions.
+    member.pause(member.assignment());
+
+    cut();
+    produce("quiet", "new", 3);
+    await(() -> member.poll(POLL).records(quiet).stream().anyMatch(one -> one.offset() == 2));
   }
 
   @Test

@@ -26,16 +26,18 @@ public final class ConnectionPositions {
    */
   record Verified(int epoch, long offset, long next, long highest) {}
 
+  record RefusedFetch(long offset, long atNanos) {}
+
   final Map<PartitionId, Verified> verified = new ConcurrentHashMap<>();
 
   /**
-   * The leader epoch in which each partition has passed the native check. Every Kafka fetch passes
-   * that check, so it must not count as {@link #verified}.
+   * The leader epoch in which each partition has passed {@link StalePositions#divergence}. A Kafka
+   * fetch has no log epoch and always passes, so this must not count as {@link #verified}.
    */
   final Map<PartitionId, Integer> nativeEpochs = new ConcurrentHashMap<>();
 
-  /** The offsets of refused fetches, until a valid one follows. */
-  final Map<PartitionId, Long> refusedFetches = new ConcurrentHashMap<>();
+  /** The last refused fetch of each partition, until a valid one follows. */
+  final Map<PartitionId, RefusedFetch> refusedFetches = new ConcurrentHashMap<>();
 
   /** The partitions that were refused, and whose reset has not arrived yet. */
   final Set<PartitionId> resetting = ConcurrentHashMap.newKeySet();
@@ -50,7 +52,7 @@ public final class ConnectionPositions {
 
   volatile long firstFetchNanos;
 
-  /** The epochs at the last Kafka fetch. */
+  /** The epochs at the last Kafka fetch; null if the next one must send all positions. */
   volatile @Nullable LeaderEpochs epochs;
 
   volatile boolean validatingLibrary;

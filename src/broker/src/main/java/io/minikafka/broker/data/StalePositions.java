@@ -2,6 +2,7 @@ package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.broker.data.ConnectionPositions.RefusedFetch;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.RecentLosses;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * Detects consumers whose position is in a history that was lost. They would skip the records that
@@ -40,6 +42,9 @@ public final class StalePositions {
 
   /** By then, a heartbeat has told a member that it was removed. */
   private static final Duration REJOIN_TIME = Duration.ofSeconds(10);
+
+  /** By then, a running consumer has repeated a refused fetch. */
+  private static final Duration RETRY_TIME = Duration.ofSeconds(5);
 
   /** By then, a refused client has looked up its new position, unless it has stopped reading. */
   private static final Duration RESET_TIME = Duration.ofMinutes(1);
@@ -201,6 +206,7 @@ public final class StalePositions {
         connection.lackedEpoch = true;
       }
       if (epoch >= 0) {
+        noteRefusal(connection, id, offset);
         return Verdict.FENCED;
       }
     }
@@ -217,13 +223,33 @@ public final class StalePositions {
       connection.onFetch(id, loss.epoch(), offset, offset);
       return Verdict.VALID;
     }
-    connection.refusedFetches.put(id, offset);
+    noteRefusal(connection, id, offset);
     if (isRejoining(session, clientId, loss)) {
       return Verdict.REJOINING;
     }
     connection.refusedNanos = timers.nanoTime();
     connection.resetting.add(id);
     return Verdict.STALE;
+  }
+
+  private void noteRefusal(ConnectionPositions connection, PartitionId id, long offset) {
+    connection.refusedFetches.put(id, new RefusedFetch(offset, timers.nanoTime()));
+  }
+
+  /**
+   * Whether the connection has not passed {@link #checkFetch} since the partition's loss. A fetch
+   * session can find a restored topic that no request has named since.
+   */
+  public boolean isUnchecked(Session session, PartitionId id) {
+    return watched(id)
+        .filter(loss -> session.positions().verified(id, loss.epoch()).isEmpty())
+        .isPresent();
+  }
+
+  /** Notes that a Kafka fetch's result was withheld, because its position must be checked first. */
+  public void onDiscarded(Session session, PartitionId id, long offset) {
+    session.positions().epochs = null;
+    noteRefusal(session.positions(), id, offset);
   }
 
   /** Notes the records that a Kafka fetch has returned. */
@@ -296,9 +322,11 @@ public final class StalePositions {
     }
     // An admin client does not fetch, and may set any offset.
     Set<ConnectionPositions> readers = fetching.getOrDefault(client(session, clientId), Set.of());
-    // A valid reader can have the same client ID as a refused one.
+    // A valid reader can have the same client ID as a refused one. A reader that has not retried
+    // has probably given up the partition, and must not block the other's commits.
     if (readers.stream()
-        .anyMatch(reader -> offset <= reader.refusedFetches.getOrDefault(partition.id(), -1L))) {
+        .flatMap(reader -> Stream.ofNullable(reader.refusedFetches.get(partition.id())))
+        .anyMatch(fetch -> offset <= fetch.offset() && isWithin(RETRY_TIME, fetch.atNanos()))) {
       return true;
     }
     return readers.stream().anyMatch(reader -> reader.mayBeStale(loss))
@@ -329,34 +357,36 @@ public final class StalePositions {
   /** Notes that a client has found no commit to resume from. */
   public void onMissingCommit(Session session, String clientId, String group, PartitionId id) {
     Loss loss = watched(id).orElse(null);
-    if (loss == null) {
-      return;
-    }
     Client client = client(session, clientId);
-    if (known.contains(resetOf(anyMember(group), loss))) {
+    if (loss != null && known.contains(resetOf(anyMember(group), loss))) {
       known.add(resetOf(client, loss));
     } else if (unknownMembers.contains(client)
         || session.data().coordinator().removedMembers().contains(group, clientId)) {
-      uncommitted.merge(anyOffset(session, clientId, id, loss), 1, Integer::sum);
+      uncommitted.merge(anyOffset(client, id), 1, Integer::sum);
     }
   }
 
   /**
    * The end offset to report to a client. One that was just refused, or has found no commit, is
-   * applying {@code auto.offset.reset=latest}, and must not skip what was written since the loss.
+   * applying {@code auto.offset.reset=latest}, and must not skip what was written since the loss. A
+   * removed member also resets in partitions that have lost nothing.
    */
   public long latest(Session session, String clientId, Partition partition, long end) {
-    PartitionId id = partition.id();
-    Loss loss = watched(id).orElse(null);
-    if (loss == null) {
+    if (!isWatching()) {
       return end;
     }
+    PartitionId id = partition.id();
+    Loss loss = watched(id).orElse(null);
+    Client client = client(session, clientId);
     long resume = end;
-    if (isResetting(session, clientId, id)
-        || known.contains(resetOf(client(session, clientId), loss))) {
+    if (loss != null
+        && (isResetting(session, clientId, id) || known.contains(resetOf(client, loss)))) {
       resume = loss.from();
-    } else if (uncommitted.containsKey(anyOffset(session, clientId, id, loss))) {
-      resume = loss.end();
+    } else if (uncommitted.containsKey(anyOffset(client, id))) {
+      resume =
+          loss != null
+              ? loss.end()
+              : session.data().coordinator().removedMembers().endAtRemoval(id).orElse(end);
     }
     return Math.min(end, Math.max(resume, partition.snapshot().start()));
   }
@@ -372,12 +402,10 @@ public final class StalePositions {
 
   /** Notes a result of ListOffsets, which ends a reset. */
   public void onListed(Session session, String clientId, PartitionId id, long offset) {
-    watched(id)
-        .ifPresent(
-            loss ->
-                uncommitted.computeIfPresent(
-                    anyOffset(session, clientId, id, loss),
-                    (_, count) -> count > 1 ? count - 1 : null));
+    if (isWatching()) {
+      uncommitted.computeIfPresent(
+          anyOffset(client(session, clientId), id), (_, count) -> count > 1 ? count - 1 : null);
+    }
     onLookup(session, clientId, id, offset);
   }
 
@@ -403,8 +431,8 @@ public final class StalePositions {
     return new Position(client, loss.partition(), loss.epoch(), RESETTING);
   }
 
-  private static Position anyOffset(Session session, String clientId, PartitionId id, Loss loss) {
-    return new Position(client(session, clientId), id, loss.epoch(), ANY_OFFSET);
+  private static Position anyOffset(Client client, PartitionId id) {
+    return new Position(client, id, LeaderEpochs.UNKNOWN, ANY_OFFSET);
   }
 
   private static Client anyMember(String group) {

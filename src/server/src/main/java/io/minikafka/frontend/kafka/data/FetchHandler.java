@@ -296,7 +296,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     return all;
   }
 
-  /** Discards what was read from partitions that have started an epoch since the fetch began. */
+  /** Discards what was read at positions that were not checked in the current epoch. */
   private List<Change> checked(List<Change> changes, KafkaCall call, LeaderEpochs began) {
     StalePositions positions = broker.data().positions();
     if (!positions.isWatching()) {
@@ -305,12 +305,16 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     List<Change> checked = new ArrayList<>(changes.size());
     for (Change change : changes) {
       PartitionId id = partitionId(change.key());
-      if (positions.epochs().current(id) > began.current(id)) {
+      BrokerError error = change.data().error();
+      boolean movesPosition = error == BrokerError.NONE || error == BrokerError.OFFSET_OUT_OF_RANGE;
+      if (positions.epochs().current(id) > began.current(id)
+          || (movesPosition && positions.isUnchecked(call.session(), id))) {
+        positions.onDiscarded(call.session(), id, change.offset());
         change.data().records().release();
         checked.add(new Change(change.key(), change.offset(), failed(BrokerError.NOT_LEADER)));
         continue;
       }
-      if (change.data().error() == BrokerError.NONE) {
+      if (error == BrokerError.NONE) {
         positions.onFetched(call.session(), id, change.offset(), change.data().to());
       }
       checked.add(change);
