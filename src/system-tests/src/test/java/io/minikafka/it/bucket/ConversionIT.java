@@ -147,7 +147,8 @@ class ConversionIT extends BrokersOnMinio {
 
   @Test
   void aServerWithoutConditionalWritesIsRefused() throws Exception {
-    stopAll();
+    proxy.close();
+    server.close();
     server = Garage.start(root.resolve("garage"));
     proxy = new BucketProxy(server);
     new Broker("a", "--cluster").refuses("does not enforce conditional writes");
