@@ -12,14 +12,12 @@ import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.app.tls.TlsSetup;
 import io.minikafka.text.Printable;
 import io.quarkus.runtime.Quarkus;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -113,7 +111,6 @@ record ServeArguments(
     if (!wrong.isEmpty()) {
       return fail(report, String.join("; ", wrong), ExitCode.USAGE);
     }
-    initializeBigDecimal();
     properties.forEach(System::setProperty);
     flags.forEach((flag, value) -> System.setProperty(flag.setting, value));
     if (kafkaEnv) {
@@ -142,15 +139,6 @@ record ServeArguments(
             .orElseGet(() -> run(settings, report));
       }
     };
-  }
-
-  /**
-   * Micrometer needs this class during startup, and its initializer takes tens of milliseconds. A
-   * second core can run it while the settings are read.
-   */
-  private static void initializeBigDecimal() {
-    Runnable initialize = () -> Objects.requireNonNull(BigDecimal.ONE);
-    Thread.ofPlatform().daemon().name("minikafka-preload").start(initialize);
   }
 
   /** Checks the file limit and the listen addresses before any data is created. */

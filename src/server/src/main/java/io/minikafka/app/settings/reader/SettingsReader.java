@@ -6,6 +6,7 @@ import io.quarkus.runtime.configuration.ConfigUtils;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.ConfigValue;
 import io.smallrye.config.SmallRyeConfig;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -56,6 +57,10 @@ public final class SettingsReader {
 
   /** Reads system properties, environment and configuration files as they are now. */
   public static Outcome read() {
+    Thread.ofPlatform()
+        .daemon()
+        .name("minikafka-preload")
+        .start(() -> parseAnnotations(BrokerSettings.class));
     SmallRyeConfig config;
     try {
       config = ConfigUtils.configBuilder().withMapping(BrokerSettings.class).build();
@@ -74,5 +79,19 @@ public final class SettingsReader {
     return violations.isEmpty()
         ? new Outcome.Valid(settings, config)
         : new Outcome.Refused(violations);
+  }
+
+  /**
+   * Validation needs these annotations, and Java caches them. Parsing takes tens of milliseconds,
+   * which a second core can spend while the configuration sources are loaded.
+   */
+  private static void parseAnnotations(Class<?> group) {
+    for (Method method : group.getDeclaredMethods()) {
+      var _ = method.getAnnotations();
+      Class<?> type = method.getReturnType();
+      if (type.isInterface() && type.getPackageName().equals(group.getPackageName())) {
+        parseAnnotations(type);
+      }
+    }
   }
 }
