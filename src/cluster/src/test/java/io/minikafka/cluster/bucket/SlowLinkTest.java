@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,6 +48,9 @@ class SlowLinkTest {
 
   private final List<Thread> uploaders = new ArrayList<>();
 
+  /** An uploader that wakes up adds to this before it waits again or ends. */
+  private final AtomicLong steps = new AtomicLong();
+
   @Test
   void aLinkOfTenMegabytesASecondCostsNoLease() throws Exception {
     int connections = mostConnections(SLOW_BYTES_PER_MS, nowNanos::get);
@@ -68,12 +72,10 @@ class SlowLinkTest {
 
   @Test
   void aRecoveryPointDoesNotWaitForTheBacklogOfOffloads() throws Exception {
-    Uploads uploads = Uploads.of(discarding(), LARGEST, nowNanos::get);
+    Uploads uploads = uploads(discarding(), nowNanos::get);
     start(PART_UPLOADERS, uploads.offloads());
-    awaitUploaders();
     int parts = link.size();
     start(LARGEST.packUploads(), uploads.recoveryPoints());
-    awaitUploaders();
     int packs = link.size() - parts;
     var _ = drain(SLOW_BYTES_PER_MS);
     assertEquals(TransferLimits.SMALLEST.packUploads(), packs);
@@ -99,36 +101,49 @@ class SlowLinkTest {
       var _ = log.append(entry);
     }
     log.flush();
-    Uploads uploads = Uploads.of(bucket, LARGEST, windowClock);
+    Uploads uploads = uploads(bucket, windowClock);
     start(PART_UPLOADERS, uploads.offloads());
     start(LARGEST.packUploads(), uploads.recoveryPoints());
     return drain(bytesPerMs);
   }
 
-  private void start(int count, Bucket bucket) {
+  private Uploads uploads(Bucket bucket, LongSupplier clock) {
+    return Uploads.of(
+        bucket,
+        LARGEST,
+        () -> {
+          steps.incrementAndGet();
+          return clock.getAsLong();
+        });
+  }
+
+  private void start(int count, Bucket bucket) throws Exception {
     for (int i = 0; i < count; i++) {
       uploaders.add(Thread.startVirtualThread(() -> upload(bucket)));
+      awaitUploaders();
     }
   }
 
   /** Returns the most PUTs that were in flight at once. */
   private int drain(long bytesPerMs) throws Exception {
     int most = 0;
-    while (uploaders.stream().anyMatch(Thread::isAlive) || !link.isEmpty()) {
-      awaitUploaders();
+    while (!link.isEmpty()) {
       most = Math.max(most, link.size());
-      for (int i = link.size(); i > 0; i--) {
-        nowNanos.addAndGet(OBJECT_BYTES / bytesPerMs * 1_000_000);
-        link.remove().run();
-      }
+      nowNanos.addAndGet(OBJECT_BYTES / bytesPerMs * 1_000_000);
+      link.remove().run();
+      awaitUploaders();
+    }
+    for (Thread uploader : uploaders) {
+      uploader.join();
     }
     return most;
   }
 
-  private static void upload(Bucket bucket) {
+  private void upload(Bucket bucket) {
     try {
       for (int part = 0; part < 3; part++) {
         bucket.put("part", Bucket.Source.of(new byte[0]), 0, OBJECT_BYTES);
+        steps.incrementAndGet();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -136,8 +151,14 @@ class SlowLinkTest {
   }
 
   private void awaitUploaders() throws Exception {
-    new Poll(30, 1)
-        .until(() -> "uploaders", () -> uploaders.stream().allMatch(SlowLinkTest::isIdle));
+    new Poll(30, 1).until(() -> "uploaders", this::areUploadersIdle);
+  }
+
+  /** One pass is not enough: an uploader can wake another that the pass has already seen. */
+  private boolean areUploadersIdle() {
+    long before = steps.get();
+    return Stream.concat(uploaders.stream(), uploaders.stream()).allMatch(SlowLinkTest::isIdle)
+        && steps.get() == before;
   }
 
   private static boolean isIdle(Thread thread) {
