@@ -55,9 +55,9 @@ record RestoredEpochs(BucketTopicHistory.Engine engine, SavedTopic point, List<S
       reused.put(
           partition.id(), new EpochStore.Reuse(unrelated ? 0 : Math.min(shared, end), end, 0));
     }
+    // First, because the members are stored with the loss.
+    engine.coordinator().expectRemoval(Set.of(name)).join();
     store.startAfterLoss(reused);
-    // Completes before the offsets are stored.
-    var _ = engine.coordinator().expectRemoval(Set.of(name));
   }
 
   private boolean hadDeletedSuccessor(UUID liveId) {

@@ -1,6 +1,7 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.RecentLosses;
 import io.minikafka.group.GroupChoice;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupEvent.LogEnds;
@@ -122,6 +123,11 @@ public final class Coordinator {
     return runner.removedMembers();
   }
 
+  /** The {@link #removedMembers}, and where each partition ends now. Does not block. */
+  public RecentLosses.Removal removal() {
+    return removedMembers().withEnds(around.topics().partitions());
+  }
+
   /** Events that wait, or are being handled. */
   public int mailboxDepth() {
     return mailbox.depth();
@@ -230,7 +236,6 @@ public final class Coordinator {
   public CompletableFuture<Void> expectRemoval(Set<String> topics) {
     return look(groups -> {
           removedMembers().addSubscribers(groups, topics::contains, nowMs());
-          removedMembers().noteEnds(around.topics().partitions(), nowMs());
           return groups;
         })
         .handle((_, _) -> null);

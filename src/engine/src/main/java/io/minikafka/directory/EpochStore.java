@@ -5,6 +5,7 @@ import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.directory.RecentLosses.Loss;
+import io.minikafka.directory.RecentLosses.Removal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The current {@link LeaderEpochs} of a data directory. Whatever makes a running broker use offsets
@@ -31,6 +33,9 @@ public final class EpochStore {
   private volatile RecentLosses losses;
   private volatile Runnable onLoss = () -> {};
   private volatile LeaderEpochs epochs;
+
+  // Guarded by this.
+  private Supplier<Removal> removals = () -> Removal.NONE;
 
   /**
    * Offsets of a partition that may get other records than clients have read.
@@ -106,13 +111,30 @@ public final class EpochStore {
   private void addLosses(int epoch, Map<PartitionId, Reuse> reused) {
     var now = OptionalLong.of(nanoTime.getAsLong());
     setLosses(
-        losses.with(
-            reused.entrySet().stream()
-                .map(
-                    one ->
-                        new Loss(
-                            one.getKey(), epoch, one.getValue().from, one.getValue().end, now))));
+        losses
+            .withRemoval(removals.get())
+            .with(
+                reused.entrySet().stream()
+                    .map(
+                        one ->
+                            new Loss(
+                                one.getKey(),
+                                epoch,
+                                one.getValue().from,
+                                one.getValue().end,
+                                now))));
     onLoss.run();
+  }
+
+  /**
+   * Stores the removed members with the losses of this start, and with each later loss. Call it
+   * before clients are served. {@code source} must not block.
+   */
+  public synchronized void trackRemovals(Supplier<Removal> source) {
+    removals = source;
+    if (!losses.isEmpty()) {
+      setLosses(losses.withRemoval(source.get()));
+    }
   }
 
   /** Sets the listener that runs after each later loss. */

@@ -6,10 +6,13 @@ import io.minikafka.PartitionId;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,10 +28,11 @@ public record RecentLosses(
     int firstRestore,
     int lastRestore,
     Map<PartitionId, Loss> partitions,
-    List<Position> positions) {
+    List<Position> positions,
+    Removal removal) {
   public static final String NAME = "recent-losses";
 
-  static final RecentLosses NONE = new RecentLosses(0, 0, Map.of(), List.of());
+  static final RecentLosses NONE = new RecentLosses(0, 0, Map.of(), List.of(), Removal.NONE);
 
   private static final Codec<PartitionId> PARTITION =
       Messages.of(
@@ -58,17 +62,39 @@ public record RecentLosses(
           field("epoch", Codecs.U32, Position::epoch),
           field("offset", Codecs.I64, Position::offset));
 
+  private static final Codec<Member> MEMBER =
+      Messages.of(
+          Member::new,
+          field("groupHash", Codecs.I64, Member::groupHash),
+          field("clientIdHash", Codecs.I64, Member::clientIdHash));
+
+  private static final Codec<Map.Entry<PartitionId, Long>> END =
+      Messages.of(
+          Map::entry,
+          field("partition", PARTITION, Map.Entry::getKey),
+          field("offset", Codecs.U64, Map.Entry::getValue));
+
+  private static final Codec<Removal> REMOVAL =
+      Messages.of(
+          (members, ends) ->
+              new Removal(
+                  Set.copyOf(members),
+                  ends.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))),
+          field("members", Codecs.list(MEMBER), (Removal all) -> List.copyOf(all.members)),
+          field("ends", Codecs.list(END), (Removal all) -> List.copyOf(all.ends.entrySet())));
+
   static final Codec<RecentLosses> FORMAT =
       Messages.of(
-          (first, last, losses, positions) ->
-              new RecentLosses(first, last, byPartition(losses.stream()), positions),
+          (first, last, losses, positions, removal) ->
+              new RecentLosses(first, last, byPartition(losses.stream()), positions, removal),
           field("firstRestore", Codecs.U32, RecentLosses::firstRestore),
           field("lastRestore", Codecs.U32, RecentLosses::lastRestore),
           field(
               "losses",
               Codecs.list(LOSS),
               (RecentLosses all) -> List.copyOf(all.partitions.values())),
-          field("positions", Codecs.list(POSITION), RecentLosses::positions));
+          field("positions", Codecs.list(POSITION), RecentLosses::positions),
+          field("removal", REMOVAL, RecentLosses::removal));
 
   /**
    * An {@link EpochStore.Reuse} that is known, or likely, to have invalidated positions.
@@ -94,6 +120,32 @@ public record RecentLosses(
   /** An offset that a client may use on any connection, after the loss with this epoch. */
   public record Position(Client client, PartitionId partition, int epoch, long offset) {}
 
+  /** Hashes, because the names can be long and are no longer in the groups' memory budget. */
+  public record Member(long groupHash, long clientIdHash) {
+    public static Member of(String group, String clientId) {
+      return new Member(group.hashCode(), clientId.hashCode());
+    }
+  }
+
+  /**
+   * The members that the losses have removed from their groups. They discard their positions in all
+   * partitions, also in those that have lost nothing.
+   *
+   * @param ends where each partition ended then
+   */
+  public record Removal(Set<Member> members, Map<PartitionId, Long> ends) {
+    static final Removal NONE = new Removal(Set.of(), Map.of());
+
+    /** The earlier members may not have joined again yet, so their ends stay. */
+    private Removal followedBy(Removal later) {
+      Set<Member> allMembers = new HashSet<>(members);
+      allMembers.addAll(later.members);
+      Map<PartitionId, Long> allEnds = new HashMap<>(later.ends);
+      allEnds.putAll(ends);
+      return new Removal(allMembers, allEnds);
+    }
+  }
+
   public boolean isEmpty() {
     return firstRestore == 0 && partitions.isEmpty();
   }
@@ -113,15 +165,22 @@ public record RecentLosses(
         firstRestore,
         lastRestore,
         byPartition(Stream.concat(partitions.values().stream(), added)),
-        List.of());
+        List.of(),
+        removal);
   }
 
   RecentLosses withRestore(int epoch) {
-    return new RecentLosses(firstRestore == 0 ? epoch : firstRestore, epoch, partitions, List.of());
+    return new RecentLosses(
+        firstRestore == 0 ? epoch : firstRestore, epoch, partitions, List.of(), removal);
   }
 
   RecentLosses withPositions(List<Position> valid) {
-    return new RecentLosses(firstRestore, lastRestore, partitions, valid);
+    return new RecentLosses(firstRestore, lastRestore, partitions, valid, removal);
+  }
+
+  RecentLosses withRemoval(Removal later) {
+    return new RecentLosses(
+        firstRestore, lastRestore, partitions, positions, removal.followedBy(later));
   }
 
   private static Map<PartitionId, Loss> byPartition(Stream<Loss> losses) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,10 +59,14 @@ class EpochStoreTest {
     var positions =
         List.of(new RecentLosses.Position(new RecentLosses.Client("::1", 97), ID, 1003, 12));
     open().storePositions(positions);
+    var removal =
+        new RecentLosses.Removal(Set.of(RecentLosses.Member.of("g", "a")), Map.of(ID, 9L));
+    open().trackRemovals(() -> removal);
     assertEquals(
         ByteBuffer.wrap(HexText.golden("recent-losses")),
         meta.read(RecentLosses.NAME).orElseThrow().value());
     assertEquals(positions, open().recentLosses().positions());
+    assertEquals(removal, open().recentLosses().removal());
   }
 
   @Test

@@ -343,6 +343,7 @@ final class Engine {
               () ->
                   madeCoordinator.look(Groups::loweredCommits).exceptionally(_ -> Set.of()).join(),
               lost -> madeCoordinator.offsetsReused(lost).join());
+      opened.epochs().trackRemovals(madeCoordinator::removal);
       if (madeCoordinator.hasServed()) {
         clearRestoredFlag(opened);
       }

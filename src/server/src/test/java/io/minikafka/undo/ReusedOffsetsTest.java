@@ -48,12 +48,17 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +89,12 @@ class ReusedOffsetsTest extends UndoRig {
     RESTORE,
     UNDELETE,
     REPLACE
+  }
+
+  enum Stop {
+    NONE,
+    CLEAN,
+    KILL
   }
 
   @BeforeEach
@@ -179,7 +190,12 @@ class ReusedOffsetsTest extends UndoRig {
   @EnumSource(names = {"POWER_LOSS", "UNDELETE"})
   void aSecondEventKeepsTheFirstReusedOffset(Event second) throws Exception {
     cutAndGrow();
-    if (second == Event.UNDELETE) {
+    undeleteOrLosePower(second);
+    assertStalePositionReturnsTo(3);
+  }
+
+  private void undeleteOrLosePower(Event event) throws Exception {
+    if (event == Event.UNDELETE) {
       delete("t");
       restore(UNDELETE);
     } else {
@@ -187,7 +203,6 @@ class ReusedOffsetsTest extends UndoRig {
       Files.deleteIfExists(data.resolve("meta/boot-id"));
       broker.restart();
     }
-    assertStalePositionReturnsTo(3);
   }
 
   @Test
@@ -330,8 +345,9 @@ class ReusedOffsetsTest extends UndoRig {
   }
 
   /** librdkafka and KafkaJS commit only partitions from which they have read. */
-  @Test
-  void aRemovedMemberSkipsNothingInAnotherTopicWithoutACommit() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void aRemovedMemberSkipsNothingInAnotherTopicWithoutACommit(Stop stop) throws Exception {
     produce("t", "lost", 4);
     produce("quiet", "old", 2);
     var quiet = new TopicPartition("quiet", 0);
@@ -344,7 +360,66 @@ class ReusedOffsetsTest extends UndoRig {
 
     cut();
     produce("quiet", "new", 3);
+    restartAfter(stop);
     await(() -> member.poll(POLL).records(quiet).stream().anyMatch(one -> one.offset() == 2));
+  }
+
+  /** A member that has learned of its removal does not send its old member ID again. */
+  @ParameterizedTest
+  @EnumSource(names = {"CUT", "UNDELETE", "POWER_LOSS"})
+  void theRemovedMembersOutlastACrash(Event event) throws Exception {
+    produce("quiet", "old", 2);
+    addJava("g", "client.id", "member").subscribe(List.of("t"));
+    readAll(produce("t", "lost", 4));
+    if (event == Event.CUT) {
+      cut();
+    } else {
+      undeleteOrLosePower(event);
+    }
+    produce("quiet", "new", 3);
+    restartAfter(Stop.KILL);
+
+    assertEquals(2, startWithoutCommit("member"));
+    assertEquals(5, startWithoutCommit("newcomer"));
+  }
+
+  private long startWithoutCommit(String clientId) {
+    var quiet = new TopicPartition("quiet", 0);
+    try (var consumer =
+        broker.consumer("group.id", "g", "client.id", clientId, "enable.auto.commit", "false")) {
+      consumer.assign(List.of(quiet));
+      return consumer.position(quiet);
+    }
+  }
+
+  @Test
+  void anUnknownMembersResetContinuesAfterARestartAtEachStep() throws Exception {
+    cutAndGrow();
+    callOnNewConnection(new HeartbeatRequestData().setGroupId("g").setMemberId("old"), 3);
+    broker.restart();
+    var topic = new OffsetFetchRequestTopic().setName("t").setPartitionIndexes(List.of(0));
+    callOnNewConnection(new OffsetFetchRequestData().setGroupId("g").setTopics(List.of(topic)), 5);
+    broker.restart();
+    try (var wire = new KafkaWire(broker.port())) {
+      var latest = new DataRequests("t", Uuid.ZERO_UUID).listOffsets(-1);
+      assertEquals(3, DataRequests.listed(wire.call(latest, 3)).offset());
+      assertEquals(13, DataRequests.listed(wire.call(latest, 3)).offset());
+    }
+  }
+
+  private void callOnNewConnection(ApiMessage request, int version) throws IOException {
+    try (var wire = new KafkaWire(broker.port())) {
+      wire.call(request, version);
+    }
+  }
+
+  private void restartAfter(Stop stop) throws Exception {
+    if (stop == Stop.KILL) {
+      kill();
+    }
+    if (stop != Stop.NONE) {
+      broker.restart();
+    }
   }
 
   @Test
@@ -374,14 +449,83 @@ class ReusedOffsetsTest extends UndoRig {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CUT", "REPLACE"})
+  void aPausedConsumersCommitIsRefusedBesideAValidReader(Event event) throws Exception {
+    produce("other", "", 1);
+    delete("other");
+    TopicHistory.Request replace = as("t", true);
+    produce("t", "lost", 4);
+    produce("quiet", "", 20);
+    var topic = new DataRequests("t", Uuid.ZERO_UUID);
+    try (var paused = new KafkaWire(broker.port());
+        var valid = new KafkaWire(broker.port());
+        var unrelated = new KafkaWire(broker.port())) {
+      paused.call(topic.fetch(0), 11);
+      unrelated.call(new DataRequests("quiet", Uuid.ZERO_UUID).fetch(0), 11);
+      if (event == Event.CUT) {
+        cut();
+      } else {
+        restore(replace);
+      }
+      produce("t", "new", 4);
+      assertEquals(7, DataRequests.listed(valid.call(topic.listOffsets(-1), 3)).offset());
+      produce("t", "later", 6);
+      assertEquals(Errors.NONE, DataRequests.error(valid.call(topic.fetch(3), 11)));
+
+      assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("paused", 7));
+      assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("paused", 4));
+      assertEquals(Errors.NONE, commitOnNewConnection("valid", 8));
+      assertEquals(Errors.NONE, commitOn(valid, "valid", 7), "sarama uses one connection");
+    }
+  }
+
+  @Test
+  void aStaleCommitBeforeTheFirstFetchAfterARestartIsRefused() throws Exception {
+    cutAndGrow();
+    broker.restart();
+    assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("g", 7));
+    assertEquals(Errors.NONE, commitOnNewConnection("g", 3));
+    commit("g", 8);
+    assertEquals(Map.of("t-0", 8L), committed(admin, "g"));
+  }
+
+  @Test
+  void aTransactionCannotCommitAStaleOffset() throws Exception {
+    var consumer = addJava("g", "enable.auto.commit", "false");
+    consumer.assign(List.of(T0));
+    readAll(produce("t", "lost", 4));
+    cut();
+    List<String> added = produce("t", "new", 10);
+    var offsets = Map.of(T0, new OffsetAndMetadata(7));
+    try (var producer = broker.producer("transactional.id", "app")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      assertThrows(
+          CommitFailedException.class,
+          () -> producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata()));
+      producer.abortTransaction();
+
+      readAll(added);
+      producer.beginTransaction();
+      producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
+      producer.commitTransaction();
+    }
+    assertEquals(7, consumer.committed(Set.of(T0)).get(T0).offset());
+  }
+
   private Errors commitOnNewConnection(String group, long offset) throws IOException {
+    try (var wire = new KafkaWire(broker.port())) {
+      return commitOn(wire, group, offset);
+    }
+  }
+
+  private static Errors commitOn(KafkaWire wire, String group, long offset) throws IOException {
     var partition = new OffsetCommitRequestPartition().setCommittedOffset(offset);
     var topic = new OffsetCommitRequestTopic().setName("t").setPartitions(List.of(partition));
-    try (var wire = new KafkaWire(broker.port())) {
-      OffsetCommitResponseData response =
-          wire.call(new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic)), 5);
-      return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
-    }
+    OffsetCommitResponseData response =
+        wire.call(new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic)), 5);
+    return Errors.forCode(response.topics().getFirst().partitions().getFirst().errorCode());
   }
 
   /** KafkaJS and franz-go keep one connection for fetches alone. */

@@ -1,6 +1,7 @@
 package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
+import io.minikafka.TopicPartition;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Loss;
@@ -26,18 +27,18 @@ public final class ConnectionPositions {
    */
   record Verified(int epoch, long offset, long next, long highest) {}
 
-  record RefusedFetch(long offset, long atNanos) {}
-
   final Map<PartitionId, Verified> verified = new ConcurrentHashMap<>();
 
-  /**
-   * The leader epoch in which each partition has passed {@link StalePositions#divergence}. A Kafka
-   * fetch has no log epoch and always passes, so this must not count as {@link #verified}.
-   */
+  /** The leader epoch in which each partition has passed {@link StalePositions#divergence}. */
   final Map<PartitionId, Integer> nativeEpochs = new ConcurrentHashMap<>();
 
-  /** The last refused fetch of each partition, until a valid one follows. */
-  final Map<PartitionId, RefusedFetch> refusedFetches = new ConcurrentHashMap<>();
+  /** Where the client would fetch next. By name, because a restored topic has a new ID. */
+  final Map<TopicPartition, Long> nextOffsets = new ConcurrentHashMap<>();
+
+  /** The highest offset that did not fit in {@link #nextOffsets}. */
+  volatile long highestUntracked;
+
+  volatile boolean closed;
 
   /** The partitions that were refused, and whose reset has not arrived yet. */
   final Set<PartitionId> resetting = ConcurrentHashMap.newKeySet();
@@ -78,6 +79,18 @@ public final class ConnectionPositions {
 
   Optional<Verified> verified(PartitionId id, int epoch) {
     return Optional.ofNullable(verified.get(id)).filter(found -> found.epoch == epoch);
+  }
+
+  boolean mayHaveReached(TopicPartition partition, long offset) {
+    return offset <= nextOffsets.getOrDefault(partition, highestUntracked);
+  }
+
+  boolean isVerifiedSince(Loss loss) {
+    return verified(loss.partition(), loss.epoch()).isPresent();
+  }
+
+  boolean hasReachedSince(Loss loss, long offset) {
+    return verified(loss.partition(), loss.epoch()).filter(at -> offset <= at.highest).isPresent();
   }
 
   void onFetch(PartitionId id, int epoch, long offset, long next) {

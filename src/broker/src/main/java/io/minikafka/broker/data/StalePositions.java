@@ -2,28 +2,32 @@ package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
-import io.minikafka.broker.data.ConnectionPositions.RefusedFetch;
+import io.minikafka.TopicPartition;
+import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.RecentLosses;
 import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Loss;
+import io.minikafka.directory.RecentLosses.Member;
 import io.minikafka.directory.RecentLosses.Position;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.topic.Topic;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /**
  * Detects consumers whose position is in a history that was lost. They would skip the records that
@@ -43,19 +47,20 @@ public final class StalePositions {
   /** By then, a heartbeat has told a member that it was removed. */
   private static final Duration REJOIN_TIME = Duration.ofSeconds(10);
 
-  /** By then, a running consumer has repeated a refused fetch. */
-  private static final Duration RETRY_TIME = Duration.ofSeconds(5);
-
   /** By then, a refused client has looked up its new position, unless it has stopped reading. */
   private static final Duration RESET_TIME = Duration.ofMinutes(1);
 
   /** About 2 MiB. Beyond this, the oldest positions are forgotten. */
   private static final int MAX_KNOWN = 20_000;
 
-  private static final long ANY_OFFSET = -1;
+  /** The offset of a member that is about to apply auto.offset.reset. */
+  private static final long UNCOMMITTED = -1;
 
   /** The offset of a client or group whose reset began on another connection. */
   private static final long RESETTING = -2;
+
+  /** The offset of a client that was told that its group does not know it. */
+  private static final long UNKNOWN_MEMBER = -3;
 
   /** How to respond to a Kafka fetch. */
   public enum Verdict {
@@ -68,27 +73,36 @@ public final class StalePositions {
     STALE
   }
 
+  /** A Kafka commit from outside a group. Members are fenced by their removal instead. */
+  public record Commit(Target target, long offset, int leaderEpoch, boolean transactional) {}
+
   private final EpochStore store;
   private final Executor worker;
   private final Timers timers;
   private final long startNanos;
   private final Set<Position> known = Collections.newSetFromMap(boundedMap());
 
-  /** The clients that were told that their group does not know them. */
-  private final Set<Client> unknownMembers = Collections.newSetFromMap(boundedMap());
+  private final Set<Position> unknownMembers = Collections.newSetFromMap(boundedMap());
 
   /** How many members are about to apply auto.offset.reset; they can share a client ID. */
   private final Map<Position, Integer> uncommitted = boundedMap();
 
-  /** Clients commit on another connection than they fetch on. */
-  private final Map<Client, Set<ConnectionPositions>> fetching = new ConcurrentHashMap<>();
+  private final FetchConnections fetching = new FetchConnections();
 
   public StalePositions(EpochStore store, Timers timers, Executor worker) {
     this.store = store;
     this.timers = timers;
     this.worker = worker;
     this.startNanos = timers.nanoTime();
-    known.addAll(store.recentLosses().positions());
+    for (Position stored : store.recentLosses().positions()) {
+      if (stored.offset() == UNCOMMITTED) {
+        uncommitted.merge(stored, 1, Integer::sum);
+      } else if (stored.offset() == UNKNOWN_MEMBER) {
+        unknownMembers.add(stored);
+      } else {
+        known.add(stored);
+      }
+    }
     store.onLoss(this::scheduleEnd);
     if (isWatching()) {
       scheduleEnd();
@@ -118,8 +132,14 @@ public final class StalePositions {
 
   /** Stores the valid positions for the next start. Call it when all connections are closed. */
   public CompletableFuture<Void> stop() {
-    return isWatching() && !known.isEmpty()
-        ? CompletableFuture.runAsync(() -> store.storePositions(List.copyOf(known)), worker)
+    List<Position> all = new ArrayList<>(known);
+    all.addAll(unknownMembers);
+    Map.copyOf(uncommitted).entrySet().stream()
+        .flatMap(entry -> Collections.nCopies(entry.getValue(), entry.getKey()).stream())
+        .limit(MAX_KNOWN)
+        .forEach(all::add);
+    return isWatching() && !all.isEmpty()
+        ? CompletableFuture.runAsync(() -> store.storePositions(all), worker)
         : CompletableFuture.completedFuture(null);
   }
 
@@ -130,7 +150,8 @@ public final class StalePositions {
   /** For a native fetch: where the history that it has read diverges, if that is before it. */
   OptionalLong divergence(Session session, Partition partition, long offset, int lastEpoch) {
     LeaderEpochs epochs = epochs();
-    if (epochs.isInitial()) {
+    boolean isKafka = session.positions().client != null;
+    if (epochs.isInitial() || isKafka) {
       return OptionalLong.empty();
     }
     PartitionId id = partition.id();
@@ -175,13 +196,7 @@ public final class StalePositions {
       Client client = client(session, clientId);
       connection.client = client;
       connection.firstFetchNanos = timers.nanoTime();
-      fetching.compute(
-          client,
-          (_, others) -> {
-            Set<ConnectionPositions> all = others == null ? ConcurrentHashMap.newKeySet(1) : others;
-            all.add(connection);
-            return all;
-          });
+      fetching.add(client, connection);
     }
     LeaderEpochs epochs = epochs();
     if (!epochs.equals(connection.epochs)) {
@@ -206,7 +221,6 @@ public final class StalePositions {
         connection.lackedEpoch = true;
       }
       if (epoch >= 0) {
-        noteRefusal(connection, id, offset);
         return Verdict.FENCED;
       }
     }
@@ -217,13 +231,11 @@ public final class StalePositions {
     boolean outOfRange = offset > log.end() || (offset < log.start() && loss.from() < loss.end());
     boolean unexplained =
         connection.mayBeStale(loss) && !isExplained(session, clientId, partition, loss, offset);
-    if (connection.verified(id, loss.epoch()).isPresent() || !(outOfRange || unexplained)) {
+    if (connection.isVerifiedSince(loss) || !(outOfRange || unexplained)) {
       connection.resetting.remove(id);
-      connection.refusedFetches.remove(id);
       connection.onFetch(id, loss.epoch(), offset, offset);
       return Verdict.VALID;
     }
-    noteRefusal(connection, id, offset);
     if (isRejoining(session, clientId, loss)) {
       return Verdict.REJOINING;
     }
@@ -232,8 +244,10 @@ public final class StalePositions {
     return Verdict.STALE;
   }
 
-  private void noteRefusal(ConnectionPositions connection, PartitionId id, long offset) {
-    connection.refusedFetches.put(id, new RefusedFetch(offset, timers.nanoTime()));
+  /** Notes where a Kafka client will fetch next, whether or not that offset is valid. */
+  public void setNextOffset(Session session, Topic topic, int partition, long offset) {
+    fetching.setNextOffset(
+        session.positions(), new TopicPartition(topic.name(), partition), offset);
   }
 
   /**
@@ -241,15 +255,12 @@ public final class StalePositions {
    * session can find a restored topic that no request has named since.
    */
   public boolean isUnchecked(Session session, PartitionId id) {
-    return watched(id)
-        .filter(loss -> session.positions().verified(id, loss.epoch()).isEmpty())
-        .isPresent();
+    return watched(id).filter(loss -> !session.positions().isVerifiedSince(loss)).isPresent();
   }
 
   /** Notes that a Kafka fetch's result was withheld, because its position must be checked first. */
-  public void onDiscarded(Session session, PartitionId id, long offset) {
+  public void onDiscarded(Session session) {
     session.positions().epochs = null;
-    noteRefusal(session.positions(), id, offset);
   }
 
   /** Notes the records that a Kafka fetch has returned. */
@@ -275,8 +286,7 @@ public final class StalePositions {
       connection.resetting.forEach(
           id -> watched(id).ifPresent(loss -> known.add(resetOf(client, loss))));
     }
-    fetching.computeIfPresent(
-        client, (_, all) -> all.remove(connection) && all.isEmpty() ? null : all);
+    fetching.remove(client, connection);
   }
 
   /**
@@ -294,58 +304,67 @@ public final class StalePositions {
         && session.data().coordinator().removedMembers().containsClient(clientId);
   }
 
-  /** Checks a Kafka commit from outside a group. Members are fenced by their removal instead. */
-  public boolean acceptsCommit(
-      Session session, String clientId, Partition partition, long offset, int epoch) {
+  public boolean acceptsCommit(Session session, String clientId, Commit commit) {
+    PartitionId id = commit.target.partition().id();
     Map<PartitionId, Long> refused = session.positions().refusedCommits;
-    // A paused consumer repeats its commit for longer than the watch lasts.
-    boolean stale =
-        watched(partition.id())
-            .map(loss -> isStaleCommit(session, clientId, partition, loss, offset, epoch))
-            .orElseGet(() -> Objects.equals(refused.get(partition.id()), offset));
-    if (stale) {
-      refused.put(partition.id(), offset);
+    // A paused consumer repeats its commit for longer than the watch lasts. A transaction aborts.
+    boolean valid =
+        watched(id)
+            .map(loss -> isValid(session, clientId, commit, loss))
+            .orElseGet(() -> !Objects.equals(refused.get(id), commit.offset));
+    if (valid || commit.transactional) {
+      refused.remove(id);
     } else {
-      refused.remove(partition.id());
+      refused.put(id, commit.offset);
     }
-    return !stale;
+    return valid;
   }
 
-  private boolean isStaleCommit(
-      Session session, String clientId, Partition partition, Loss loss, long offset, int epoch) {
-    if (isExplained(session, clientId, partition, loss, offset)) {
-      return false;
-    }
+  private boolean isValid(Session session, String clientId, Commit commit, Loss loss) {
+    long offset = commit.offset;
+    Partition partition = commit.target.partition();
+    boolean explained = isExplained(session, clientId, partition, loss, offset);
     // sarama commits every offset with the epoch of the commit that it started from.
-    if (epoch >= 0 && session.positions().validatingLibrary) {
-      return epoch < loss.epoch();
+    if (commit.leaderEpoch >= 0 && session.positions().validatingLibrary) {
+      return explained || commit.leaderEpoch >= loss.epoch();
     }
-    // An admin client does not fetch, and may set any offset.
-    Set<ConnectionPositions> readers = fetching.getOrDefault(client(session, clientId), Set.of());
-    // A valid reader can have the same client ID as a refused one. A reader that has not retried
-    // has probably given up the partition, and must not block the other's commits.
-    if (readers.stream()
-        .flatMap(reader -> Stream.ofNullable(reader.refusedFetches.get(partition.id())))
-        .anyMatch(fetch -> offset <= fetch.offset() && isWithin(RETRY_TIME, fetch.atNanos()))) {
+    if (skipsNothing(partition, loss, offset)
+        || session.positions().hasReachedSince(loss, offset)) {
       return true;
     }
-    return readers.stream().anyMatch(reader -> reader.mayBeStale(loss))
-        && readers.stream()
-            .flatMap(reader -> reader.verified(partition.id(), loss.epoch()).stream())
-            .noneMatch(position -> offset <= position.highest());
+    // A producer commits for a consumer that has another client ID.
+    List<ConnectionPositions> readers =
+        commit.transactional
+            ? fetching.onHost(session.caller().host())
+            : fetching.of(client(session, clientId));
+    // The commit can be from any of the readers.
+    var name = new TopicPartition(commit.target.topic().name(), partition.id().partition());
+    if (readers.stream()
+        .anyMatch(one -> !one.isVerifiedSince(loss) && one.mayHaveReached(name, offset))) {
+      return false;
+    }
+    // Only the ID distinguishes a tool from a consumer that has not fetched since a restart.
+    boolean isTool = readers.isEmpty() && clientId.toLowerCase(Locale.ROOT).contains("admin");
+    return explained
+        || isTool
+        || readers.stream().anyMatch(one -> one.hasReachedSince(loss, offset));
+  }
+
+  private static boolean skipsNothing(Partition partition, Loss loss, long offset) {
+    return offset <= Math.max(loss.from(), partition.snapshot().start());
   }
 
   private boolean isExplained(
       Session session, String clientId, Partition partition, Loss loss, long offset) {
-    return offset <= Math.max(loss.from(), partition.snapshot().start())
+    return skipsNothing(partition, loss, offset)
         || known.contains(
             new Position(client(session, clientId), partition.id(), loss.epoch(), offset));
   }
 
-  /** Notes a member that a restore lacks, or that was removed before this start. */
+  /** Notes a member that a restore lacks, or that joined just before the removal. */
   public void onUnknownMember(Session session, String clientId) {
     if (isWatching()) {
-      unknownMembers.add(client(session, clientId));
+      unknownMembers.add(unknownMember(client(session, clientId)));
     }
   }
 
@@ -360,9 +379,9 @@ public final class StalePositions {
     Client client = client(session, clientId);
     if (loss != null && known.contains(resetOf(anyMember(group), loss))) {
       known.add(resetOf(client, loss));
-    } else if (unknownMembers.contains(client)
-        || session.data().coordinator().removedMembers().contains(group, clientId)) {
-      uncommitted.merge(anyOffset(client, id), 1, Integer::sum);
+    } else if (unknownMembers.contains(unknownMember(client))
+        || store.recentLosses().removal().members().contains(Member.of(group, clientId))) {
+      uncommitted.merge(uncommittedOf(client, id), 1, Integer::sum);
     }
   }
 
@@ -382,11 +401,9 @@ public final class StalePositions {
     if (loss != null
         && (isResetting(session, clientId, id) || known.contains(resetOf(client, loss)))) {
       resume = loss.from();
-    } else if (uncommitted.containsKey(anyOffset(client, id))) {
-      resume =
-          loss != null
-              ? loss.end()
-              : session.data().coordinator().removedMembers().endAtRemoval(id).orElse(end);
+    } else if (uncommitted.containsKey(uncommittedOf(client, id))) {
+      long atRemoval = store.recentLosses().removal().ends().getOrDefault(id, end);
+      resume = loss == null ? atRemoval : Math.min(atRemoval, loss.end());
     }
     return Math.min(end, Math.max(resume, partition.snapshot().start()));
   }
@@ -396,7 +413,7 @@ public final class StalePositions {
     if (session.positions().client != null) {
       return session.positions().resetting.contains(id);
     }
-    return fetching.getOrDefault(client(session, clientId), Set.of()).stream()
+    return fetching.of(client(session, clientId)).stream()
         .anyMatch(one -> one.resetting.contains(id) && isWithin(RESET_TIME, one.refusedNanos));
   }
 
@@ -404,7 +421,7 @@ public final class StalePositions {
   public void onListed(Session session, String clientId, PartitionId id, long offset) {
     if (isWatching()) {
       uncommitted.computeIfPresent(
-          anyOffset(client(session, clientId), id), (_, count) -> count > 1 ? count - 1 : null);
+          uncommittedOf(client(session, clientId), id), (_, count) -> count > 1 ? count - 1 : null);
     }
     onLookup(session, clientId, id, offset);
   }
@@ -431,8 +448,12 @@ public final class StalePositions {
     return new Position(client, loss.partition(), loss.epoch(), RESETTING);
   }
 
-  private static Position anyOffset(Client client, PartitionId id) {
-    return new Position(client, id, LeaderEpochs.UNKNOWN, ANY_OFFSET);
+  private static Position uncommittedOf(Client client, PartitionId id) {
+    return new Position(client, id, 0, UNCOMMITTED);
+  }
+
+  private static Position unknownMember(Client client) {
+    return new Position(client, new PartitionId(new UUID(0, 0), 0), 0, UNKNOWN_MEMBER);
   }
 
   private static Client anyMember(String group) {

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.kafka;
 
+import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.StalePositions;
 import io.minikafka.topic.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -12,14 +13,20 @@ public final class StaleCommits {
   private StaleCommits() {}
 
   public static boolean refuses(
-      KafkaCall call, Topic topic, int partition, long offset, int leaderEpoch) {
+      KafkaCall call,
+      Topic topic,
+      int partition,
+      long offset,
+      int leaderEpoch,
+      boolean transactional) {
     StalePositions positions = call.connection.broker().data().positions();
-    if (positions.acceptsCommit(
-        call.session(), call.clientId(), topic.partitions().get(partition), offset, leaderEpoch)) {
+    var target = new Locator.Target(topic, topic.partitions().get(partition));
+    var commit = new StalePositions.Commit(target, offset, leaderEpoch, transactional);
+    if (positions.acceptsCommit(call.session(), call.clientId(), commit)) {
       return false;
     }
     call.warn(
-        "offset %d of %s-%d may be from before a restore or truncation, so its commit is refused"
+        "offset %d of %s-%d may be from before a restore or truncation, so its commit is refused; to set it anyway, use 'minikafka group reset'"
             .formatted(offset, topic.name(), partition));
     return true;
   }

@@ -105,6 +105,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         if (!(locate(key, call) instanceof Result.Done<Locator.Target>(var target))) {
           continue;
         }
+        positions.setNextOffset(call.session(), target.topic(), one.partition(), one.fetchOffset());
         switch (positions.checkFetch(
             call.session(),
             call.clientId(),
@@ -209,11 +210,16 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
 
   private Result<Locator.Target> locate(PartitionKey key, KafkaCall call) {
     boolean byId = call.version() >= TOPIC_IDS_SINCE;
-    Optional<Topic> topic =
-        byId ? broker.consumable(KafkaBroker.uuid(key.topicId())) : broker.consumable(key.topic());
+    Optional<Topic> topic = topic(key, call);
     return call.deniesTopic(READ, byId, key.topic(), topic)
         ? Locator.DENIED
         : Partitions.locate(topic, key.partition());
+  }
+
+  private Optional<Topic> topic(PartitionKey key, KafkaCall call) {
+    return call.version() >= TOPIC_IDS_SINCE
+        ? broker.consumable(KafkaBroker.uuid(key.topicId()))
+        : broker.consumable(key.topic());
   }
 
   private static UUID uuid(Uuid id) {
@@ -309,7 +315,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
       boolean movesPosition = error == BrokerError.NONE || error == BrokerError.OFFSET_OUT_OF_RANGE;
       if (positions.epochs().current(id) > began.current(id)
           || (movesPosition && positions.isUnchecked(call.session(), id))) {
-        positions.onDiscarded(call.session(), id, change.offset());
+        positions.onDiscarded(call.session());
         change.data().records().release();
         checked.add(new Change(change.key(), change.offset(), failed(BrokerError.NOT_LEADER)));
         continue;
@@ -326,6 +332,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
       FetchRequestData request, KafkaCall call, List<Change> changes) {
     var response = new FetchResponseData();
     FetchableTopicResponse topic = null;
+    Optional<Topic> found = Optional.empty();
     for (Change change : changes) {
       Uuid id = KafkaBroker.uuid(change.key().topicId());
       if (topic == null
@@ -333,12 +340,12 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
           || !topic.topic().equals(change.key().topic())) {
         topic = new FetchableTopicResponse().setTopic(change.key().topic()).setTopicId(id);
         response.responses().add(topic);
+        found = topic(change.key(), call);
       }
       BrokerError code = change.data().error();
+      found.ifPresent(one -> noteNextOffset(call, one, change));
       Errors error =
-          code == BrokerError.UNKNOWN_TOPIC
-                  && call.version() >= TOPIC_IDS_SINCE
-                  && broker.consumable(id).isEmpty()
+          code == BrokerError.UNKNOWN_TOPIC && call.version() >= TOPIC_IDS_SINCE && found.isEmpty()
               ? Errors.UNKNOWN_TOPIC_ID
               : KafkaErrors.ofProduceOrFetch(code, call.version() >= STORAGE_ERROR_SINCE);
       topic
@@ -352,6 +359,15 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
                           : null));
     }
     return response.setThrottleTimeMs(call.session().fetchDelayMs());
+  }
+
+  private void noteNextOffset(KafkaCall call, Topic topic, Change change) {
+    BrokerError error = change.data().error();
+    int partition = change.key().partition();
+    if (error != BrokerError.FORBIDDEN && topic.partition(partition).isPresent()) {
+      long next = error == BrokerError.NONE ? change.data().to() : change.offset();
+      broker.data().positions().setNextOffset(call.session(), topic, partition, next);
+    }
   }
 
   /**

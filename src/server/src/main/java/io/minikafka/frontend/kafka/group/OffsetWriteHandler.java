@@ -73,7 +73,8 @@ final class OffsetWriteHandler {
                 topic.orElseThrow(),
                 partition.partitionIndex(),
                 partition.committedOffset(),
-                partition.committedLeaderEpoch())) {
+                partition.committedLeaderEpoch(),
+                /* transactional= */ false)) {
           result.setErrorCode(call.noteError(StaleCommits.ERROR));
         } else if (id.isPresent()) {
           if (partition.committedOffset() == -1) {

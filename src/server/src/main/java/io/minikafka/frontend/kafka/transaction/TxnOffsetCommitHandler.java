@@ -69,7 +69,8 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
                 topic.orElseThrow(),
                 one.partitionIndex(),
                 one.committedOffset(),
-                one.committedLeaderEpoch())) {
+                one.committedLeaderEpoch(),
+                /* transactional= */ true)) {
           result.setErrorCode(call.noteError(StaleCommits.ERROR));
         } else {
           valid.add(result);
