@@ -395,16 +395,43 @@ class ReusedOffsetsTest extends UndoRig {
   @Test
   void anUnknownMembersResetContinuesAfterARestartAtEachStep() throws Exception {
     cutAndGrow();
-    callOnNewConnection(new HeartbeatRequestData().setGroupId("g").setMemberId("old"), 3);
+    callOnNewConnection(oldMembersHeartbeat("g"), 3);
     broker.restart();
-    var topic = new OffsetFetchRequestTopic().setName("t").setPartitionIndexes(List.of(0));
-    callOnNewConnection(new OffsetFetchRequestData().setGroupId("g").setTopics(List.of(topic)), 5);
+    callOnNewConnection(offsetFetch("g"), 5);
     broker.restart();
     try (var wire = new KafkaWire(broker.port())) {
       var latest = new DataRequests("t", Uuid.ZERO_UUID).listOffsets(-1);
       assertEquals(3, DataRequests.listed(wire.call(latest, 3)).offset());
       assertEquals(13, DataRequests.listed(wire.call(latest, 3)).offset());
     }
+  }
+
+  /** sarama looks up both ends of the log, also when it has a commit. */
+  @Test
+  void anotherLookupDoesNotEndAMembersReset() throws Exception {
+    cutAndGrow();
+    var topic = new DataRequests("t", Uuid.ZERO_UUID);
+    try (var member = new KafkaWire(broker.port());
+        var other = new KafkaWire(broker.port())) {
+      member.call(oldMembersHeartbeat("g"), 3);
+      member.call(offsetFetch("g"), 5);
+      other.call(topic.listOffsets(-1), 3);
+      assertEquals(3, DataRequests.listed(member.call(topic.listOffsets(-1), 3)).offset());
+      assertEquals(13, DataRequests.listed(member.call(topic.listOffsets(-1), 3)).offset());
+
+      member.call(offsetFetch("g"), 5);
+      other.call(topic.listOffsets(-2), 3);
+      assertEquals(3, DataRequests.listed(other.call(topic.listOffsets(-1), 3)).offset());
+    }
+  }
+
+  private static HeartbeatRequestData oldMembersHeartbeat(String group) {
+    return new HeartbeatRequestData().setGroupId(group).setMemberId("old");
+  }
+
+  private static OffsetFetchRequestData offsetFetch(String group) {
+    var topic = new OffsetFetchRequestTopic().setName("t").setPartitionIndexes(List.of(0));
+    return new OffsetFetchRequestData().setGroupId(group).setTopics(List.of(topic));
   }
 
   private void callOnNewConnection(ApiMessage request, int version) throws IOException {
@@ -443,9 +470,24 @@ class ReusedOffsetsTest extends UndoRig {
       assertEquals(Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(stale.call(topic.fetch(7), 11)));
       assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("stale", 7));
       assertEquals(Errors.NONE, commitOnNewConnection("valid", 13));
+    }
+  }
 
-      assertEquals(Errors.NONE, DataRequests.error(stale.call(topic.fetch(3), 11)));
-      assertEquals(Errors.NONE, commitOnNewConnection("stale", 7));
+  /** librdkafka 2.0 resets and fetches in the background, and commits what was last polled. */
+  @Test
+  void aResetDoesNotMakeABusyConsumersCommitValid() throws Exception {
+    cutAndGrow();
+    var topic = new DataRequests("t", Uuid.ZERO_UUID);
+    try (var wire = new KafkaWire(broker.port())) {
+      assertEquals(Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(wire.call(topic.fetch(7), 11)));
+      assertEquals(Errors.NONE, DataRequests.error(wire.call(topic.fetch(3), 11)));
+      assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("g", 7));
+      assertEquals(Errors.NONE, commitOnNewConnection("g", 8));
+      broker.restart();
+    }
+    try (var wire = new KafkaWire(broker.port())) {
+      wire.call(topic.fetch(13), 11);
+      assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("g", 7));
     }
   }
 
@@ -486,17 +528,27 @@ class ReusedOffsetsTest extends UndoRig {
     broker.restart();
     assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("g", 7));
     assertEquals(Errors.NONE, commitOnNewConnection("g", 3));
+    var consumer = addJava("admin-audit", "enable.auto.commit", "false");
+    assertThrows(
+        CommitFailedException.class,
+        () -> consumer.commitSync(Map.of(T0, new OffsetAndMetadata(7))));
     commit("g", 8);
     assertEquals(Map.of("t-0", 8L), committed(admin, "g"));
   }
 
-  @Test
-  void aTransactionCannotCommitAStaleOffset() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "CLEAN"})
+  void aTransactionCommitsOnlyAfterItsConsumerHasRewound(Stop stop) throws Exception {
     var consumer = addJava("g", "enable.auto.commit", "false");
     consumer.assign(List.of(T0));
+    addUnvalidating();
     readAll(produce("t", "lost", 4));
     cut();
     List<String> added = produce("t", "new", 10);
+    restartAfter(stop);
+    // The first one stays connected, like a member that has lost the partition.
+    assertEquals(concat(kept, added), addUnvalidating().poll());
+    readers.remove("unvalidating");
     var offsets = Map.of(T0, new OffsetAndMetadata(7));
     try (var producer = broker.producer("transactional.id", "app")) {
       producer.initTransactions();
@@ -506,6 +558,7 @@ class ReusedOffsetsTest extends UndoRig {
           () -> producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata()));
       producer.abortTransaction();
 
+      consumer.seek(T0, consumer.committed(Set.of(T0)).get(T0));
       readAll(added);
       producer.beginTransaction();
       producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());

@@ -40,6 +40,15 @@ public final class ConnectionPositions {
 
   volatile boolean closed;
 
+  /**
+   * The highest offset from which each partition was reset. librdkafka resets in the background, so
+   * its application can still commit up to there.
+   */
+  final Map<PartitionId, Long> staleOffsets = new ConcurrentHashMap<>();
+
+  /** The partitions in which a removed member has found no commit, until it looks up their end. */
+  final Set<PartitionId> uncommitted = ConcurrentHashMap.newKeySet();
+
   /** The partitions that were refused, and whose reset has not arrived yet. */
   final Set<PartitionId> resetting = ConcurrentHashMap.newKeySet();
 

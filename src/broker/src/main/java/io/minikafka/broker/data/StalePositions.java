@@ -11,6 +11,7 @@ import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Loss;
 import io.minikafka.directory.RecentLosses.Member;
 import io.minikafka.directory.RecentLosses.Position;
+import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.topic.Topic;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,8 +73,9 @@ public final class StalePositions {
     STALE
   }
 
-  /** A Kafka commit from outside a group. Members are fenced by their removal instead. */
-  public record Commit(Target target, long offset, int leaderEpoch, boolean transactional) {}
+  /** A Kafka commit without a generation. Others are fenced by the removal of their member. */
+  public record Commit(
+      String group, Target target, long offset, int leaderEpoch, boolean transactional) {}
 
   private final EpochStore store;
   private final Executor worker;
@@ -88,12 +89,14 @@ public final class StalePositions {
   private final Map<Position, Integer> uncommitted = boundedMap();
 
   private final FetchConnections fetching = new FetchConnections();
+  private final CommitCheck commits;
 
   public StalePositions(EpochStore store, Timers timers, Executor worker) {
     this.store = store;
     this.timers = timers;
     this.worker = worker;
     this.startNanos = timers.nanoTime();
+    this.commits = new CommitCheck(fetching, startNanos);
     for (Position stored : store.recentLosses().positions()) {
       if (stored.offset() == UNCOMMITTED) {
         uncommitted.merge(stored, 1, Integer::sum);
@@ -109,7 +112,7 @@ public final class StalePositions {
     }
   }
 
-  private static <K, V> Map<K, V> boundedMap() {
+  static <K, V> Map<K, V> boundedMap() {
     return Collections.synchronizedMap(
         new LinkedHashMap<>() {
           @Override
@@ -127,6 +130,7 @@ public final class StalePositions {
   private void end(RecentLosses watched) {
     if (store.forgetLosses(watched)) {
       List.of(known, unknownMembers, uncommitted.keySet()).forEach(Set::clear);
+      commits.clear();
     }
   }
 
@@ -241,6 +245,7 @@ public final class StalePositions {
     }
     connection.refusedNanos = timers.nanoTime();
     connection.resetting.add(id);
+    connection.staleOffsets.merge(id, offset, Math::max);
     return Verdict.STALE;
   }
 
@@ -279,8 +284,11 @@ public final class StalePositions {
     }
     connection.verified.forEach(
         (id, last) -> {
-          remember(client, id, last.epoch(), last.offset());
-          remember(client, id, last.epoch(), last.next());
+          // The next connection would not know which commits are stale, so it is reset again.
+          if (!connection.staleOffsets.containsKey(id)) {
+            remember(client, id, last.epoch(), last.offset());
+            remember(client, id, last.epoch(), last.next());
+          }
         });
     if (isWithin(RESET_TIME, connection.refusedNanos)) {
       connection.resetting.forEach(
@@ -328,26 +336,8 @@ public final class StalePositions {
     if (commit.leaderEpoch >= 0 && session.positions().validatingLibrary) {
       return explained || commit.leaderEpoch >= loss.epoch();
     }
-    if (skipsNothing(partition, loss, offset)
-        || session.positions().hasReachedSince(loss, offset)) {
-      return true;
-    }
-    // A producer commits for a consumer that has another client ID.
-    List<ConnectionPositions> readers =
-        commit.transactional
-            ? fetching.onHost(session.caller().host())
-            : fetching.of(client(session, clientId));
-    // The commit can be from any of the readers.
-    var name = new TopicPartition(commit.target.topic().name(), partition.id().partition());
-    if (readers.stream()
-        .anyMatch(one -> !one.isVerifiedSince(loss) && one.mayHaveReached(name, offset))) {
-      return false;
-    }
-    // Only the ID distinguishes a tool from a consumer that has not fetched since a restart.
-    boolean isTool = readers.isEmpty() && clientId.toLowerCase(Locale.ROOT).contains("admin");
-    return explained
-        || isTool
-        || readers.stream().anyMatch(one -> one.hasReachedSince(loss, offset));
+    return skipsNothing(partition, loss, offset)
+        || commits.accepts(session, clientId, commit, loss, explained);
   }
 
   private static boolean skipsNothing(Partition partition, Loss loss, long offset) {
@@ -373,8 +363,16 @@ public final class StalePositions {
     watched(id).ifPresent(loss -> known.add(resetOf(anyMember(group), loss)));
   }
 
-  /** Notes that a client has found no commit to resume from. */
-  public void onMissingCommit(Session session, String clientId, String group, PartitionId id) {
+  /** Notes that a client has asked for the commit to resume from. */
+  public void onOffsetFetch(Session session, String clientId, String group, FetchedOffset result) {
+    watched(result.partition())
+        .ifPresent(loss -> commits.onOffsetFetch(session.caller().host(), group, loss));
+    if (result.commit().isEmpty()) {
+      onMissingCommit(session, clientId, group, result.partition());
+    }
+  }
+
+  private void onMissingCommit(Session session, String clientId, String group, PartitionId id) {
     Loss loss = watched(id).orElse(null);
     Client client = client(session, clientId);
     if (loss != null && known.contains(resetOf(anyMember(group), loss))) {
@@ -382,6 +380,7 @@ public final class StalePositions {
     } else if (unknownMembers.contains(unknownMember(client))
         || store.recentLosses().removal().members().contains(Member.of(group, clientId))) {
       uncommitted.merge(uncommittedOf(client, id), 1, Integer::sum);
+      session.positions().uncommitted.add(id);
     }
   }
 
@@ -401,7 +400,8 @@ public final class StalePositions {
     if (loss != null
         && (isResetting(session, clientId, id) || known.contains(resetOf(client, loss)))) {
       resume = loss.from();
-    } else if (uncommitted.containsKey(uncommittedOf(client, id))) {
+    } else if (session.positions().uncommitted.contains(id)
+        || uncommitted.containsKey(uncommittedOf(client, id))) {
       long atRemoval = store.recentLosses().removal().ends().getOrDefault(id, end);
       resume = loss == null ? atRemoval : Math.min(atRemoval, loss.end());
     }
@@ -418,8 +418,11 @@ public final class StalePositions {
   }
 
   /** Notes a result of ListOffsets, which ends a reset. */
-  public void onListed(Session session, String clientId, PartitionId id, long offset) {
-    if (isWatching()) {
+  public void onListed(
+      Session session, String clientId, PartitionId id, long offset, boolean isLatest) {
+    // Other libraries look up both ends of the log before they choose one.
+    if (isWatching() && (isLatest || session.positions().validatingLibrary)) {
+      session.positions().uncommitted.remove(id);
       uncommitted.computeIfPresent(
           uncommittedOf(client(session, clientId), id), (_, count) -> count > 1 ? count - 1 : null);
     }
@@ -460,7 +463,7 @@ public final class StalePositions {
     return new Client("", group.hashCode());
   }
 
-  private static Client client(Session session, String clientId) {
+  static Client client(Session session, String clientId) {
     return new Client(session.caller().host(), clientId.hashCode());
   }
 }

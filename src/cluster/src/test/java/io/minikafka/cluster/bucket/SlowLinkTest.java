@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -157,7 +157,7 @@ class SlowLinkTest {
   /** One pass is not enough: an uploader can wake another that the pass has already seen. */
   private boolean areUploadersIdle() {
     long before = steps.get();
-    return Stream.concat(uploaders.stream(), uploaders.stream()).allMatch(SlowLinkTest::isIdle)
+    return IntStream.range(0, 2).allMatch(_ -> uploaders.stream().allMatch(SlowLinkTest::isIdle))
         && steps.get() == before;
   }
 

@@ -14,6 +14,7 @@ public final class StaleCommits {
 
   public static boolean refuses(
       KafkaCall call,
+      String group,
       Topic topic,
       int partition,
       long offset,
@@ -21,7 +22,7 @@ public final class StaleCommits {
       boolean transactional) {
     StalePositions positions = call.connection.broker().data().positions();
     var target = new Locator.Target(topic, topic.partitions().get(partition));
-    var commit = new StalePositions.Commit(target, offset, leaderEpoch, transactional);
+    var commit = new StalePositions.Commit(group, target, offset, leaderEpoch, transactional);
     if (positions.acceptsCommit(call.session(), call.clientId(), commit)) {
       return false;
     }

@@ -101,11 +101,13 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
     StalePositions positions = broker.data().positions();
     if (query.located() instanceof Result.Done<Target>(var target)) {
       Partition partition = target.partition();
-      if (query.time() == OffsetLookup.LATEST) {
+      boolean isLatest = query.time() == OffsetLookup.LATEST;
+      if (isLatest) {
         result.setOffset(
             positions.latest(call.session(), call.clientId(), partition, result.offset()));
       }
-      positions.onListed(call.session(), call.clientId(), partition.id(), result.offset());
+      positions.onListed(
+          call.session(), call.clientId(), partition.id(), result.offset(), isLatest);
       if (call.version() >= LEADER_EPOCH_SINCE) {
         result.setLeaderEpoch(positions.epochs().epochAt(partition.id(), result.offset()));
       }

@@ -102,7 +102,7 @@ final class OffsetFetchHandler {
               if (everything) {
                 response.setTopics(byTopic(offsets, unstable, call));
               } else {
-                noteMissingCommits(request.groupId(), offsets, call);
+                noteLookups(request.groupId(), offsets, call);
                 offsets.forEach(
                     one ->
                         fill(
@@ -126,15 +126,10 @@ final class OffsetFetchHandler {
         });
   }
 
-  private void noteMissingCommits(String group, List<FetchedOffset> offsets, KafkaCall call) {
+  private void noteLookups(String group, List<FetchedOffset> offsets, KafkaCall call) {
     StalePositions positions = broker.data().positions();
     if (positions.isWatching()) {
-      offsets.stream()
-          .filter(one -> one.commit().isEmpty())
-          .forEach(
-              one ->
-                  positions.onMissingCommit(
-                      call.session(), call.clientId(), group, one.partition()));
+      offsets.forEach(one -> positions.onOffsetFetch(call.session(), call.clientId(), group, one));
     }
   }
 

@@ -70,6 +70,7 @@ final class OffsetWriteHandler {
             && request.generationIdOrMemberEpoch() < 0
             && StaleCommits.refuses(
                 call,
+                request.groupId(),
                 topic.orElseThrow(),
                 partition.partitionIndex(),
                 partition.committedOffset(),

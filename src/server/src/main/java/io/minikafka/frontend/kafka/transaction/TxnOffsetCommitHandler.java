@@ -66,6 +66,7 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
         } else if (request.generationIdOrMemberEpoch() < 0
             && StaleCommits.refuses(
                 call,
+                request.groupId(),
                 topic.orElseThrow(),
                 one.partitionIndex(),
                 one.committedOffset(),
