@@ -150,6 +150,12 @@ public record RecentLosses(
     return firstRestore == 0 && partitions.isEmpty();
   }
 
+  /** Whether the partition was created after all of the losses, and after this start. */
+  public boolean isNewPartition(Loss loss) {
+    PartitionId id = loss.partition;
+    return loss.end == 0 && !partitions.containsKey(id) && !removal.ends.containsKey(id);
+  }
+
   Optional<Loss> of(PartitionId id, LeaderEpochs epochs) {
     Loss own = partitions.get(id);
     long end = firstRestore == 0 ? Long.MAX_VALUE : epochs.endByRestore(id, firstRestore - 1);

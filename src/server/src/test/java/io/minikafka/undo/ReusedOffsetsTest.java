@@ -567,6 +567,29 @@ class ReusedOffsetsTest extends UndoRig {
     assertEquals(7, consumer.committed(Set.of(T0)).get(T0).offset());
   }
 
+  @Test
+  void aTransactionNeedsNoReaderInATopicThatIsNewerThanTheRestore() throws Exception {
+    broker.createTopic("empty", 1);
+    produce("other", "", 1);
+    delete("other");
+    bucketIs(MemoryBucket.Fault.UNAVAILABLE);
+    restoreBroker();
+    produce("new", "", 1);
+    var group = addJava("g", "enable.auto.commit", "false").groupMetadata();
+    var first = new OffsetAndMetadata(1);
+    try (var producer = broker.producer("transactional.id", "app")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.sendOffsetsToTransaction(Map.of(new TopicPartition("new", 0), first), group);
+      assertThrows(
+          CommitFailedException.class,
+          () ->
+              producer.sendOffsetsToTransaction(
+                  Map.of(new TopicPartition("empty", 0), first), group));
+      producer.abortTransaction();
+    }
+  }
+
   private Errors commitOnNewConnection(String group, long offset) throws IOException {
     try (var wire = new KafkaWire(broker.port())) {
       return commitOn(wire, group, offset);

@@ -3,6 +3,7 @@ package io.minikafka.broker.data;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.data.StalePositions.Commit;
+import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Loss;
 import java.util.Collections;
@@ -24,11 +25,13 @@ final class CommitCheck {
     }
   }
 
+  private final EpochStore store;
   private final FetchConnections fetching;
   private final long startNanos;
   private final Set<Rewind> rewinds = Collections.newSetFromMap(StalePositions.boundedMap());
 
-  CommitCheck(FetchConnections fetching, long startNanos) {
+  CommitCheck(EpochStore store, FetchConnections fetching, long startNanos) {
+    this.store = store;
     this.fetching = fetching;
     this.startNanos = startNanos;
   }
@@ -64,10 +67,15 @@ final class CommitCheck {
    */
   private boolean acceptsInTransaction(String host, Commit commit, Loss loss) {
     List<ConnectionPositions> readers = fetching.onHost(host);
+    boolean readBefore = wasReadBefore(readers, commit, loss);
+    // The restore has fenced the old producers, so both this one and the partition are new.
+    if (!readBefore && store.recentLosses().isNewPartition(loss)) {
+      return true;
+    }
     boolean knowsEarlierReaders = loss.atNanos().orElse(startNanos) - startNanos > 0;
     return wasReadSince(readers, commit, loss)
         && (rewinds.contains(new Rewind(host, commit.group(), loss))
-            || (knowsEarlierReaders && !wasReadBefore(readers, commit, loss)));
+            || (knowsEarlierReaders && !readBefore));
   }
 
   private static boolean wasReadSince(List<ConnectionPositions> readers, Commit commit, Loss loss) {

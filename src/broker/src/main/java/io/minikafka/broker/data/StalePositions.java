@@ -96,7 +96,7 @@ public final class StalePositions {
     this.timers = timers;
     this.worker = worker;
     this.startNanos = timers.nanoTime();
-    this.commits = new CommitCheck(fetching, startNanos);
+    this.commits = new CommitCheck(store, fetching, startNanos);
     for (Position stored : store.recentLosses().positions()) {
       if (stored.offset() == UNCOMMITTED) {
         uncommitted.merge(stored, 1, Integer::sum);
