@@ -132,8 +132,9 @@ public final class EpochStore {
    */
   public synchronized void trackRemovals(Supplier<Removal> source) {
     removals = source;
-    if (!losses.isEmpty()) {
-      setLosses(losses.withRemoval(source.get()));
+    RecentLosses next = losses.isEmpty() ? losses : losses.withRemoval(source.get());
+    if (!next.equals(losses)) {
+      setLosses(next);
     }
   }
 

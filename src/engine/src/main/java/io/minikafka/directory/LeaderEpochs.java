@@ -98,7 +98,7 @@ public final class LeaderEpochs {
   }
 
   /** Higher than every leader epoch so far. */
-  int next() {
+  public int next() {
     return Math.addExact(Math.max(current, truncations.highestEpoch()), 1);
   }
 

@@ -5,6 +5,7 @@ import static io.minikafka.codec.Field.field;
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
+import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  *
  * @param firstRestore the epoch of the first restore among them; 0 if there is none
  * @param lastRestore the epoch of the last
- * @param positions those that were valid at the last clean stop
+ * @param positions what the broker knew about its clients at the last clean stop
  */
 public record RecentLosses(
     int firstRestore,
@@ -56,7 +57,9 @@ public record RecentLosses(
 
   private static final Codec<Position> POSITION =
       Messages.of(
-          Position::new,
+          (kind, client, id, epoch, offset) ->
+              new Position(Kind.of(kind), client, id, epoch, offset),
+          field("kind", Codecs.U8, (Position one) -> one.kind.code),
           field("client", CLIENT, Position::client),
           field("partition", PARTITION, Position::partition),
           field("epoch", Codecs.U32, Position::epoch),
@@ -115,10 +118,46 @@ public record RecentLosses(
   }
 
   /** A process, as far as its requests tell. Several consumers can share a client ID. */
-  public record Client(String host, long clientIdHash) {}
+  public record Client(String host, long clientIdHash) {
+    /** Stands for all clients on this host. */
+    public Client wholeHost() {
+      return new Client(host, Long.MIN_VALUE);
+    }
+  }
 
-  /** An offset that a client may use on any connection, after the loss with this epoch. */
-  public record Position(Client client, PartitionId partition, int epoch, long offset) {}
+  /** What a {@link Position} states. */
+  public enum Kind {
+    /** The client has looked up the offset, or has read up to it, since the loss. */
+    GIVEN(0),
+    /** The client has received the offset as a group's commit since the loss. */
+    COMMITTED(1),
+    /** The client had reached the offset before the loss. */
+    STALE(2),
+    /** A group, in place of the client ID, has resumed. The offset is the client ID's hash. */
+    RESUMED(3),
+    /** The client was refused, and has not reset yet. With an empty host, it is a group. */
+    RESETTING(4),
+    /** The client is a removed member that has found no commit. */
+    UNCOMMITTED(5),
+    /** The client's member ID was refused. */
+    UNKNOWN_MEMBER(6);
+
+    private final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
+
+    private static Kind of(int code) {
+      return Stream.of(values())
+          .filter(kind -> kind.code == code)
+          .findAny()
+          .orElseThrow(() -> new MalformedException("unknown kind of position " + code));
+    }
+  }
+
+  /** A fact about a client, on all of its connections. The epoch is the loss's, or 0 for any. */
+  public record Position(Kind kind, Client client, PartitionId partition, int epoch, long offset) {}
 
   /** Hashes, because the names can be long and are no longer in the groups' memory budget. */
   public record Member(long groupHash, long clientIdHash) {

@@ -57,7 +57,9 @@ class EpochStoreTest {
     restore(1002, 30);
     open().startAfterLoss(Map.of(ID, new EpochStore.Reuse(3, 9, 0)));
     var positions =
-        List.of(new RecentLosses.Position(new RecentLosses.Client("::1", 97), ID, 1003, 12));
+        List.of(
+            new RecentLosses.Position(
+                RecentLosses.Kind.COMMITTED, new RecentLosses.Client("::1", 97), ID, 1003, 12));
     open().storePositions(positions);
     var removal =
         new RecentLosses.Removal(Set.of(RecentLosses.Member.of("g", "a")), Map.of(ID, 9L));

@@ -2,33 +2,59 @@ package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
+import io.minikafka.broker.data.ClientIdentity.Library;
 import io.minikafka.broker.data.StalePositions.Commit;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.RecentLosses.Client;
+import io.minikafka.directory.RecentLosses.Kind;
 import io.minikafka.directory.RecentLosses.Loss;
-import java.util.Collections;
+import io.minikafka.directory.RecentLosses.Position;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * Decides whether a commit among reused offsets was read after the loss, when it has neither a
- * generation nor a leader epoch. It can come from any of several readers, so one must have read
- * that far since, and none before. A wrong refusal repeats records; a wrong acceptance skips them.
- * Any thread.
+ * Fences commits among reused offsets that have neither a generation nor a leader epoch. A loss
+ * fences every group in the partition, until one of three things shows that it has resumed:
+ *
+ * <ol>
+ *   <li>A client looks up the group's commit, and then fetches from there.
+ *   <li>A client that was created after the loss commits.
+ *   <li>A client commits an offset that it has read since the loss, and is not known to have
+ *       reached before.
+ * </ol>
+ *
+ * <p>A wrong refusal repeats records; a wrong acceptance skips them. Any thread.
  */
 final class CommitCheck {
-  /** A group has looked up its commit from this host, after the loss with this epoch. */
-  private record Rewind(String host, int groupHash, PartitionId partition, int epoch) {
-    Rewind(String host, String group, Loss loss) {
-      this(host, group.hashCode(), loss.partition(), loss.epoch());
+  /** About 3 MiB for all maps. Forgetting an entry can only cause a refusal. */
+  private static final int MAX_ENTRIES = 5_000;
+
+  private static final int MAX_GROUPS_PER_LOOKUP = 8;
+
+  private record Key(Client client, PartitionId partition, int epoch) {
+    Key(Client client, Loss loss) {
+      this(client, loss.partition(), loss.epoch());
     }
   }
+
+  /** The commit is -1 if the group has none. */
+  private record Lookup(int groupHash, long commit) {}
 
   private final EpochStore store;
   private final FetchConnections fetching;
   private final long startNanos;
-  private final Set<Rewind> rewinds = Collections.newSetFromMap(StalePositions.boundedMap());
+
+  /** The commits that each client has looked up, and not fetched from yet. */
+  private final Map<Key, List<Lookup>> lookups = BoundedMaps.map(MAX_ENTRIES);
+
+  /** By host and group, the hash of the client ID that has resumed. */
+  private final Map<Key, Long> resumed = BoundedMaps.map(MAX_ENTRIES);
+
+  /** The next leader epoch at the time when each Java client started. */
+  private final Map<Client, Integer> javaStarts = BoundedMaps.map(MAX_ENTRIES);
 
   CommitCheck(EpochStore store, FetchConnections fetching, long startNanos) {
     this.store = store;
@@ -36,68 +62,120 @@ final class CommitCheck {
     this.startNanos = startNanos;
   }
 
-  void onOffsetFetch(String host, String group, Loss loss) {
-    rewinds.add(new Rewind(host, group, loss));
+  void load(Position stored) {
+    resumed.put(new Key(stored.client(), stored.partition(), stored.epoch()), stored.offset());
+  }
+
+  void saveTo(List<Position> all) {
+    resumed.forEach(
+        (key, id) -> all.add(new Position(Kind.RESUMED, key.client, key.partition, key.epoch, id)));
   }
 
   void clear() {
-    rewinds.clear();
+    List.of(lookups, resumed, javaStarts).forEach(Map::clear);
+  }
+
+  void onJavaClientStart(Client client, int nextEpoch) {
+    javaStarts.put(client, nextEpoch);
+  }
+
+  void onOffsetFetch(Client client, String group, Loss loss, long commit) {
+    lookups.merge(
+        new Key(client, loss),
+        List.of(new Lookup(group.hashCode(), commit)),
+        (earlier, added) ->
+            Stream.concat(
+                    added.stream(),
+                    earlier.stream().filter(one -> one.groupHash != group.hashCode()))
+                .limit(MAX_GROUPS_PER_LOOKUP)
+                .toList());
+  }
+
+  /** Notes a valid fetch at an offset that skips nothing, or that the client has looked up. */
+  void onFetchFromKnownOffset(Client client, Loss loss, long offset, long logStart) {
+    lookups.computeIfPresent(
+        new Key(client, loss),
+        (_, all) -> {
+          List<Lookup> remaining = new ArrayList<>();
+          for (Lookup one : all) {
+            // Without a commit in the log, the client chooses where to start.
+            if (one.commit == offset || one.commit < logStart) {
+              resumed.put(groupKey(client, one.groupHash, loss), client.clientIdHash());
+            } else {
+              remaining.add(one);
+            }
+          }
+          return remaining.isEmpty() ? null : remaining;
+        });
   }
 
   /** {@code given}: the broker has given the client this offset since the loss. */
-  boolean accepts(Session session, String clientId, Commit commit, Loss loss, boolean given) {
-    Client client = StalePositions.client(session, clientId);
+  boolean accepts(
+      ConnectionPositions connection, Client client, Commit commit, Loss loss, boolean given) {
+    Key group = groupKey(client, commit.group().hashCode(), loss);
     if (commit.transactional()) {
-      return acceptsInTransaction(client.host(), commit, loss);
+      return acceptsInTransaction(client.wholeHost(), commit, loss, resumed.containsKey(group));
+    }
+    if (Objects.equals(resumed.get(group), client.clientIdHash())
+        || isUnchanged(client, commit, loss)) {
+      return true;
     }
     // sarama commits on the connection that it fetches on.
     List<ConnectionPositions> readers =
-        session.positions().hasReachedSince(loss, commit.offset())
-            ? List.of(session.positions())
+        connection.hasReachedSince(loss, commit.offset())
+            ? List.of(connection)
             : fetching.of(client);
-    return !wasReadBefore(readers, commit, loss)
-        && (given
-            || wasReadSince(readers, commit, loss)
-            || (readers.isEmpty() && isTool(clientId)));
+    boolean readBefore = wasReadBefore(client, readers, commit, loss);
+    boolean javaClientStarted = javaStarts.getOrDefault(client, 0) > loss.epoch();
+    if (connection.identity.isNewerThan(loss, javaClientStarted)
+        || (!readBefore && wasReadSince(readers, commit, loss))) {
+      resumed.put(group, client.clientIdHash());
+      return true;
+    }
+    // A tool sets an offset that it has looked up. An old Java consumer has only measured its lag.
+    return given
+        && !readBefore
+        && (javaClientStarted || connection.identity.library() != Library.JAVA);
+  }
+
+  private boolean isUnchanged(Client client, Commit commit, Loss loss) {
+    return lookups
+        .getOrDefault(new Key(client, loss), List.of())
+        .contains(new Lookup(commit.group().hashCode(), commit.offset()));
   }
 
   /**
    * A producer has another client ID than its consumer, so all readers on its host count. They must
    * not stall it: after a refusal, the application aborts and rewinds to its commit.
    */
-  private boolean acceptsInTransaction(String host, Commit commit, Loss loss) {
-    List<ConnectionPositions> readers = fetching.onHost(host);
-    boolean readBefore = wasReadBefore(readers, commit, loss);
+  private boolean acceptsInTransaction(Client host, Commit commit, Loss loss, boolean hasResumed) {
+    List<ConnectionPositions> readers = fetching.of(host);
+    boolean readBefore = wasReadBefore(host, readers, commit, loss);
     // The restore has fenced the old producers, so both this one and the partition are new.
     if (!readBefore && store.recentLosses().isNewPartition(loss)) {
       return true;
     }
     boolean knowsEarlierReaders = loss.atNanos().orElse(startNanos) - startNanos > 0;
     return wasReadSince(readers, commit, loss)
-        && (rewinds.contains(new Rewind(host, commit.group(), loss))
-            || (knowsEarlierReaders && !readBefore));
+        && (hasResumed || (knowsEarlierReaders && !readBefore));
   }
 
   private static boolean wasReadSince(List<ConnectionPositions> readers, Commit commit, Loss loss) {
     return readers.stream().anyMatch(reader -> reader.hasReachedSince(loss, commit.offset()));
   }
 
-  private static boolean wasReadBefore(
-      List<ConnectionPositions> readers, Commit commit, Loss loss) {
-    var name = new TopicPartition(commit.target().topic().name(), loss.partition().partition());
+  private boolean wasReadBefore(
+      Client client, List<ConnectionPositions> readers, Commit commit, Loss loss) {
+    TopicPartition name = ConnectionPositions.name(commit.target());
+    // In this order, because a connection stores its stale offset before it closes or is verified.
     return readers.stream()
-        .anyMatch(
-            reader ->
-                commit.offset() <= reader.staleOffsets.getOrDefault(loss.partition(), 0L)
-                    || (!reader.isVerifiedSince(loss)
-                        && reader.mayHaveReached(name, commit.offset())));
+            .anyMatch(
+                reader ->
+                    !reader.isVerifiedSince(loss) && reader.mayHaveReached(name, commit.offset()))
+        || commit.offset() <= fetching.staleOffset(client, loss.partition());
   }
 
-  /**
-   * Only the ID distinguishes a tool from a consumer that has not fetched since a restart. The
-   * default ID of Java's consumer contains its group.
-   */
-  private static boolean isTool(String clientId) {
-    return clientId.toLowerCase(Locale.ROOT).contains("admin") && !clientId.startsWith("consumer-");
+  private static Key groupKey(Client client, int groupHash, Loss loss) {
+    return new Key(new Client(client.host(), groupHash), loss);
   }
 }

@@ -9,15 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What {@link StalePositions} knows about one connection. Any thread. */
 public final class ConnectionPositions {
-  /** The libraries that validate leader epochs, by their names in ApiVersions. */
-  private static final Pattern VALIDATING =
-      Pattern.compile("apache-kafka-java|kgo|confluent-kafka.*|.*rdkafka.*");
-
   /**
    * A position that is valid in a leader epoch.
    *
@@ -40,16 +35,7 @@ public final class ConnectionPositions {
 
   volatile boolean closed;
 
-  /**
-   * The highest offset from which each partition was reset. librdkafka resets in the background, so
-   * its application can still commit up to there.
-   */
-  final Map<PartitionId, Long> staleOffsets = new ConcurrentHashMap<>();
-
-  /** The partitions in which a removed member has found no commit, until it looks up their end. */
-  final Set<PartitionId> uncommitted = ConcurrentHashMap.newKeySet();
-
-  /** The partitions that were refused, and whose reset has not arrived yet. */
+  /** The partitions that were refused, and have not been fetched since. */
   final Set<PartitionId> resetting = ConcurrentHashMap.newKeySet();
 
   /** When a partition last entered {@link #resetting}. */
@@ -65,15 +51,24 @@ public final class ConnectionPositions {
   /** The epochs at the last Kafka fetch; null if the next one must send all positions. */
   volatile @Nullable LeaderEpochs epochs;
 
-  volatile boolean validatingLibrary;
+  final ClientIdentity identity = new ClientIdentity();
 
   /** It has fetched without a leader epoch, or with an outdated one. */
   volatile boolean lackedEpoch;
 
   ConnectionPositions() {}
 
-  public void setSoftwareName(String name) {
-    validatingLibrary = VALIDATING.matcher(name).matches();
+  public ClientIdentity identity() {
+    return identity;
+  }
+
+  static TopicPartition name(Locator.Target target) {
+    return new TopicPartition(target.topic().name(), target.number());
+  }
+
+  /** Returns 0 if the connection has not fetched the partition. */
+  long nextOffset(Locator.Target target) {
+    return nextOffsets.getOrDefault(name(target), highestUntracked);
   }
 
   /**
@@ -81,7 +76,7 @@ public final class ConnectionPositions {
    * validates only a position that follows a record.
    */
   boolean mayBeStale(Loss loss) {
-    return !validatingLibrary
+    return !identity.validatesEpochs()
         || lackedEpoch
         || firstFetchNanos - loss.atNanos().orElse(firstFetchNanos) < 0;
   }

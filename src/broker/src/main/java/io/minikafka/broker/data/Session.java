@@ -201,7 +201,7 @@ public final class Session {
   public void close() {
     authentication.close();
     coldReader.close();
-    data.positions().onClosed(positions);
+    data.positions().onClosed(this);
     burst.drain();
     List.copyOf(waiting).forEach(FetchRun::abandon);
     FetchSession.of(this).ifPresent(FetchSession::close);

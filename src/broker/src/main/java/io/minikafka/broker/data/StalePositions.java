@@ -3,29 +3,28 @@ package io.minikafka.broker.data;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
+import io.minikafka.broker.data.ClientIdentity.Library;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.RecentLosses;
 import io.minikafka.directory.RecentLosses.Client;
+import io.minikafka.directory.RecentLosses.Kind;
 import io.minikafka.directory.RecentLosses.Loss;
-import io.minikafka.directory.RecentLosses.Member;
 import io.minikafka.directory.RecentLosses.Position;
 import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -47,20 +46,8 @@ public final class StalePositions {
   /** By then, a heartbeat has told a member that it was removed. */
   private static final Duration REJOIN_TIME = Duration.ofSeconds(10);
 
-  /** By then, a refused client has looked up its new position, unless it has stopped reading. */
-  private static final Duration RESET_TIME = Duration.ofMinutes(1);
-
   /** About 2 MiB. Beyond this, the oldest positions are forgotten. */
   private static final int MAX_KNOWN = 20_000;
-
-  /** The offset of a member that is about to apply auto.offset.reset. */
-  private static final long UNCOMMITTED = -1;
-
-  /** The offset of a client or group whose reset began on another connection. */
-  private static final long RESETTING = -2;
-
-  /** The offset of a client that was told that its group does not know it. */
-  private static final long UNKNOWN_MEMBER = -3;
 
   /** How to respond to a Kafka fetch. */
   public enum Verdict {
@@ -81,15 +68,10 @@ public final class StalePositions {
   private final Executor worker;
   private final Timers timers;
   private final long startNanos;
-  private final Set<Position> known = Collections.newSetFromMap(boundedMap());
-
-  private final Set<Position> unknownMembers = Collections.newSetFromMap(boundedMap());
-
-  /** How many members are about to apply auto.offset.reset; they can share a client ID. */
-  private final Map<Position, Integer> uncommitted = boundedMap();
-
+  private final Set<Position> known = BoundedMaps.set(MAX_KNOWN);
   private final FetchConnections fetching = new FetchConnections();
   private final CommitCheck commits;
+  private final PendingResets resets;
 
   public StalePositions(EpochStore store, Timers timers, Executor worker) {
     this.store = store;
@@ -97,29 +79,19 @@ public final class StalePositions {
     this.worker = worker;
     this.startNanos = timers.nanoTime();
     this.commits = new CommitCheck(store, fetching, startNanos);
+    this.resets = new PendingResets(store, fetching, timers);
     for (Position stored : store.recentLosses().positions()) {
-      if (stored.offset() == UNCOMMITTED) {
-        uncommitted.merge(stored, 1, Integer::sum);
-      } else if (stored.offset() == UNKNOWN_MEMBER) {
-        unknownMembers.add(stored);
-      } else {
-        known.add(stored);
+      switch (stored.kind()) {
+        case GIVEN, COMMITTED -> known.add(stored);
+        case STALE -> fetching.addStaleOffset(stored.client(), stored.partition(), stored.offset());
+        case RESUMED -> commits.load(stored);
+        case RESETTING, UNCOMMITTED, UNKNOWN_MEMBER -> resets.load(stored);
       }
     }
     store.onLoss(this::scheduleEnd);
     if (isWatching()) {
       scheduleEnd();
     }
-  }
-
-  static <K, V> Map<K, V> boundedMap() {
-    return Collections.synchronizedMap(
-        new LinkedHashMap<>() {
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-            return size() > MAX_KNOWN;
-          }
-        });
   }
 
   private void scheduleEnd() {
@@ -129,7 +101,9 @@ public final class StalePositions {
 
   private void end(RecentLosses watched) {
     if (store.forgetLosses(watched)) {
-      List.of(known, unknownMembers, uncommitted.keySet()).forEach(Set::clear);
+      known.clear();
+      fetching.clearChecks();
+      resets.clear();
       commits.clear();
     }
   }
@@ -137,11 +111,9 @@ public final class StalePositions {
   /** Stores the valid positions for the next start. Call it when all connections are closed. */
   public CompletableFuture<Void> stop() {
     List<Position> all = new ArrayList<>(known);
-    all.addAll(unknownMembers);
-    Map.copyOf(uncommitted).entrySet().stream()
-        .flatMap(entry -> Collections.nCopies(entry.getValue(), entry.getKey()).stream())
-        .limit(MAX_KNOWN)
-        .forEach(all::add);
+    fetching.saveTo(all);
+    commits.saveTo(all);
+    resets.saveTo(all);
     return isWatching() && !all.isEmpty()
         ? CompletableFuture.runAsync(() -> store.storePositions(all), worker)
         : CompletableFuture.completedFuture(null);
@@ -186,8 +158,14 @@ public final class StalePositions {
     return store.recentLoss(id);
   }
 
-  private boolean isWithin(Duration time, long sinceNanos) {
-    return timers.nanoTime() - sinceNanos <= time.toNanos();
+  public void onApiVersions(
+      Session session, String clientId, String softwareName, int correlationId) {
+    ClientIdentity identity = session.positions().identity;
+    int nextEpoch = epochs().next();
+    identity.onApiVersions(softwareName, correlationId, nextEpoch);
+    if (isWatching() && identity.startsJavaClient()) {
+      commits.onJavaClientStart(client(session, clientId), nextEpoch);
+    }
   }
 
   /**
@@ -214,9 +192,9 @@ public final class StalePositions {
    * Checks one partition of a Kafka fetch. The epoch is the one that the client takes for current.
    */
   public Verdict checkFetch(
-      Session session, String clientId, Partition partition, long offset, int epoch) {
+      Session session, String clientId, Target target, long offset, int epoch) {
     ConnectionPositions connection = session.positions();
-    PartitionId id = partition.id();
+    PartitionId id = target.partition().id();
     int current = epochs().current(id);
     Loss loss = watched(id).orElse(null);
     if (epoch < current) {
@@ -228,25 +206,54 @@ public final class StalePositions {
         return Verdict.FENCED;
       }
     }
-    if (loss == null) {
+    if (!isWatching()) {
       return Verdict.VALID;
     }
-    PartitionStore.Snapshot log = partition.snapshot();
-    boolean outOfRange = offset > log.end() || (offset < log.start() && loss.from() < loss.end());
-    boolean unexplained =
-        connection.mayBeStale(loss) && !isExplained(session, clientId, partition, loss, offset);
-    if (connection.isVerifiedSince(loss) || !(outOfRange || unexplained)) {
-      connection.resetting.remove(id);
-      connection.onFetch(id, loss.epoch(), offset, offset);
-      return Verdict.VALID;
+    Client client = client(session, clientId);
+    if (loss != null) {
+      if (!connection.isVerifiedSince(loss) && isStale(connection, client, target, loss, offset)) {
+        if (isRejoining(session, clientId, loss)) {
+          return Verdict.REJOINING;
+        }
+        fetching.addStaleOffset(client, id, offset);
+        resets.onRefused(connection, id);
+        return Verdict.STALE;
+      }
+      onValidFetch(connection, client, target, loss, offset);
     }
-    if (isRejoining(session, clientId, loss)) {
-      return Verdict.REJOINING;
+    resets.onValidFetch(connection, client, id);
+    return Verdict.VALID;
+  }
+
+  private boolean isStale(
+      ConnectionPositions connection, Client client, Target target, Loss loss, long offset) {
+    PartitionStore.Snapshot log = target.partition().snapshot();
+    if (offset > log.end() || (offset < log.start() && loss.from() < loss.end())) {
+      return true;
     }
-    connection.refusedNanos = timers.nanoTime();
-    connection.resetting.add(id);
-    connection.staleOffsets.merge(id, offset, Math::max);
-    return Verdict.STALE;
+    if (!connection.mayBeStale(loss)
+        || skipsNothing(target.partition(), loss, offset)
+        || isKnown(Kind.COMMITTED, client, loss, offset)) {
+      return false;
+    }
+    // A lag check can return the very offset that a paused consumer had before the loss.
+    return !isKnown(Kind.GIVEN, client, loss, offset)
+        || offset == connection.nextOffset(target)
+        || offset == fetching.staleOffset(client, loss.partition());
+  }
+
+  private void onValidFetch(
+      ConnectionPositions connection, Client client, Target target, Loss loss, long offset) {
+    Partition partition = target.partition();
+    long before = connection.isVerifiedSince(loss) ? 0 : connection.nextOffset(target);
+    if (before > Math.max(offset, loss.from())
+        && connection.identity.library() == Library.LIBRDKAFKA) {
+      // It goes back in the background, while the application can still commit its old offset.
+      fetching.addStaleOffset(client, partition.id(), before);
+    } else if (skipsNothing(partition, loss, offset) || isGiven(client, loss, offset)) {
+      commits.onFetchFromKnownOffset(client, loss, offset, partition.snapshot().start());
+    }
+    connection.onFetch(partition.id(), loss.epoch(), offset, offset);
   }
 
   /** Notes where a Kafka client will fetch next, whether or not that offset is valid. */
@@ -277,22 +284,29 @@ public final class StalePositions {
   }
 
   /** The client continues on its next connection, with or without the last response. */
-  void onClosed(ConnectionPositions connection) {
+  void onClosed(Session session) {
+    ConnectionPositions connection = session.positions();
     Client client = connection.client;
     if (client == null) {
       return;
     }
-    connection.verified.forEach(
-        (id, last) -> {
-          // The next connection would not know which commits are stale, so it is reset again.
-          if (!connection.staleOffsets.containsKey(id)) {
-            remember(client, id, last.epoch(), last.offset());
-            remember(client, id, last.epoch(), last.next());
-          }
-        });
-    if (isWithin(RESET_TIME, connection.refusedNanos)) {
-      connection.resetting.forEach(
-          id -> watched(id).ifPresent(loss -> known.add(resetOf(client, loss))));
+    if (isWatching()) {
+      connection.verified.forEach(
+          (id, last) -> {
+            remember(new Position(Kind.GIVEN, client, id, last.epoch(), last.offset()));
+            remember(new Position(Kind.GIVEN, client, id, last.epoch(), last.next()));
+          });
+      Locator locator = session.data().locator();
+      connection.nextOffsets.forEach(
+          (name, offset) -> {
+            if (locator.locate(name.topic(), name.partition())
+                instanceof Result.Done<Target>(var target)) {
+              watched(target.partition().id())
+                  .filter(loss -> offset > loss.from() && !connection.isVerifiedSince(loss))
+                  .ifPresent(loss -> fetching.addStaleOffset(client, loss.partition(), offset));
+            }
+          });
+      resets.onClosed(connection, client);
     }
     fetching.remove(client, connection);
   }
@@ -308,7 +322,7 @@ public final class StalePositions {
   }
 
   private boolean isRejoining(Session session, String clientId, Loss loss) {
-    return isWithin(REJOIN_TIME, loss.atNanos().orElse(startNanos))
+    return timers.nanoTime() - loss.atNanos().orElse(startNanos) <= REJOIN_TIME.toNanos()
         && session.data().coordinator().removedMembers().containsClient(clientId);
   }
 
@@ -330,140 +344,109 @@ public final class StalePositions {
 
   private boolean isValid(Session session, String clientId, Commit commit, Loss loss) {
     long offset = commit.offset;
-    Partition partition = commit.target.partition();
-    boolean explained = isExplained(session, clientId, partition, loss, offset);
-    // sarama commits every offset with the epoch of the commit that it started from.
-    if (commit.leaderEpoch >= 0 && session.positions().validatingLibrary) {
-      return explained || commit.leaderEpoch >= loss.epoch();
+    ClientIdentity identity = session.positions().identity;
+    // Before 2.4, Java's client does not send its software name.
+    boolean isAdmin = identity.commitsAsJavaAdmin() || clientId.startsWith("adminclient-");
+    if (skipsNothing(commit.target.partition(), loss, offset)
+        || (isAdmin && !commit.transactional)) {
+      return true;
     }
-    return skipsNothing(partition, loss, offset)
-        || commits.accepts(session, clientId, commit, loss, explained);
+    Client client = client(session, clientId);
+    // sarama commits every offset with the epoch of the commit that it started from.
+    if (commit.leaderEpoch < 0 || !identity.validatesEpochs()) {
+      return commits.accepts(
+          session.positions(), client, commit, loss, isGiven(client, loss, offset));
+    }
+    return commit.leaderEpoch >= loss.epoch()
+        || epochs()
+            .endOf(loss.partition(), commit.leaderEpoch)
+            .filter(end -> offset <= end.offset())
+            .isPresent()
+        // A restored commit keeps its old epoch.
+        || isKnown(Kind.COMMITTED, client, loss, offset);
   }
 
   private static boolean skipsNothing(Partition partition, Loss loss, long offset) {
     return offset <= Math.max(loss.from(), partition.snapshot().start());
   }
 
-  private boolean isExplained(
-      Session session, String clientId, Partition partition, Loss loss, long offset) {
-    return skipsNothing(partition, loss, offset)
-        || known.contains(
-            new Position(client(session, clientId), partition.id(), loss.epoch(), offset));
+  private boolean isGiven(Client client, Loss loss, long offset) {
+    return isKnown(Kind.GIVEN, client, loss, offset)
+        || isKnown(Kind.COMMITTED, client, loss, offset);
+  }
+
+  private boolean isKnown(Kind kind, Client client, Loss loss, long offset) {
+    return known.contains(new Position(kind, client, loss.partition(), loss.epoch(), offset));
   }
 
   /** Notes a member that a restore lacks, or that joined just before the removal. */
   public void onUnknownMember(Session session, String clientId) {
     if (isWatching()) {
-      unknownMembers.add(unknownMember(client(session, clientId)));
+      resets.onUnknownMember(client(session, clientId));
     }
   }
 
   /** KafkaJS resets by deleting its commit, and a rebalance can then move the partition. */
   public void onDeletedCommit(String group, PartitionId id) {
-    watched(id).ifPresent(loss -> known.add(resetOf(anyMember(group), loss)));
+    if (watched(id).isPresent()) {
+      resets.onDeletedCommit(group, id);
+    }
   }
 
   /** Notes that a client has asked for the commit to resume from. */
   public void onOffsetFetch(Session session, String clientId, String group, FetchedOffset result) {
-    watched(result.partition())
-        .ifPresent(loss -> commits.onOffsetFetch(session.caller().host(), group, loss));
-    if (result.commit().isEmpty()) {
-      onMissingCommit(session, clientId, group, result.partition());
-    }
-  }
-
-  private void onMissingCommit(Session session, String clientId, String group, PartitionId id) {
-    Loss loss = watched(id).orElse(null);
     Client client = client(session, clientId);
-    if (loss != null && known.contains(resetOf(anyMember(group), loss))) {
-      known.add(resetOf(client, loss));
-    } else if (unknownMembers.contains(unknownMember(client))
-        || store.recentLosses().removal().members().contains(Member.of(group, clientId))) {
-      uncommitted.merge(uncommittedOf(client, id), 1, Integer::sum);
-      session.positions().uncommitted.add(id);
+    PartitionId id = result.partition();
+    long commit = result.commit().map(found -> found.offset()).orElse(-1L);
+    watched(id).ifPresent(loss -> commits.onOffsetFetch(client, group, loss, commit));
+    if (commit < 0) {
+      resets.onMissingCommit(session.positions(), client, group, id);
+    } else {
+      resets.onFoundCommit(session.positions(), client, id, commit);
     }
   }
 
-  /**
-   * The end offset to report to a client. One that was just refused, or has found no commit, is
-   * applying {@code auto.offset.reset=latest}, and must not skip what was written since the loss. A
-   * removed member also resets in partitions that have lost nothing.
-   */
-  public long latest(Session session, String clientId, Partition partition, long end) {
+  /** Notes a committed offset that a client has received, and may fetch from. */
+  public void onCommitLookup(Session session, String clientId, PartitionId id, long offset) {
+    watched(id)
+        .ifPresent(
+            loss ->
+                remember(
+                    new Position(
+                        Kind.COMMITTED, client(session, clientId), id, loss.epoch(), offset)));
+  }
+
+  /** Notes a result of ListOffsets, and returns the offset to report; see {@link PendingResets}. */
+  public long onListed(
+      Session session, String clientId, Partition partition, long found, boolean isLatest) {
     if (!isWatching()) {
-      return end;
+      return found;
     }
-    PartitionId id = partition.id();
-    Loss loss = watched(id).orElse(null);
+    ConnectionPositions connection = session.positions();
     Client client = client(session, clientId);
-    long resume = end;
-    if (loss != null
-        && (isResetting(session, clientId, id) || known.contains(resetOf(client, loss)))) {
-      resume = loss.from();
-    } else if (session.positions().uncommitted.contains(id)
-        || uncommitted.containsKey(uncommittedOf(client, id))) {
-      long atRemoval = store.recentLosses().removal().ends().getOrDefault(id, end);
-      resume = loss == null ? atRemoval : Math.min(atRemoval, loss.end());
+    PartitionId id = partition.id();
+    long offset = found;
+    if (isLatest) {
+      long limit = resets.onEndLookup(connection, client, id);
+      offset = Math.min(found, Math.max(limit, partition.snapshot().start()));
+    } else {
+      resets.onOtherLookup(connection, client, id);
     }
-    return Math.min(end, Math.max(resume, partition.snapshot().start()));
-  }
-
-  /** KafkaJS and franz-go look up offsets on a connection that never fetches. */
-  private boolean isResetting(Session session, String clientId, PartitionId id) {
-    if (session.positions().client != null) {
-      return session.positions().resetting.contains(id);
-    }
-    return fetching.of(client(session, clientId)).stream()
-        .anyMatch(one -> one.resetting.contains(id) && isWithin(RESET_TIME, one.refusedNanos));
-  }
-
-  /** Notes a result of ListOffsets, which ends a reset. */
-  public void onListed(
-      Session session, String clientId, PartitionId id, long offset, boolean isLatest) {
-    // Other libraries look up both ends of the log before they choose one.
-    if (isWatching() && (isLatest || session.positions().validatingLibrary)) {
-      session.positions().uncommitted.remove(id);
-      uncommitted.computeIfPresent(
-          uncommittedOf(client(session, clientId), id), (_, count) -> count > 1 ? count - 1 : null);
-    }
-    onLookup(session, clientId, id, offset);
-  }
-
-  /** Notes an offset that a Kafka client has looked up, and may fetch from. */
-  public void onLookup(Session session, String clientId, PartitionId id, long offset) {
     Loss loss = watched(id).orElse(null);
-    if (loss != null) {
-      Client client = client(session, clientId);
-      // sarama rejects a commit that is above the end offset that it looks up next.
-      session.positions().resetting.remove(id);
-      known.remove(resetOf(client, loss));
-      remember(client, id, loss.epoch(), offset);
+    // A verified connection may seek anywhere, and its lag checks must not admit another consumer.
+    if (loss != null && !connection.isVerifiedSince(loss)) {
+      remember(new Position(Kind.GIVEN, client, id, loss.epoch(), offset));
+    }
+    return offset;
+  }
+
+  private void remember(Position position) {
+    if (watched(position.partition()).filter(loss -> position.offset() > loss.from()).isPresent()) {
+      known.add(position);
     }
   }
 
-  private void remember(Client client, PartitionId id, int epoch, long offset) {
-    if (watched(id).filter(loss -> offset > loss.from()).isPresent()) {
-      known.add(new Position(client, id, epoch, offset));
-    }
-  }
-
-  private static Position resetOf(Client client, Loss loss) {
-    return new Position(client, loss.partition(), loss.epoch(), RESETTING);
-  }
-
-  private static Position uncommittedOf(Client client, PartitionId id) {
-    return new Position(client, id, 0, UNCOMMITTED);
-  }
-
-  private static Position unknownMember(Client client) {
-    return new Position(client, new PartitionId(new UUID(0, 0), 0), 0, UNKNOWN_MEMBER);
-  }
-
-  private static Client anyMember(String group) {
-    return new Client("", group.hashCode());
-  }
-
-  static Client client(Session session, String clientId) {
+  private static Client client(Session session, String clientId) {
     return new Client(session.caller().host(), clientId.hashCode());
   }
 }

@@ -68,6 +68,10 @@ public final class KafkaCall {
     return header.requestApiVersion();
   }
 
+  int correlationId() {
+    return header.correlationId();
+  }
+
   public Caller caller() {
     return caller;
   }

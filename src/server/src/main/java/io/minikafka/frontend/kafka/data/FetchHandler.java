@@ -15,6 +15,7 @@ import io.minikafka.broker.data.Fetcher.Position;
 import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.StalePositions;
+import io.minikafka.broker.data.StalePositions.Verdict;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.directory.LeaderEpochs;
@@ -105,13 +106,18 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         if (!(locate(key, call) instanceof Result.Done<Locator.Target>(var target))) {
           continue;
         }
-        positions.setNextOffset(call.session(), target.topic(), one.partition(), one.fetchOffset());
-        switch (positions.checkFetch(
-            call.session(),
-            call.clientId(),
-            target.partition(),
-            one.fetchOffset(),
-            one.currentLeaderEpoch())) {
+        Verdict verdict =
+            positions.checkFetch(
+                call.session(),
+                call.clientId(),
+                target,
+                one.fetchOffset(),
+                one.currentLeaderEpoch());
+        if (verdict != Verdict.VALID) {
+          positions.setNextOffset(
+              call.session(), target.topic(), one.partition(), one.fetchOffset());
+        }
+        switch (verdict) {
           case VALID -> {}
           case FENCED -> stale.put(key, Errors.FENCED_LEADER_EPOCH);
           case REJOINING -> stale.put(key, Errors.NOT_LEADER_OR_FOLLOWER);
@@ -242,9 +248,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     long overhead = ELEMENT_BYTES;
     for (FetchTopic asked : request.topics()) {
       Optional<Topic> topic =
-          call.version() >= TOPIC_IDS_SINCE
-              ? broker.consumable(asked.topicId())
-              : broker.consumable(asked.topic());
+          topic(new PartitionKey(uuid(asked.topicId()), asked.topic(), 0), call);
       boolean denied =
           call.deniesTopic(READ, call.version() >= TOPIC_IDS_SINCE, asked.topic(), topic);
       overhead += asked.topic().length() + ELEMENT_BYTES * (1 + asked.partitions().size());

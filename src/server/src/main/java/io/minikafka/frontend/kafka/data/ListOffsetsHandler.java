@@ -102,12 +102,9 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
     if (query.located() instanceof Result.Done<Target>(var target)) {
       Partition partition = target.partition();
       boolean isLatest = query.time() == OffsetLookup.LATEST;
-      if (isLatest) {
-        result.setOffset(
-            positions.latest(call.session(), call.clientId(), partition, result.offset()));
-      }
-      positions.onListed(
-          call.session(), call.clientId(), partition.id(), result.offset(), isLatest);
+      result.setOffset(
+          positions.onListed(
+              call.session(), call.clientId(), partition, result.offset(), isLatest));
       if (call.version() >= LEADER_EPOCH_SINCE) {
         result.setLeaderEpoch(positions.epochs().epochAt(partition.id(), result.offset()));
       }

@@ -218,7 +218,8 @@ final class OffsetFetchHandler {
       // A native client may have stored more metadata than a Kafka string holds.
       boolean fits = commit.metadata().getBytes(StandardCharsets.UTF_8).length <= Short.MAX_VALUE;
       StalePositions positions = broker.data().positions();
-      positions.onLookup(call.session(), call.clientId(), offset.partition(), commit.offset());
+      positions.onCommitLookup(
+          call.session(), call.clientId(), offset.partition(), commit.offset());
       // After an epoch from another cluster, a client would ignore this broker's metadata.
       int current = positions.epochs().current(offset.partition());
       boolean foreign = commit.leaderEpoch() > current;
