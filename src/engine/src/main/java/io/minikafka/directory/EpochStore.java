@@ -152,9 +152,9 @@ public final class EpochStore {
     return losses.of(id, epochs);
   }
 
-  /** Forgets the recent losses and returns true, unless they have changed. */
+  /** Forgets the recent losses and returns true, unless there has been another. */
   public synchronized boolean forgetLosses(RecentLosses expected) {
-    if (losses.isEmpty() || !losses.equals(expected)) {
+    if (losses.isEmpty() || !losses.equals(expected.withPositions(losses.positions()))) {
       return false;
     }
     setLosses(RecentLosses.NONE);
@@ -162,11 +162,19 @@ public final class EpochStore {
   }
 
   public synchronized void storePositions(List<RecentLosses.Position> valid) {
-    setLosses(losses.withPositions(valid));
+    if (!losses.isEmpty() && !losses.positions().equals(valid)) {
+      // They can be large, and the reserve must remain for deletions.
+      losses =
+          store(
+              RecentLosses.NAME,
+              RecentLosses.FORMAT,
+              losses.withPositions(valid),
+              /* useReserve= */ false);
+    }
   }
 
   private void setLosses(RecentLosses next) {
-    losses = store(RecentLosses.NAME, RecentLosses.FORMAT, next);
+    losses = store(RecentLosses.NAME, RecentLosses.FORMAT, next, /* useReserve= */ true);
   }
 
   public synchronized void forgetTopics(Predicate<UUID> deleted) {
@@ -178,14 +186,19 @@ public final class EpochStore {
   }
 
   private Truncations store(Truncations next) {
-    return store(NAME, Truncations.FORMAT, next);
+    return store(NAME, Truncations.FORMAT, next, /* useReserve= */ true);
   }
 
   /** A full disk must not prevent a start or a deletion. The next change stores everything. */
-  private <T> T store(String name, Codec<T> format, T next) {
+  private <T> T store(String name, Codec<T> format, T next, boolean useReserve) {
     try {
       long version = meta.read(name).map(MetaStore.Versioned::version).orElse(0L);
-      meta.replaceFromReserve(name, BufferSink.encode(format, next), version);
+      ByteBuffer value = BufferSink.encode(format, next);
+      if (useReserve) {
+        meta.replaceFromReserve(name, value, version);
+      } else {
+        meta.replace(name, value, version);
+      }
     } catch (IOException e) {
       LOG.log(
           System.Logger.Level.WARNING,

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * @param firstRestore the epoch of the first restore among them; 0 if there is none
  * @param lastRestore the epoch of the last
- * @param positions what the broker knew about its clients at the last clean stop
+ * @param positions what the broker knew about its clients at the last reset or clean stop
  */
 public record RecentLosses(
     int firstRestore,
@@ -210,7 +210,7 @@ public record RecentLosses(
         firstRestore,
         lastRestore,
         byPartition(Stream.concat(partitions.values().stream(), added)),
-        List.of(),
+        positions,
         removal);
   }
 

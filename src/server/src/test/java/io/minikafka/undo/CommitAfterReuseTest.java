@@ -159,6 +159,31 @@ class CommitAfterReuseTest extends ReusedOffsetsRig {
   }
 
   @Test
+  void aTransactionMayRewindWithoutALookupAndOutliveItsConsumer() throws Exception {
+    cutAndGrow();
+    broker.restart();
+    var group = addJava("g", "enable.auto.commit", "false").groupMetadata();
+    var offsets = Map.of(T0, new OffsetAndMetadata(13));
+    try (var producer = broker.producer("transactional.id", "app")) {
+      producer.initTransactions();
+      try (var reader = new KafkaWire(broker.port())) {
+        reader.call(TOPIC.fetch(3), 11);
+        producer.beginTransaction();
+        assertThrows(
+            CommitFailedException.class, () -> producer.sendOffsetsToTransaction(offsets, group));
+        producer.abortTransaction();
+        reader.call(TOPIC.fetch(3), 11);
+      }
+      producer.beginTransaction();
+      producer.sendOffsetsToTransaction(offsets, group);
+      producer.commitTransaction();
+    }
+    try (var next = broker.consumer("group.id", "g")) {
+      assertEquals(offsets, next.committed(Set.of(T0)));
+    }
+  }
+
+  @Test
   void aTransactionNeedsNoReaderInATopicThatIsNewerThanTheRestore() throws Exception {
     broker.createTopic("empty", 1);
     produce("other", "", 1);
@@ -284,6 +309,8 @@ class CommitAfterReuseTest extends ReusedOffsetsRig {
       callOnNewConnection(offsetFetch("g"), 5);
       wire.call(TOPIC.fetch(3), 11);
       assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("g", 7));
+      wire.call(TOPIC.fetch(3), 11);
+      assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("g", 7), "after a lag check");
       assertEquals(Errors.NONE, commitOnNewConnection("g", 8));
     }
   }

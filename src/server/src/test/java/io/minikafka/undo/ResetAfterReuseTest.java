@@ -18,12 +18,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers that reset to the end of the log because offsets were reused. */
 class ResetAfterReuseTest extends ReusedOffsetsRig {
-  @Test
-  void aResetContinuesAfterARestart() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"CLEAN", "KILL"})
+  void aResetContinuesAfterARestart(Stop stop) throws Exception {
     cutAndGrow();
     try (var wire = new KafkaWire(broker.port())) {
       assertEquals(Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(wire.call(TOPIC.fetch(7), 11)));
-      broker.restart();
+      restartAfter(stop);
     }
     try (var wire = new KafkaWire(broker.port())) {
       assertResetsToTheFirstReusedOffset(wire);
@@ -103,13 +104,17 @@ class ResetAfterReuseTest extends ReusedOffsetsRig {
     }
   }
 
-  @Test
-  void anUnknownMembersResetContinuesAfterARestartAtEachStep() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"CLEAN", "KILL"})
+  void anUnknownMembersResetContinuesAfterARestartAtEachStep(Stop stop) throws Exception {
     cutAndGrow();
     callOnNewConnection(oldMembersHeartbeat("g"), 3);
     broker.restart();
     callOnNewConnection(offsetFetch("g"), 5);
-    broker.restart();
+    restartAfter(stop);
+    // The response to this lookup can be lost in the stop.
+    callOnNewConnection(TOPIC.listOffsets(-1), 3);
+    restartAfter(stop);
     try (var wire = new KafkaWire(broker.port())) {
       assertResetsToTheFirstReusedOffset(wire);
     }

@@ -91,8 +91,22 @@ final class CommitCheck {
                 .toList());
   }
 
-  /** Notes a valid fetch at an offset that skips nothing, or that the client has looked up. */
-  void onFetchFromKnownOffset(Client client, Loss loss, long offset, long logStart) {
+  /**
+   * Notes that a consumer has gone back to a valid offset, as it must after a refused transaction.
+   */
+  void onRewind(Client client, Loss loss, long offset, long logStart) {
+    onFetchFromKnownOffset(
+        client.wholeHost(), loss, offset, logStart, /* onlyForTransactions= */ true);
+  }
+
+  /**
+   * Notes a valid fetch at an offset that skips nothing, or that the client has looked up.
+   *
+   * @param onlyForTransactions for librdkafka, whose clients share a default ID, and whose new
+   *     consumers are recognized without this
+   */
+  void onFetchFromKnownOffset(
+      Client client, Loss loss, long offset, long logStart, boolean onlyForTransactions) {
     lookups.computeIfPresent(
         new Key(client, loss),
         (_, all) -> {
@@ -100,7 +114,12 @@ final class CommitCheck {
           for (Lookup one : all) {
             // Without a commit in the log, the client chooses where to start.
             if (one.commit == offset || one.commit < logStart) {
-              resumed.put(groupKey(client, one.groupHash, loss), client.clientIdHash());
+              Key group = groupKey(client, one.groupHash, loss);
+              if (onlyForTransactions) {
+                resumed.putIfAbsent(group, client.wholeHost().clientIdHash());
+              } else {
+                resumed.put(group, client.clientIdHash());
+              }
             } else {
               remaining.add(one);
             }
@@ -114,7 +133,12 @@ final class CommitCheck {
       ConnectionPositions connection, Client client, Commit commit, Loss loss, boolean given) {
     Key group = groupKey(client, commit.group().hashCode(), loss);
     if (commit.transactional()) {
-      return acceptsInTransaction(client.wholeHost(), commit, loss, resumed.containsKey(group));
+      if (acceptsInTransaction(client.wholeHost(), commit, loss, resumed.containsKey(group))) {
+        return true;
+      }
+      // The application may rewind without a lookup.
+      onOffsetFetch(client.wholeHost(), commit.group(), loss, -1);
+      return false;
     }
     if (Objects.equals(resumed.get(group), client.clientIdHash())
         || isUnchanged(client, commit, loss)) {
@@ -125,17 +149,24 @@ final class CommitCheck {
         connection.hasReachedSince(loss, commit.offset())
             ? List.of(connection)
             : fetching.of(client);
+    boolean isJava = connection.identity.library() == Library.JAVA;
+    // A new Java client does not inherit the offsets of a predecessor that has disconnected.
+    boolean isSuccessor =
+        isJava
+            && javaStarts.getOrDefault(client, 0) > loss.epoch()
+            && !hasPausedReader(readers, commit, loss);
     boolean readBefore = wasReadBefore(client, readers, commit, loss);
-    boolean javaClientStarted = javaStarts.getOrDefault(client, 0) > loss.epoch();
-    if (connection.identity.isNewerThan(loss, javaClientStarted)
-        || (!readBefore && wasReadSince(readers, commit, loss))) {
+    if (connection.identity.isNewerThan(loss, isSuccessor)
+        || ((isSuccessor || !readBefore) && wasReadSince(readers, commit, loss))) {
       resumed.put(group, client.clientIdHash());
       return true;
     }
-    // A tool sets an offset that it has looked up. An old Java consumer has only measured its lag.
-    return given
-        && !readBefore
-        && (javaClientStarted || connection.identity.library() != Library.JAVA);
+    // A tool sets an offset that it has looked up. An old Java consumer may have measured its lag.
+    return given && !readBefore && (!isJava || isSuccessor || knowsEarlierReaders(loss));
+  }
+
+  private boolean knowsEarlierReaders(Loss loss) {
+    return loss.atNanos().orElse(startNanos) - startNanos > 0;
   }
 
   private boolean isUnchanged(Client client, Commit commit, Loss loss) {
@@ -155,9 +186,12 @@ final class CommitCheck {
     if (!readBefore && store.recentLosses().isNewPartition(loss)) {
       return true;
     }
-    boolean knowsEarlierReaders = loss.atNanos().orElse(startNanos) - startNanos > 0;
+    if (readers.stream().noneMatch(reader -> reader.isVerifiedSince(loss))) {
+      // A job can close its consumer before it commits.
+      return hasResumed && commit.offset() <= commit.target().partition().snapshot().end();
+    }
     return wasReadSince(readers, commit, loss)
-        && (hasResumed || (knowsEarlierReaders && !readBefore));
+        && (hasResumed || (knowsEarlierReaders(loss) && !readBefore));
   }
 
   private static boolean wasReadSince(List<ConnectionPositions> readers, Commit commit, Loss loss) {
@@ -166,13 +200,18 @@ final class CommitCheck {
 
   private boolean wasReadBefore(
       Client client, List<ConnectionPositions> readers, Commit commit, Loss loss) {
-    TopicPartition name = ConnectionPositions.name(commit.target());
     // In this order, because a connection stores its stale offset before it closes or is verified.
-    return readers.stream()
-            .anyMatch(
-                reader ->
-                    !reader.isVerifiedSince(loss) && reader.mayHaveReached(name, commit.offset()))
+    return hasPausedReader(readers, commit, loss)
         || commit.offset() <= fetching.staleOffset(client, loss.partition());
+  }
+
+  private static boolean hasPausedReader(
+      List<ConnectionPositions> readers, Commit commit, Loss loss) {
+    TopicPartition name = ConnectionPositions.name(commit.target());
+    return readers.stream()
+        .anyMatch(
+            reader ->
+                !reader.isVerifiedSince(loss) && reader.mayHaveReached(name, commit.offset()));
   }
 
   private static Key groupKey(Client client, int groupHash, Loss loss) {

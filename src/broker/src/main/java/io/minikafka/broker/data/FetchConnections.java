@@ -71,6 +71,10 @@ final class FetchConnections {
     return List.copyOf(byClient.getOrDefault(client, Set.of()));
   }
 
+  List<ConnectionPositions> all() {
+    return byClient.values().stream().flatMap(Set::stream).distinct().toList();
+  }
+
   void addStaleOffset(Client client, PartitionId id, long offset) {
     for (Client key : List.of(client, client.wholeHost())) {
       staleOffsets.merge(new Reader(key, id), offset, Math::max);
@@ -91,12 +95,9 @@ final class FetchConnections {
   void clearChecks() {
     staleOffsets.clear();
     highestEvicted.set(0);
-    byClient.values().stream()
-        .flatMap(Set::stream)
-        .forEach(
-            connection -> {
-              connection.verified.clear();
-              connection.resetting.clear();
-            });
+    for (ConnectionPositions connection : all()) {
+      connection.verified.clear();
+      connection.resetting.clear();
+    }
   }
 }

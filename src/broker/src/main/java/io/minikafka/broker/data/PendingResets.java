@@ -28,7 +28,7 @@ final class PendingResets {
   private static final Duration RESET_TIME = Duration.ofMinutes(1);
 
   /** How long a reset continues after a lookup, for connections that have not fetched since. */
-  private static final Duration GRACE_TIME = Duration.ofSeconds(10);
+  static final Duration GRACE_TIME = Duration.ofSeconds(10);
 
   /** About 2 MiB. */
   private static final int MAX_PENDING = 20_000;
@@ -69,12 +69,26 @@ final class PendingResets {
     }
   }
 
-  void saveTo(List<Position> all) {
+  synchronized void saveTo(List<Position> all) {
+    // First, because a connection adds its resets to the pending ones before it is removed.
+    for (ConnectionPositions connection : fetching.all()) {
+      Client client = connection.client;
+      if (client != null && isWithin(RESET_TIME, connection.refusedNanos)) {
+        connection.resetting.forEach(id -> all.add(resetOf(client, id)));
+      }
+    }
+    inGrace.forEach(
+        (reset, grace) -> {
+          PartitionId id = reset.partition();
+          if (grace.fetched.isEmpty() && isWithin(GRACE_TIME, grace.sinceNanos)) {
+            all.add(grace.offset == firstReused(id) ? reset : uncommittedOf(reset.client(), id));
+          }
+        });
     all.addAll(unknownMembers);
-    Map.copyOf(pending).entrySet().stream()
-        .flatMap(entry -> Collections.nCopies(entry.getValue(), entry.getKey()).stream())
-        .limit(MAX_PENDING)
-        .forEach(all::add);
+    pending.forEach(
+        (reset, count) ->
+            all.addAll(
+                Collections.nCopies(Math.clamp((long) MAX_PENDING - all.size(), 1, count), reset)));
   }
 
   void clear() {
@@ -99,15 +113,17 @@ final class PendingResets {
     }
   }
 
-  void onUnknownMember(Client client) {
-    unknownMembers.add(unknownMember(client));
+  /** Returns false if this is already known. */
+  boolean onUnknownMember(Client client) {
+    return unknownMembers.add(unknownMember(client));
   }
 
   void onDeletedCommit(String group, PartitionId id) {
     pending.put(resetOf(anyMember(group), id), 1);
   }
 
-  void onMissingCommit(
+  /** Returns false for a new consumer, which may start at the real end. */
+  boolean onMissingCommit(
       ConnectionPositions connection, Client client, String group, PartitionId id) {
     if (pending.containsKey(resetOf(anyMember(group), id))) {
       pending.putIfAbsent(resetOf(client, id), 1);
@@ -119,9 +135,10 @@ final class PendingResets {
             .contains(new Member(group.hashCode(), client.clientIdHash()))) {
       pending.merge(uncommittedOf(client, id), 1, Integer::sum);
     } else {
-      return;
+      return false;
     }
     noteCommit(connection, id, -1);
+    return true;
   }
 
   /** A refused member resumes at its commit instead of resetting. */

@@ -34,11 +34,12 @@ import java.util.concurrent.Executor;
  *
  * <p>Native clients send the log epoch of their last batch. A Kafka fetch proves nothing: its epoch
  * comes from the metadata, and sarama, for one, sends it without validating its position. But a
- * running consumer fetches soon. For {@link #WATCH_TIME} after a loss, a fetch or commit among the
- * reused offsets is therefore accepted only if this broker gave the client that position.
+ * running consumer fetches soon. For {@link #WATCH_TIME} after a loss, a fetch among the reused
+ * offsets is therefore accepted only if this broker gave the client that position. {@link
+ * CommitCheck} has the rules for commits.
  *
  * <p>Another loss or a restart begins that time again. A clean stop stores the valid positions. A
- * crash forgets them, so their consumers are reset and repeat records.
+ * crash can forget them, so that their consumers are reset and repeat records.
  */
 public final class StalePositions {
   static final Duration WATCH_TIME = Duration.ofMinutes(10);
@@ -72,6 +73,7 @@ public final class StalePositions {
   private final FetchConnections fetching = new FetchConnections();
   private final CommitCheck commits;
   private final PendingResets resets;
+  private final PositionWriter writer;
 
   public StalePositions(EpochStore store, Timers timers, Executor worker) {
     this.store = store;
@@ -80,6 +82,7 @@ public final class StalePositions {
     this.startNanos = timers.nanoTime();
     this.commits = new CommitCheck(store, fetching, startNanos);
     this.resets = new PendingResets(store, fetching, timers);
+    this.writer = new PositionWriter(store, timers, worker, this::allPositions);
     for (Position stored : store.recentLosses().positions()) {
       switch (stored.kind()) {
         case GIVEN, COMMITTED -> known.add(stored);
@@ -110,13 +113,20 @@ public final class StalePositions {
 
   /** Stores the valid positions for the next start. Call it when all connections are closed. */
   public CompletableFuture<Void> stop() {
+    return writer.stop();
+  }
+
+  /** A response that starts a reset must wait for this, so that the reset outlasts a crash. */
+  public CompletableFuture<Void> storeResets() {
+    return writer.request();
+  }
+
+  private List<Position> allPositions() {
     List<Position> all = new ArrayList<>(known);
     fetching.saveTo(all);
     commits.saveTo(all);
     resets.saveTo(all);
-    return isWatching() && !all.isEmpty()
-        ? CompletableFuture.runAsync(() -> store.storePositions(all), worker)
-        : CompletableFuture.completedFuture(null);
+    return all;
   }
 
   public LeaderEpochs epochs() {
@@ -245,15 +255,25 @@ public final class StalePositions {
   private void onValidFetch(
       ConnectionPositions connection, Client client, Target target, Loss loss, long offset) {
     Partition partition = target.partition();
-    long before = connection.isVerifiedSince(loss) ? 0 : connection.nextOffset(target);
-    if (before > Math.max(offset, loss.from())
-        && connection.identity.library() == Library.LIBRDKAFKA) {
-      // It goes back in the background, while the application can still commit its old offset.
+    boolean verified = connection.isVerifiedSince(loss);
+    long before = connection.nextOffset(target);
+    boolean inBackground = connection.identity.library() == Library.LIBRDKAFKA;
+    if (inBackground && !verified && before > Math.max(offset, loss.from())) {
+      // It has gone back by itself, and the application can still commit its old offset.
       fetching.addStaleOffset(client, partition.id(), before);
     } else if (skipsNothing(partition, loss, offset) || isGiven(client, loss, offset)) {
-      commits.onFetchFromKnownOffset(client, loss, offset, partition.snapshot().start());
+      long start = partition.snapshot().start();
+      // A member can resume where it already is, but so does an idle consumer after its reset.
+      if (!verified || offset != before || fetching.staleOffset(client, partition.id()) == 0) {
+        commits.onFetchFromKnownOffset(client, loss, offset, start, inBackground);
+      }
+      if (verified && offset < before) {
+        commits.onRewind(client, loss, offset, start);
+      }
     }
     connection.onFetch(partition.id(), loss.epoch(), offset, offset);
+    // The request can fail for another partition, and its retry is not a rewind.
+    fetching.setNextOffset(connection, ConnectionPositions.name(target), offset);
   }
 
   /** Notes where a Kafka client will fetch next, whether or not that offset is valid. */
@@ -381,8 +401,8 @@ public final class StalePositions {
 
   /** Notes a member that a restore lacks, or that joined just before the removal. */
   public void onUnknownMember(Session session, String clientId) {
-    if (isWatching()) {
-      resets.onUnknownMember(client(session, clientId));
+    if (isWatching() && resets.onUnknownMember(client(session, clientId))) {
+      var _ = storeResets();
     }
   }
 
@@ -393,17 +413,18 @@ public final class StalePositions {
     }
   }
 
-  /** Notes that a client has asked for the commit to resume from. */
-  public void onOffsetFetch(Session session, String clientId, String group, FetchedOffset result) {
+  /** Notes that a client has asked for the commit to resume from. Returns true if it will reset. */
+  public boolean onOffsetFetch(
+      Session session, String clientId, String group, FetchedOffset result) {
     Client client = client(session, clientId);
     PartitionId id = result.partition();
     long commit = result.commit().map(found -> found.offset()).orElse(-1L);
     watched(id).ifPresent(loss -> commits.onOffsetFetch(client, group, loss, commit));
     if (commit < 0) {
-      resets.onMissingCommit(session.positions(), client, group, id);
-    } else {
-      resets.onFoundCommit(session.positions(), client, id, commit);
+      return resets.onMissingCommit(session.positions(), client, group, id);
     }
+    resets.onFoundCommit(session.positions(), client, id, commit);
+    return false;
   }
 
   /** Notes a committed offset that a client has received, and may fetch from. */

@@ -42,6 +42,19 @@ class StalePositionsTest {
     assertWatchesForTenMinutes(new StalePositions(restarted, timers, Runnable::run));
   }
 
+  @Test
+  void storingPositionsDoesNotProlongTheCheck() throws IOException {
+    EpochStore store = open();
+    var positions = new StalePositions(store, timers, Runnable::run);
+    store.startAfterLoss(REUSE);
+    REUSE.keySet().forEach(id -> positions.onDeletedCommit("g", id));
+    positions.storeResets().join();
+    assertFalse(open().recentLosses().positions().isEmpty());
+    assertWatchesForTenMinutes(positions);
+    timers.advanceMs(WATCH_MS);
+    assertTrue(open().recentLosses().positions().isEmpty());
+  }
+
   private void assertWatchesForTenMinutes(StalePositions positions) throws IOException {
     timers.advanceMs(WATCH_MS - 1);
     assertTrue(positions.isWatching());

@@ -134,7 +134,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
   }
 
   /** The client retries the other partitions. */
-  private static void refuseStale(
+  private void refuseStale(
       FetchRequestData request, KafkaCall call, Map<PartitionKey, Errors> stale) {
     var response = new FetchResponseData();
     for (FetchTopic topic : request.topics()) {
@@ -154,7 +154,11 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
       }
       response.responses().add(results);
     }
-    call.respond(response);
+    if (stale.containsValue(Errors.OFFSET_OUT_OF_RANGE)) {
+      call.respond(broker.data().positions().storeResets().thenApply(_ -> response));
+    } else {
+      call.respond(response);
+    }
   }
 
   private static void refuse(KafkaCall call, Errors error) {

@@ -94,15 +94,16 @@ final class OffsetFetchHandler {
                     ticket, request.groupId(), new KafkaOffsetFetch(List.copyOf(wanted.keySet()))),
             done::complete,
             result -> Reply.answer((GroupResult.Offsets) result));
-    return done.thenApply(
+    return done.thenCompose(
         reply -> {
+          boolean resets = false;
           switch (reply) {
             case Reply.Answer(GroupResult.Offsets(var offsets, var pending)) -> {
               Set<PartitionId> unstable = stable ? pending : Set.of();
               if (everything) {
                 response.setTopics(byTopic(offsets, unstable, call));
               } else {
-                noteLookups(request.groupId(), offsets, call);
+                resets = noteLookups(request.groupId(), offsets, call);
                 offsets.forEach(
                     one ->
                         fill(
@@ -122,15 +123,22 @@ final class OffsetFetchHandler {
             }
             case Reply.Abandoned() -> call.abandon();
           }
-          return response;
+          return resets
+              ? broker.data().positions().storeResets().thenApply(_ -> response)
+              : CompletableFuture.completedFuture(response);
         });
   }
 
-  private void noteLookups(String group, List<FetchedOffset> offsets, KafkaCall call) {
+  /** Returns true if the client will reset a position because of a loss. */
+  private boolean noteLookups(String group, List<FetchedOffset> offsets, KafkaCall call) {
     StalePositions positions = broker.data().positions();
+    boolean resets = false;
     if (positions.isWatching()) {
-      offsets.forEach(one -> positions.onOffsetFetch(call.session(), call.clientId(), group, one));
+      for (FetchedOffset one : offsets) {
+        resets |= positions.onOffsetFetch(call.session(), call.clientId(), group, one);
+      }
     }
+    return resets;
   }
 
   /** Replaces the offsets with an error if a KIP-848 member sent the wrong id or epoch. */
