@@ -2,11 +2,15 @@ package io.minikafka.undo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.suite.Interop;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -242,6 +246,34 @@ class CommitAfterReuseTest extends ReusedOffsetsRig {
       var offsets = Map.of(T0, new OffsetAndMetadata(7, epoch, ""));
       assertThrows(CommitFailedException.class, () -> consumer.commitSync(offsets));
     }
+  }
+
+  /** Both send the same commit with the same client ID; only their correlation IDs differ. */
+  @Interop
+  @Test
+  void aNewLibrdkafkaClientCommitsAndOneThatReconnectsDoesNot() throws Exception {
+    String python = System.getProperty("interop.python", "/usr/bin/python3");
+    assumeTrue(succeeds(python, "-c", "import confluent_kafka"), "needs confluent_kafka");
+    produce("t", "lost", 4);
+    Process program =
+        new ProcessBuilder(
+                python, "src/system-tests/programs/commit_after_reuse.py", broker.address())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    clients.push(program::destroyForcibly);
+    assertEquals("paused", nextLine(program));
+    cut();
+    produce("t", "new", 10);
+    restartAfter(Stop.KILL);
+
+    program.outputWriter().append('\n').flush();
+    assertEquals("accepted refused", nextLine(program));
+    assertEquals(Map.of("t-0", 3L), committed(admin, "stale"));
+  }
+
+  private static String nextLine(Process program) {
+    return assertTimeoutPreemptively(
+        Duration.ofSeconds(45), () -> program.inputReader().readLine());
   }
 
   @Test
