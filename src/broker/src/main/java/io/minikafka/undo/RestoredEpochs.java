@@ -6,6 +6,7 @@ import io.minikafka.directory.RecentLosses.Loss;
 import io.minikafka.log.recoverypoint.restore.SavedTopic;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +22,14 @@ import java.util.UUID;
  */
 record RestoredEpochs(BucketTopicHistory.Engine engine, SavedTopic point, List<SavedTopic> points) {
   /** Call it before the topic is published, while {@code live} takes no appends. Blocks. */
-  void start(String name, List<Partition> restored, Optional<Topic> live) {
+  void start(String name, List<Partition> restored, Optional<Topic> live) throws IOException {
     if (live.isEmpty() && !name.equals(point.name())) {
       return;
     }
     EpochStore store = engine.logs().epochs();
     Optional<Topic> successor = live.filter(topic -> !topic.id().equals(point.id()));
     boolean hadDeletedSuccessor = hadDeletedSuccessor(successor.map(Topic::id).orElse(point.id()));
+    List<UUID> earlierIds = List.of(point.id(), live.map(Topic::id).orElse(point.id()));
     Map<PartitionId, EpochStore.Reuse> reused = new HashMap<>();
     for (Partition partition : restored) {
       int number = partition.id().partition();
@@ -45,7 +47,7 @@ record RestoredEpochs(BucketTopicHistory.Engine engine, SavedTopic point, List<S
               .epochs()
               .endOfLogEpoch(new PartitionId(point.id(), number), partition.snapshot().epoch() - 1);
       // A consumer may not have noticed an earlier loss yet.
-      for (UUID topic : List.of(point.id(), live.map(Topic::id).orElse(point.id()))) {
+      for (UUID topic : earlierIds) {
         shared =
             Math.min(
                 shared,
@@ -57,7 +59,7 @@ record RestoredEpochs(BucketTopicHistory.Engine engine, SavedTopic point, List<S
     }
     // First, because the members are stored with the loss.
     engine.coordinator().expectRemoval(Set.of(name)).join();
-    store.startAfterLoss(reused);
+    store.startWithTopicRestore(name, restored.getFirst().id().topicId(), earlierIds, reused);
   }
 
   private boolean hadDeletedSuccessor(UUID liveId) {

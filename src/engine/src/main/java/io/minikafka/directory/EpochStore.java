@@ -5,14 +5,18 @@ import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.directory.RecentLosses.Loss;
+import io.minikafka.directory.RecentLosses.Position;
 import io.minikafka.directory.RecentLosses.Removal;
+import io.minikafka.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -28,14 +32,33 @@ public final class EpochStore {
 
   private static final System.Logger LOG = System.getLogger(EpochStore.class.getName());
 
+  /** Under 200 KiB. Most of the disk's reserve must remain for deletions. */
+  private static final int MAX_POSITIONS_IN_RESERVE = 2_000;
+
   private final MetaStore meta;
   private final LongSupplier nanoTime;
   private volatile RecentLosses losses;
-  private volatile Runnable onLoss = () -> {};
+  private volatile Listener listener = RecentLosses::positions;
   private volatile LeaderEpochs epochs;
 
   // Guarded by this.
   private Supplier<Removal> removals = () -> Removal.NONE;
+  private final Set<String> failedWrites = new HashSet<>();
+
+  /** Tracks the clients. Its methods run under this store's lock, and must not block. */
+  public interface Listener {
+    /** What to store with these losses, which clients may not see yet. */
+    List<Position> positions(RecentLosses losses);
+
+    /** Precedes the loss of a topic that takes over the consumers of the earlier IDs. */
+    default void onTopicRestore(String name, UUID id, List<UUID> earlierIds) {}
+
+    default void onLoss() {}
+
+    default void beforeForgetting(RecentLosses losses) {}
+
+    default void afterForgetting() {}
+  }
 
   /**
    * Offsets of a partition that may get other records than clients have read.
@@ -83,12 +106,42 @@ public final class EpochStore {
     return !epochs.truncations().partitions().isEmpty();
   }
 
-  /** Starts an epoch in partitions that have lost records. */
-  public synchronized void startAfterLoss(Map<PartitionId, Reuse> reused) {
-    Truncations next = store(epochs.truncations().with(epochs.next(), reused));
+  /**
+   * Starts an epoch in partitions that lose records once {@code decision} is durable. The loss is
+   * stored first, because a start completes a truncation after a crash.
+   *
+   * @throws IOException if either cannot be stored; no offset may then be reused
+   */
+  public synchronized void startWithLoss(Map<PartitionId, Reuse> reused, Decision decision)
+      throws IOException {
+    Truncations next = epochs.truncations().with(epochs.next(), reused);
+    RecentLosses added = withLosses(next.highestEpoch(), reused);
+    write(NAME, Truncations.FORMAT, next, /* useReserve= */ true);
+    try {
+      added = writeWithPositions(added, listener.positions(added));
+      decision.store();
+    } catch (IOException e) {
+      setLosses(losses);
+      var _ = store(epochs.truncations());
+      throw e;
+    }
     // First, so that no client is served in the new epoch without the checks.
-    addLosses(next.highestEpoch(), reused);
+    losses = added;
     epochs = epochs.with(next);
+    listener.onLoss();
+  }
+
+  /** Like {@link #startWithLoss}, before a topic replaces those with the earlier IDs. */
+  public synchronized void startWithTopicRestore(
+      String name, UUID id, List<UUID> earlierIds, Map<PartitionId, Reuse> reused)
+      throws IOException {
+    listener.onTopicRestore(name, id, earlierIds);
+    startWithLoss(reused, () -> {});
+  }
+
+  /** Runs under this store's lock. */
+  public interface Decision {
+    void store() throws IOException;
   }
 
   /**
@@ -100,7 +153,8 @@ public final class EpochStore {
 
   /** Follows {@link #startAfterCrash} if there is evidence of a loss, before clients are served. */
   public synchronized void confirmLoss(Map<PartitionId, Reuse> reused) {
-    addLosses(epochs.truncations().highestEpoch(), reused);
+    setLosses(withLosses(epochs.truncations().highestEpoch(), reused));
+    listener.onLoss();
   }
 
   /** Call it at the first start after a restore that may have lost records, before a log opens. */
@@ -108,22 +162,16 @@ public final class EpochStore {
     setLosses(losses.withRestore(epochs.current()));
   }
 
-  private void addLosses(int epoch, Map<PartitionId, Reuse> reused) {
+  private RecentLosses withLosses(int epoch, Map<PartitionId, Reuse> reused) {
     var now = OptionalLong.of(nanoTime.getAsLong());
-    setLosses(
-        losses
-            .withRemoval(removals.get())
-            .with(
-                reused.entrySet().stream()
-                    .map(
-                        one ->
-                            new Loss(
-                                one.getKey(),
-                                epoch,
-                                one.getValue().from,
-                                one.getValue().end,
-                                now))));
-    onLoss.run();
+    return losses
+        .withRemoval(removals.get())
+        .with(
+            reused.entrySet().stream()
+                .map(
+                    one ->
+                        new Loss(
+                            one.getKey(), epoch, one.getValue().from, one.getValue().end, now)));
   }
 
   /**
@@ -138,9 +186,8 @@ public final class EpochStore {
     }
   }
 
-  /** Sets the listener that runs after each later loss. */
-  public void onLoss(Runnable listener) {
-    onLoss = listener;
+  public void setListener(Listener next) {
+    listener = next;
   }
 
   public RecentLosses recentLosses() {
@@ -152,29 +199,57 @@ public final class EpochStore {
     return losses.of(id, epochs);
   }
 
-  /** Forgets the recent losses and returns true, unless there has been another. */
-  public synchronized boolean forgetLosses(RecentLosses expected) {
-    if (losses.isEmpty() || !losses.equals(expected.withPositions(losses.positions()))) {
-      return false;
-    }
-    setLosses(RecentLosses.NONE);
-    return true;
+  /** Whether these are still the recent losses. */
+  public boolean hasOnly(RecentLosses expected) {
+    RecentLosses now = losses;
+    return !now.isEmpty() && now.equals(expected.withPositions(now.positions()));
   }
 
-  public synchronized void storePositions(List<RecentLosses.Position> valid) {
-    if (!losses.isEmpty() && !losses.positions().equals(valid)) {
-      // They can be large, and the reserve must remain for deletions.
-      losses =
-          store(
-              RecentLosses.NAME,
-              RecentLosses.FORMAT,
-              losses.withPositions(valid),
-              /* useReserve= */ false);
+  /** Forgets the recent losses, unless there has been another. */
+  public synchronized void forgetLosses(RecentLosses expected) {
+    if (hasOnly(expected)) {
+      listener.beforeForgetting(losses);
+      losses = RecentLosses.NONE;
+      listener.afterForgetting();
+      setLosses(losses);
     }
+  }
+
+  /** Returns false unless the losses, and all positions that prevent a skip, are now durable. */
+  public synchronized boolean storePositions() {
+    if (losses.isEmpty()) {
+      return true;
+    }
+    if (failedWrites.contains(NAME)) {
+      var _ = store(epochs.truncations());
+    }
+    List<Position> all = listener.positions(losses);
+    if (failedWrites.contains(RecentLosses.NAME) || !losses.positions().equals(all)) {
+      try {
+        losses = writeWithPositions(losses, all);
+      } catch (IOException e) {
+        onFailedWrite(RecentLosses.NAME, e);
+      }
+    }
+    return failedWrites.isEmpty();
+  }
+
+  /** Omits the valid positions if the disk is full. Returns what it has stored. */
+  private RecentLosses writeWithPositions(RecentLosses base, List<Position> all)
+      throws IOException {
+    RecentLosses next = base.withPositions(all);
+    try {
+      write(RecentLosses.NAME, RecentLosses.FORMAT, next, /* useReserve= */ false);
+    } catch (DiskFullException e) {
+      next = base.withPositions(next.positionsThatPreventSkips());
+      boolean useReserve = next.positions().size() <= MAX_POSITIONS_IN_RESERVE;
+      write(RecentLosses.NAME, RecentLosses.FORMAT, next, useReserve);
+    }
+    return next;
   }
 
   private void setLosses(RecentLosses next) {
-    losses = store(RecentLosses.NAME, RecentLosses.FORMAT, next, /* useReserve= */ true);
+    losses = store(RecentLosses.NAME, RecentLosses.FORMAT, next);
   }
 
   public synchronized void forgetTopics(Predicate<UUID> deleted) {
@@ -186,26 +261,38 @@ public final class EpochStore {
   }
 
   private Truncations store(Truncations next) {
-    return store(NAME, Truncations.FORMAT, next, /* useReserve= */ true);
+    return store(NAME, Truncations.FORMAT, next);
   }
 
   /** A full disk must not prevent a start or a deletion. The next change stores everything. */
-  private <T> T store(String name, Codec<T> format, T next, boolean useReserve) {
+  private <T> T store(String name, Codec<T> format, T next) {
     try {
-      long version = meta.read(name).map(MetaStore.Versioned::version).orElse(0L);
-      ByteBuffer value = BufferSink.encode(format, next);
-      if (useReserve) {
-        meta.replaceFromReserve(name, value, version);
-      } else {
-        meta.replace(name, value, version);
-      }
+      write(name, format, next, /* useReserve= */ true);
     } catch (IOException e) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "Cannot write {0}; restart the Kafka clients after the next restart of the broker: {1}",
-          meta.place(name),
-          e.getMessage());
+      onFailedWrite(name, e);
     }
     return next;
+  }
+
+  private <T> void write(String name, Codec<T> format, T next, boolean useReserve)
+      throws IOException {
+    long version = meta.read(name).map(MetaStore.Versioned::version).orElse(0L);
+    ByteBuffer value = BufferSink.encode(format, next);
+    if (useReserve) {
+      meta.replaceFromReserve(name, value, version);
+    } else {
+      meta.replace(name, value, version);
+    }
+    failedWrites.remove(name);
+  }
+
+  private void onFailedWrite(String name, IOException failure) {
+    if (failedWrites.add(name)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "Cannot write {0}, so Kafka consumers that must reset wait; restart the Kafka clients if the broker restarts first: {1}",
+          meta.place(name),
+          failure.getMessage());
+    }
   }
 }

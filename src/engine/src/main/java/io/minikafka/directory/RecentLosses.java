@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  *
  * @param firstRestore the epoch of the first restore among them; 0 if there is none
  * @param lastRestore the epoch of the last
- * @param positions what the broker knew about its clients at the last reset or clean stop
+ * @param positions what the broker has last stored about its clients
  */
 public record RecentLosses(
     int firstRestore,
@@ -129,7 +130,7 @@ public record RecentLosses(
   public enum Kind {
     /** The client has looked up the offset, or has read up to it, since the loss. */
     GIVEN(0),
-    /** The client has received the offset as a group's commit since the loss. */
+    /** The client has received the offset as a commit to resume from since the loss. */
     COMMITTED(1),
     /** The client had reached the offset before the loss. */
     STALE(2),
@@ -148,6 +149,11 @@ public record RecentLosses(
       this.code = code;
     }
 
+    /** Whether forgetting it can make a consumer skip records, and not only repeat them. */
+    boolean preventsSkip() {
+      return this != GIVEN && this != COMMITTED && this != RESUMED;
+    }
+
     private static Kind of(int code) {
       return Stream.of(values())
           .filter(kind -> kind.code == code)
@@ -157,7 +163,14 @@ public record RecentLosses(
   }
 
   /** A fact about a client, on all of its connections. The epoch is the loss's, or 0 for any. */
-  public record Position(Kind kind, Client client, PartitionId partition, int epoch, long offset) {}
+  public record Position(Kind kind, Client client, PartitionId partition, int epoch, long offset) {
+    public static final PartitionId ANY_PARTITION = new PartitionId(new UUID(0, 0), 0);
+
+    public Position inTopic(UUID topic) {
+      return new Position(
+          kind, client, new PartitionId(topic, partition.partition()), epoch, offset);
+    }
+  }
 
   /** Hashes, because the names can be long and are no longer in the groups' memory budget. */
   public record Member(long groupHash, long clientIdHash) {
@@ -195,7 +208,7 @@ public record RecentLosses(
     return loss.end == 0 && !partitions.containsKey(id) && !removal.ends.containsKey(id);
   }
 
-  Optional<Loss> of(PartitionId id, LeaderEpochs epochs) {
+  public Optional<Loss> of(PartitionId id, LeaderEpochs epochs) {
     Loss own = partitions.get(id);
     long end = firstRestore == 0 ? Long.MAX_VALUE : epochs.endByRestore(id, firstRestore - 1);
     if (end == Long.MAX_VALUE) {
@@ -216,7 +229,15 @@ public record RecentLosses(
 
   RecentLosses withRestore(int epoch) {
     return new RecentLosses(
-        firstRestore == 0 ? epoch : firstRestore, epoch, partitions, List.of(), removal);
+        firstRestore == 0 ? epoch : firstRestore,
+        epoch,
+        partitions,
+        positionsThatPreventSkips(),
+        removal);
+  }
+
+  List<Position> positionsThatPreventSkips() {
+    return positions.stream().filter(one -> one.kind.preventsSkip()).toList();
   }
 
   RecentLosses withPositions(List<Position> valid) {

@@ -28,7 +28,8 @@ import java.util.function.Supplier;
  *   <li>Each of them starts a leader epoch. After a mere kill, every position passes its
  *       validation.
  *   <li>Consumers that do not validate must be reset, which a mere kill must not cause. That needs
- *       evidence: the machine has booted since, or a group has committed beyond a log end.
+ *       evidence: the machine has booted since, a group has committed beyond a log end, or recovery
+ *       has truncated whole batches.
  * </ol>
  *
  * <p>Any thread; blocks.
@@ -44,6 +45,7 @@ public final class CrashLosses {
   private final Map<PartitionId, EpochStore.Reuse> reused = new HashMap<>();
   private final Set<PartitionId> unflushed = new HashSet<>();
   private final Set<PartitionId> transactional = new HashSet<>();
+  private final Set<PartitionId> corrupt = new HashSet<>();
   private boolean recovered;
   private boolean sameBoot;
   private Optional<ByteBuffer> bootId = Optional.empty();
@@ -68,6 +70,9 @@ public final class CrashLosses {
     reused.put(log.id(), new EpochStore.Reuse(found.end(), found.end(), found.epoch()));
     if (!flushes) {
       unflushed.add(log.id());
+    }
+    if (truncated && found.cutWholeBatches()) {
+      corrupt.add(log.id());
     }
     if (log.transactions().inUse()) {
       transactional.add(log.id());
@@ -108,6 +113,10 @@ public final class CrashLosses {
   public synchronized void finish(
       Supplier<Set<PartitionId>> loweredCommits, Consumer<Set<PartitionId>> fenceGroups) {
     Set<PartitionId> lost = new HashSet<>(reused.isEmpty() ? Set.of() : loweredCommits.get());
+    if (sameBoot) {
+      // A kill tears only the last batch. A power failure can also tear earlier, invisible ones.
+      lost.addAll(corrupt);
+    }
     if (!sameBoot || !Collections.disjoint(lost, unflushed)) {
       lost.addAll(unflushed);
     }
@@ -120,7 +129,7 @@ public final class CrashLosses {
       epochs.confirmLoss(reused);
       fenceGroups.accept(Set.copyOf(reused.keySet()));
     }
-    List.of(reused.keySet(), unflushed, transactional).forEach(Set::clear);
+    List.of(reused.keySet(), unflushed, transactional, corrupt).forEach(Set::clear);
     bootId.filter(_ -> !sameBoot).ifPresent(this::store);
   }
 

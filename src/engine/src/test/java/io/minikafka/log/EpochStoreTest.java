@@ -55,12 +55,12 @@ class EpochStoreTest {
   @Test
   void storesTheGoldenBytesOfRecentLosses() throws IOException {
     restore(1002, 30);
-    open().startAfterLoss(Map.of(ID, new EpochStore.Reuse(3, 9, 0)));
+    open().startWithLoss(Map.of(ID, new EpochStore.Reuse(3, 9, 0)), () -> {});
     var positions =
         List.of(
             new RecentLosses.Position(
                 RecentLosses.Kind.COMMITTED, new RecentLosses.Client("::1", 97), ID, 1003, 12));
-    open().storePositions(positions);
+    storePositions(positions);
     var removal =
         new RecentLosses.Removal(Set.of(RecentLosses.Member.of("g", "a")), Map.of(ID, 9L));
     open().trackRemovals(() -> removal);
@@ -123,6 +123,23 @@ class EpochStoreTest {
     assertTrue(open().epochs().isInitial());
     truncate(10, 2);
     assertEquals(2, open().epochs().current(ID));
+  }
+
+  @Test
+  void aSecondRestoreKeepsStaleOffsetsAndForgetsValidOnes() throws IOException {
+    restore(1002, 30);
+    var client = new RecentLosses.Client("::1", 97);
+    var stale = new RecentLosses.Position(RecentLosses.Kind.STALE, client, ID, 0, 40);
+    storePositions(
+        List.of(stale, new RecentLosses.Position(RecentLosses.Kind.GIVEN, client, ID, 1002, 45)));
+    restore(2004, 50);
+    assertEquals(List.of(stale), open().recentLosses().positions());
+  }
+
+  private void storePositions(List<RecentLosses.Position> positions) throws IOException {
+    EpochStore store = open();
+    store.setListener(_ -> positions);
+    assertTrue(store.storePositions());
   }
 
   private void restore(int epoch, long end) throws IOException {

@@ -9,6 +9,7 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.data.StalePositions;
@@ -52,6 +53,7 @@ public final class TestBroker implements AutoCloseable {
   public final ParkedFetches parkedFetches;
   public final Topics topics;
   public final TopicAdministration administration;
+  public final EpochStore epochs;
   public final DataPlane data;
   public final RequestDispatcher dispatcher;
   public final Coordinator coordinator;
@@ -116,6 +118,13 @@ public final class TestBroker implements AutoCloseable {
             new GroupTopics(topics, List.of()),
             observer);
     groups = Optional.of(coordinator);
+    epochs =
+        new EpochStore(
+            stores.meta(),
+            LeaderEpochs.INITIAL,
+            Optional.empty(),
+            Optional.empty(),
+            timers::nanoTime);
     data =
         new DataPlane(
             topics,
@@ -130,15 +139,7 @@ public final class TestBroker implements AutoCloseable {
             clients,
             TestSecurity.disabled(timers),
             observer,
-            new StalePositions(
-                new EpochStore(
-                    stores.meta(),
-                    LeaderEpochs.INITIAL,
-                    Optional.empty(),
-                    Optional.empty(),
-                    timers::nanoTime),
-                timers,
-                worker),
+            new StalePositions(epochs, new Locator(topics), timers, worker),
             Optional.empty());
     dispatcher =
         new RequestDispatcher(

@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -344,6 +345,56 @@ class CommitAfterReuseTest extends ReusedOffsetsRig {
       wire.call(TOPIC.fetch(3), 11);
       assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOnNewConnection("g", 7), "after a lag check");
       assertEquals(Errors.NONE, commitOnNewConnection("g", 8));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"producer,true", "producer,false", "consumer,true", "consumer,false"})
+  void aNewClientWithTheSameIdDoesNotExcuseAYoungConsumer(String other, boolean offsetIsKnown)
+      throws Exception {
+    produce("t", "lost", 4);
+    var young = addJava("g", "client.id", "app", "enable.auto.commit", "false");
+    young.assign(List.of(T0));
+    young.seek(T0, 0);
+    assertEquals(7, young.poll(Duration.ofSeconds(45)).count());
+    if (!offsetIsKnown) {
+      broker.restart();
+    }
+    cutAndGrow();
+    broker.restart();
+    if (other.equals("producer")) {
+      try (var producer = broker.producer("client.id", "app")) {
+        producer.partitionsFor("t");
+      }
+    } else {
+      try (var monitor = broker.consumer("client.id", "app", "group.id", "g")) {
+        monitor.committed(Set.of(T0));
+      }
+    }
+    assertThrows(
+        CommitFailedException.class, () -> young.commitSync(Map.of(T0, new OffsetAndMetadata(7))));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "KILL"})
+  void anotherReadersRewindDoesNotExcuseATransaction(Stop stop) throws Exception {
+    var paused = addJava("g", "enable.auto.commit", "false");
+    paused.assign(List.of(T0));
+    readAll(produce("t", "lost", 4));
+    cutAndGrow();
+    restartAfter(stop);
+    var offsets = Map.of(T0, new OffsetAndMetadata(7));
+    try (var producer = broker.producer("transactional.id", "app");
+        var other = new KafkaWire(broker.port())) {
+      producer.initTransactions();
+      for (int attempt = 0; attempt < 2; attempt++) {
+        other.call(TOPIC.fetch(3), 11);
+        producer.beginTransaction();
+        assertThrows(
+            CommitFailedException.class,
+            () -> producer.sendOffsetsToTransaction(offsets, paused.groupMetadata()));
+        producer.abortTransaction();
+      }
     }
   }
 }

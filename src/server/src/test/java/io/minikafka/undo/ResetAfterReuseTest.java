@@ -6,10 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.log.file.LogFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,11 +37,67 @@ class ResetAfterReuseTest extends ReusedOffsetsRig {
     }
   }
 
-  /** KafkaJS resets by committing -1, and a rebalance can then move the partition. */
   @Test
-  void anotherMemberCanFinishAReset() throws Exception {
+  void aResetOnAFullDiskContinuesAfterACrash() throws Exception {
+    cutAndGrow();
+    broker.noSpaceFor(file -> isLossFile(file) && Files.exists(LogFiles.reserve(data)));
+    callOnNewConnection(TOPIC.fetch(7), 11);
+    restartAfter(Stop.KILL);
+    try (var wire = new KafkaWire(broker.port())) {
+      assertResetsToTheFirstReusedOffset(wire);
+    }
+  }
+
+  @Test
+  void clientsRetryUntilTheirResetIsStored() throws Exception {
+    cutAndGrow();
+    commit("js", 2);
+    broker.noSpaceFor(ResetAfterReuseTest::isLossFile);
+    try (var wire = new KafkaWire(broker.port());
+        var valid = new KafkaWire(broker.port())) {
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertEquals(
+            Errors.NOT_LEADER_OR_FOLLOWER, DataRequests.error(wire.call(TOPIC.fetch(7), 11)));
+      }
+      Errors retry = Errors.COORDINATOR_NOT_AVAILABLE;
+      assertEquals(retry, commitOn(wire, "js", -1));
+      HeartbeatResponseData heartbeat = wire.call(oldMembersHeartbeat("g"), 3);
+      assertEquals(retry.code(), heartbeat.errorCode());
+      OffsetFetchResponseData commits = wire.call(offsetFetch("g"), 5);
+      assertEquals(retry.code(), commits.errorCode());
+      assertEquals(Map.of("t-0", 2L), committed(admin, "js"));
+      assertEquals(Errors.NONE, DataRequests.error(valid.call(TOPIC.fetch(3), 11)));
+
+      broker.noSpaceFor(_ -> false);
+      assertEquals(Errors.OFFSET_OUT_OF_RANGE, DataRequests.error(wire.call(TOPIC.fetch(7), 11)));
+      restartAfter(Stop.KILL);
+    }
+    try (var wire = new KafkaWire(broker.port())) {
+      assertResetsToTheFirstReusedOffset(wire);
+    }
+  }
+
+  private static boolean isLossFile(Path file) {
+    return file.endsWith("recent-losses.tmp");
+  }
+
+  @Test
+  void aResetContinuesInARestoredTopic() throws Exception {
+    cutAndGrow();
+    try (var wire = new KafkaWire(broker.port())) {
+      wire.call(TOPIC.fetch(7), 11);
+      undeleteOrLosePower(Event.UNDELETE);
+      assertResetsToTheFirstReusedOffset(wire);
+    }
+  }
+
+  /** KafkaJS resets by committing -1, and a rebalance can then move the partition. */
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "KILL"})
+  void anotherMemberCanFinishAReset(Stop stop) throws Exception {
     cutAndGrow();
     commitOnNewConnection("g", -1);
+    restartAfter(stop);
     try (var next = broker.consumer("group.id", "g")) {
       next.assign(List.of(T0));
       assertEquals(3, next.position(T0));
@@ -109,7 +171,7 @@ class ResetAfterReuseTest extends ReusedOffsetsRig {
   void anUnknownMembersResetContinuesAfterARestartAtEachStep(Stop stop) throws Exception {
     cutAndGrow();
     callOnNewConnection(oldMembersHeartbeat("g"), 3);
-    broker.restart();
+    restartAfter(stop);
     callOnNewConnection(offsetFetch("g"), 5);
     restartAfter(stop);
     // The response to this lookup can be lost in the stop.

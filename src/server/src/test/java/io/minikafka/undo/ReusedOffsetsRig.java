@@ -203,21 +203,24 @@ abstract class ReusedOffsetsRig extends UndoRig {
 
   /** Leaves the files as kill -9 would. */
   void kill() throws Exception {
-    Path copy = root.resolve("copy");
-    // The copy fails if the broker renames a file meanwhile.
-    do {
-      Disk.deleteTree(new LocalDisk(), copy);
-    } while (!succeeds("cp", "-a", data.toString(), copy.toString()));
+    stopAndReplaceData(copyData());
+  }
+
+  void stopAndReplaceData(Path copy) throws IOException {
     broker.stopWithoutRecoveryPoint();
     Disk.deleteTree(new LocalDisk(), data);
     Files.move(copy, data);
   }
 
-  void cut() throws Exception {
+  void corruptFirstLostRecord() throws IOException {
     try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
       file.seek(keptBytes + 20);
       file.writeLong(0x5555_5555_5555_5555L);
     }
+  }
+
+  void cut() throws Exception {
+    corruptFirstLostRecord();
     var logs = broker.controls().logs();
     var reports = RefusedException.orThrow(logs.verify("t", OptionalInt.empty()));
     while (RefusedException.orThrow(reports.next().join()).isPresent()) {

@@ -3,6 +3,8 @@ package io.minikafka.undo;
 import static io.minikafka.app.EngineBench.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.broker.topics.TopicHistory;
@@ -20,9 +22,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -276,13 +281,128 @@ class ReusedOffsetsTest extends ReusedOffsetsRig {
     List<String> added = produce("t", "new", 4);
     restartAfter(stop);
     try (var other = new KafkaWire(broker.port())) {
-      if (stop == Stop.KILL) {
-        // The broker has forgotten the paused consumer, but a reader needs no lookup to seek.
-        other.call(TOPIC.fetch(3), 11);
-      }
       assertEquals(
           paused.position, DataRequests.listed(other.call(TOPIC.listOffsets(-1), 3)).offset());
       readAll(added);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pausedOffsetsOutlastATopicRestoreAndACrash(boolean disconnectedAfterACut) throws Exception {
+    produce("other", "", 1);
+    delete("other");
+    TopicHistory.Request replace = as("t", true);
+    addUnvalidating();
+    readAll(produce("t", "lost", 4));
+    if (disconnectedAfterACut) {
+      cut();
+      broker.restart();
+      awaitOwner();
+    }
+    restore(replace);
+    restartAfter(Stop.KILL);
+    produce("t", "new", 4);
+    callOnNewConnection(TOPIC.listOffsets(-1), 3);
+    assertStalePositionReturnsTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "CLEAN"})
+  void eachPausedOffsetOfAClientIdStaysStale(Stop stop) throws Exception {
+    produce("t", "lost", 4);
+    addUnvalidating().poll();
+    produce("t", "lost", 2);
+    addUnvalidating().poll();
+    cut();
+    produce("t", "new", 4);
+    restartAfter(stop);
+    callOnNewConnection(TOPIC.listOffsets(-1), 3);
+    assertStalePositionReturnsTo(3);
+  }
+
+  @Test
+  void onlyItsOwnGroupsCommitAdmitsAClientAtAStaleOffset() throws Exception {
+    addUnvalidating();
+    readAll(produce("t", "lost", 4));
+    cutAndGrow();
+    commit("other", 7);
+    callOnNewConnection(offsetFetch("other"), 5);
+    assertStalePositionReturnsTo(3);
+
+    commit("own", 3);
+    callOnNewConnection(offsetFetch("own"), 5);
+    callOnNewConnection(TOPIC.fetch(3), 11);
+    assertEquals(Errors.NONE, commitOnNewConnection("own", 7));
+    try (var restarted = new KafkaWire(broker.port())) {
+      restarted.call(offsetFetch("own"), 5);
+      assertEquals(Errors.NONE, DataRequests.error(restarted.call(TOPIC.fetch(7), 11)));
+    }
+  }
+
+  @Test
+  void aNewMemberResumesAtACommitThatEqualsAStaleOffset() throws Exception {
+    cutAndGrow();
+    assertStalePositionReturnsTo(3);
+    commit("g", 7);
+    try (var member = new KafkaWire(broker.port())) {
+      member.call(new JoinGroupRequestData().setGroupId("g"), 4);
+      member.call(offsetFetch("g"), 5);
+      assertEquals(Errors.NONE, DataRequests.error(member.call(TOPIC.fetch(7), 11)));
+    }
+  }
+
+  @Test
+  void aCutThatAStartCompletesBeginsTheCheck() throws Exception {
+    produce("t", "lost", 1);
+    // Flushes the record, so that only the repair can truncate it.
+    broker.restart();
+    List<Path> crashes = new CopyOnWriteArrayList<>();
+    broker.beforeFsync(() -> crashes.add(copyData()));
+    cut();
+    broker.beforeFsync(() -> {});
+    int completed = 0;
+    for (Path crash : crashes) {
+      stopAndReplaceData(crash);
+      broker.restart();
+      try (var wire = new KafkaWire(broker.port())) {
+        if (DataRequests.listed(wire.call(TOPIC.listOffsets(-1), 3)).offset() == 3) {
+          assertEquals(Errors.UNKNOWN_MEMBER_ID, commitOn(wire, "g", 7));
+          completed++;
+        }
+      }
+    }
+    assertNotEquals(0, completed);
+  }
+
+  @Test
+  void corruptionBeforeValidBatchesIsEvidenceOfALoss() throws Exception {
+    produce("t", "lost", 1);
+    produce("t", "lost", 3);
+    kill();
+    corruptFirstLostRecord();
+    broker.restart();
+    produce("t", "new", 10);
+    assertStalePositionReturnsTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CUT", "REPLACE"})
+  void noOffsetIsReusedUntilTheLossIsStored(Event event) throws Exception {
+    produce("other", "", 1);
+    delete("other");
+    TopicHistory.Request replace = as("t", true);
+    produce("t", "lost", 4);
+    Executable reuse = event == Event.CUT ? this::cut : () -> restore(replace);
+    broker.noSpaceFor(file -> file.endsWith("recent-losses.tmp"));
+    assertThrows(RefusedException.class, reuse);
+    try (var wire = new KafkaWire(broker.port())) {
+      assertEquals(Errors.NONE, DataRequests.error(wire.call(TOPIC.fetch(7), 11)));
+    }
+
+    broker.noSpaceFor(_ -> false);
+    assertDoesNotThrow(reuse);
+    produce("t", "new", 10);
+    assertStalePositionReturnsTo(3);
   }
 }

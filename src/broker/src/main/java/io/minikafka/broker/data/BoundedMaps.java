@@ -18,7 +18,7 @@ final class BoundedMaps {
     return map(limit, _ -> {});
   }
 
-  static <K, V> Map<K, V> map(int limit, Consumer<V> onEviction) {
+  static <K, V> Map<K, V> map(int limit, Consumer<K> onEviction) {
     return Collections.synchronizedMap(
         new LinkedHashMap<>() {
           @Override
@@ -26,7 +26,7 @@ final class BoundedMaps {
             if (size() <= limit) {
               return false;
             }
-            onEviction.accept(eldest.getValue());
+            onEviction.accept(eldest.getKey());
             return true;
           }
         });

@@ -1,6 +1,7 @@
 package io.minikafka.broker.data;
 
 import io.minikafka.directory.RecentLosses.Loss;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
@@ -13,6 +14,9 @@ public final class ClientIdentity {
   /** Enough for a tool to look up metadata and offsets before it connects to the coordinator. */
   private static final int MAX_STARTUP_REQUESTS = 20;
 
+  /** For two handshakes, metadata, telemetry and a fetch. */
+  private static final int JAVA_IDS_BEFORE_A_RECORD = 5;
+
   enum Library {
     JAVA,
     LIBRDKAFKA,
@@ -24,8 +28,25 @@ public final class ClientIdentity {
   private volatile int firstCorrelationId = -1;
   private volatile int nextEpochAtConnect;
   private volatile boolean findsCoordinators;
+  private volatile boolean sentFirstRequests;
+  private volatile OptionalInt groupHash = OptionalInt.empty();
 
   ClientIdentity() {}
+
+  public void onRequest(int correlationId) {
+    if (correlationId >= 0 && correlationId < JAVA_IDS_BEFORE_A_RECORD) {
+      sentFirstRequests = true;
+    }
+  }
+
+  /** Notes a request that only a member of the group sends. */
+  public void onMemberRequest(String group) {
+    groupHash = OptionalInt.of(group.hashCode());
+  }
+
+  boolean isMemberOf(String group) {
+    return groupHash.equals(OptionalInt.of(group.hashCode()));
+  }
 
   void onApiVersions(String softwareName, int correlationId, int nextEpoch) {
     if (firstCorrelationId < 0) {
@@ -41,7 +62,7 @@ public final class ClientIdentity {
         };
   }
 
-  public void onFindCoordinator() {
+  void onFindCoordinator() {
     findsCoordinators = true;
   }
 
@@ -61,26 +82,30 @@ public final class ClientIdentity {
     return library == Library.JAVA && findsCoordinators;
   }
 
-  /** A Java client numbers its requests across all connections, and can queue one to connect. */
+  int firstCorrelationId() {
+    return firstCorrelationId;
+  }
+
+  boolean connectedSince(int leaderEpoch) {
+    return nextEpochAtConnect > leaderEpoch;
+  }
+
+  /** A Java client can queue one request before its first handshake. */
   boolean startsJavaClient() {
     return library == Library.JAVA && firstCorrelationId >= 0 && firstCorrelationId <= 1;
   }
 
-  /**
-   * Whether the client that commits on this connection was created after the loss. librdkafka
-   * connects to its coordinator when it starts, and continues its numbers after a reconnect.
-   *
-   * @param javaClientStarted a Java client with this host and client ID has started since the loss
-   */
-  boolean isNewerThan(Loss loss, boolean javaClientStarted) {
-    return nextEpochAtConnect > loss.epoch()
-        && switch (library) {
-          case JAVA ->
-              javaClientStarted
-                  && firstCorrelationId > 1
-                  && firstCorrelationId <= MAX_STARTUP_REQUESTS;
-          case LIBRDKAFKA -> firstCorrelationId == 1;
-          case FRANZ_GO, OTHER -> false;
-        };
+  /** Whether a Java client has opened this connection before it could read a record. */
+  boolean connectedBeforeReading() {
+    return sentFirstRequests;
+  }
+
+  boolean connectedDuringStartup() {
+    return firstCorrelationId <= MAX_STARTUP_REQUESTS;
+  }
+
+  /** It connects to its coordinator when it starts, and continues its numbers after a reconnect. */
+  boolean isNewLibrdkafka(Loss loss) {
+    return library == Library.LIBRDKAFKA && connectedSince(loss.epoch()) && firstCorrelationId == 1;
   }
 }

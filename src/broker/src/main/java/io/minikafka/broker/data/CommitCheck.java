@@ -40,11 +40,13 @@ final class CommitCheck {
     }
   }
 
-  /** The commit is -1 if the group has none. */
+  /** The commit is -1 if the group has none. For a whole host, it is a refused offset. */
   private record Lookup(int groupHash, long commit) {}
 
   private final EpochStore store;
   private final FetchConnections fetching;
+  private final StaleOffsets stale;
+  private final NewJavaClients javaClients;
   private final long startNanos;
 
   /** The commits that each client has looked up, and not fetched from yet. */
@@ -53,10 +55,14 @@ final class CommitCheck {
   /** By host and group, the hash of the client ID that has resumed. */
   private final Map<Key, Long> resumed = BoundedMaps.map(MAX_ENTRIES);
 
-  /** The next leader epoch at the time when each Java client started. */
-  private final Map<Client, Integer> javaStarts = BoundedMaps.map(MAX_ENTRIES);
-
-  CommitCheck(EpochStore store, FetchConnections fetching, long startNanos) {
+  CommitCheck(
+      EpochStore store,
+      FetchConnections fetching,
+      StaleOffsets stale,
+      NewJavaClients javaClients,
+      long startNanos) {
+    this.stale = stale;
+    this.javaClients = javaClients;
     this.store = store;
     this.fetching = fetching;
     this.startNanos = startNanos;
@@ -72,11 +78,16 @@ final class CommitCheck {
   }
 
   void clear() {
-    List.of(lookups, resumed, javaStarts).forEach(Map::clear);
+    List.of(lookups, resumed).forEach(Map::clear);
   }
 
-  void onJavaClientStart(Client client, int nextEpoch) {
-    javaStarts.put(client, nextEpoch);
+  boolean hasResumed(Client client, String group, Loss loss) {
+    return Objects.equals(
+        resumed.get(groupKey(client, group.hashCode(), loss)), client.clientIdHash());
+  }
+
+  void onCommitInNewEpoch(Client client, String group, Loss loss) {
+    resumed.put(groupKey(client, group.hashCode(), loss), client.clientIdHash());
   }
 
   void onOffsetFetch(Client client, String group, Loss loss, long commit) {
@@ -93,10 +104,16 @@ final class CommitCheck {
 
   /**
    * Notes that a consumer has gone back to a valid offset, as it must after a refused transaction.
+   * That counts only if the refused offset cannot be another reader's.
    */
-  void onRewind(Client client, Loss loss, long offset, long logStart) {
-    onFetchFromKnownOffset(
-        client.wholeHost(), loss, offset, logStart, /* onlyForTransactions= */ true);
+  void onRewind(Client client, TopicPartition name, Loss loss) {
+    Client host = client.wholeHost();
+    for (Lookup refused : lookups.getOrDefault(new Key(host, loss), List.of())) {
+      if (!hasPausedReader(fetching.of(host), name, refused.commit, loss)
+          && !stale.anotherHasReached(client, loss.partition(), refused.commit)) {
+        resumed.putIfAbsent(groupKey(client, refused.groupHash, loss), host.clientIdHash());
+      }
+    }
   }
 
   /**
@@ -137,11 +154,10 @@ final class CommitCheck {
         return true;
       }
       // The application may rewind without a lookup.
-      onOffsetFetch(client.wholeHost(), commit.group(), loss, -1);
+      onOffsetFetch(client.wholeHost(), commit.group(), loss, commit.offset());
       return false;
     }
-    if (Objects.equals(resumed.get(group), client.clientIdHash())
-        || isUnchanged(client, commit, loss)) {
+    if (hasResumed(client, commit.group(), loss) || isUnchanged(client, commit, loss)) {
       return true;
     }
     // sarama commits on the connection that it fetches on.
@@ -149,14 +165,16 @@ final class CommitCheck {
         connection.hasReachedSince(loss, commit.offset())
             ? List.of(connection)
             : fetching.of(client);
-    boolean isJava = connection.identity.library() == Library.JAVA;
-    // A new Java client does not inherit the offsets of a predecessor that has disconnected.
+    ClientIdentity identity = connection.identity;
+    boolean isJava = identity.library() == Library.JAVA;
+    TopicPartition name = ConnectionPositions.name(commit.target());
+    boolean paused = hasPausedReader(readers, name, commit.offset(), loss);
+    boolean readBefore = paused || stale.hasReached(client, loss.partition(), commit.offset());
+    // A new Java client may commit what it has read, even if a predecessor had read further.
     boolean isSuccessor =
-        isJava
-            && javaStarts.getOrDefault(client, 0) > loss.epoch()
-            && !hasPausedReader(readers, commit, loss);
-    boolean readBefore = wasReadBefore(client, readers, commit, loss);
-    if (connection.identity.isNewerThan(loss, isSuccessor)
+        isJava && !paused && javaClients.isNew(identity, client, commit.group(), loss);
+    if (identity.isNewLibrdkafka(loss)
+        || (isSuccessor && !readBefore && identity.connectedDuringStartup())
         || ((isSuccessor || !readBefore) && wasReadSince(readers, commit, loss))) {
       resumed.put(group, client.clientIdHash());
       return true;
@@ -181,7 +199,9 @@ final class CommitCheck {
    */
   private boolean acceptsInTransaction(Client host, Commit commit, Loss loss, boolean hasResumed) {
     List<ConnectionPositions> readers = fetching.of(host);
-    boolean readBefore = wasReadBefore(host, readers, commit, loss);
+    boolean readBefore =
+        hasPausedReader(readers, ConnectionPositions.name(commit.target()), commit.offset(), loss)
+            || stale.hasReached(host, loss.partition(), commit.offset());
     // The restore has fenced the old producers, so both this one and the partition are new.
     if (!readBefore && store.recentLosses().isNewPartition(loss)) {
       return true;
@@ -198,20 +218,13 @@ final class CommitCheck {
     return readers.stream().anyMatch(reader -> reader.hasReachedSince(loss, commit.offset()));
   }
 
-  private boolean wasReadBefore(
-      Client client, List<ConnectionPositions> readers, Commit commit, Loss loss) {
-    // In this order, because a connection stores its stale offset before it closes or is verified.
-    return hasPausedReader(readers, commit, loss)
-        || commit.offset() <= fetching.staleOffset(client, loss.partition());
-  }
-
+  /**
+   * Check it before the stale offsets: a connection adds to those before it stops counting here.
+   */
   private static boolean hasPausedReader(
-      List<ConnectionPositions> readers, Commit commit, Loss loss) {
-    TopicPartition name = ConnectionPositions.name(commit.target());
+      List<ConnectionPositions> readers, TopicPartition name, long offset, Loss loss) {
     return readers.stream()
-        .anyMatch(
-            reader ->
-                !reader.isVerifiedSince(loss) && reader.mayHaveReached(name, commit.offset()));
+        .anyMatch(reader -> !reader.isVerifiedSince(loss) && reader.mayHaveReached(name, offset));
   }
 
   private static Key groupKey(Client client, int groupHash, Loss loss) {

@@ -33,6 +33,9 @@ public final class ConnectionPositions {
   /** The highest offset that did not fit in {@link #nextOffsets}. */
   volatile long highestUntracked;
 
+  /** The stale offsets among {@link #nextOffsets} when a check ended. */
+  final Map<PartitionId, PausedConsumers.Paused> pausedAtCheckEnd = new ConcurrentHashMap<>();
+
   volatile boolean closed;
 
   /** The partitions that were refused, and have not been fetched since. */
@@ -67,8 +70,8 @@ public final class ConnectionPositions {
   }
 
   /** Returns 0 if the connection has not fetched the partition. */
-  long nextOffset(Locator.Target target) {
-    return nextOffsets.getOrDefault(name(target), highestUntracked);
+  long nextOffset(TopicPartition partition) {
+    return nextOffsets.getOrDefault(partition, highestUntracked);
   }
 
   /**
@@ -86,7 +89,7 @@ public final class ConnectionPositions {
   }
 
   boolean mayHaveReached(TopicPartition partition, long offset) {
-    return offset <= nextOffsets.getOrDefault(partition, highestUntracked);
+    return offset <= nextOffset(partition);
   }
 
   boolean isVerifiedSince(Loss loss) {

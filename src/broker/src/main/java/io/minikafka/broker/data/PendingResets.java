@@ -3,6 +3,7 @@ package io.minikafka.broker.data;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.broker.data.ClientIdentity.Library;
+import io.minikafka.broker.data.PausedConsumers.Paused;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Kind;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -31,7 +31,7 @@ final class PendingResets {
   static final Duration GRACE_TIME = Duration.ofSeconds(10);
 
   /** About 2 MiB. */
-  private static final int MAX_PENDING = 20_000;
+  static final int MAX_PENDING = 20_000;
 
   /** About 3 MiB for the other collections. */
   private static final int MAX_ENTRIES = 5_000;
@@ -45,10 +45,13 @@ final class PendingResets {
   private final EpochStore store;
   private final FetchConnections fetching;
   private final Timers timers;
-  private final Set<Position> unknownMembers = BoundedMaps.set(MAX_ENTRIES);
+
+  /** The unknown members, and the clients with a reset that did not fit in {@link #pending}. */
+  private final Set<Position> inAllPartitions = BoundedMaps.set(MAX_ENTRIES);
 
   /** The number of consumers in each reset, because they can share a client ID. */
-  private final Map<Position, Integer> pending = BoundedMaps.map(MAX_PENDING);
+  private final Map<Position, Integer> pending =
+      BoundedMaps.map(MAX_PENDING, evicted -> inAllPartitions.add(inAnyPartition(evicted)));
 
   private final Map<Position, Grace> inGrace = BoundedMaps.map(MAX_ENTRIES);
 
@@ -62,8 +65,8 @@ final class PendingResets {
   }
 
   void load(Position stored) {
-    if (stored.kind() == Kind.UNKNOWN_MEMBER) {
-      unknownMembers.add(stored);
+    if (stored.partition().equals(Position.ANY_PARTITION)) {
+      inAllPartitions.add(stored);
     } else {
       pending.merge(stored, 1, Integer::sum);
     }
@@ -73,7 +76,7 @@ final class PendingResets {
     // First, because a connection adds its resets to the pending ones before it is removed.
     for (ConnectionPositions connection : fetching.all()) {
       Client client = connection.client;
-      if (client != null && isWithin(RESET_TIME, connection.refusedNanos)) {
+      if (client != null) {
         connection.resetting.forEach(id -> all.add(resetOf(client, id)));
       }
     }
@@ -84,15 +87,15 @@ final class PendingResets {
             all.add(grace.offset == firstReused(id) ? reset : uncommittedOf(reset.client(), id));
           }
         });
-    all.addAll(unknownMembers);
     pending.forEach(
         (reset, count) ->
             all.addAll(
                 Collections.nCopies(Math.clamp((long) MAX_PENDING - all.size(), 1, count), reset)));
+    all.addAll(inAllPartitions);
   }
 
   void clear() {
-    unknownMembers.clear();
+    inAllPartitions.clear();
     List.of(pending, inGrace, foundCommits).forEach(Map::clear);
   }
 
@@ -108,14 +111,11 @@ final class PendingResets {
   }
 
   void onClosed(ConnectionPositions connection, Client client) {
-    if (isWithin(RESET_TIME, connection.refusedNanos)) {
-      connection.resetting.forEach(id -> pending.merge(resetOf(client, id), 1, Integer::sum));
-    }
+    connection.resetting.forEach(id -> pending.merge(resetOf(client, id), 1, Integer::sum));
   }
 
-  /** Returns false if this is already known. */
-  boolean onUnknownMember(Client client) {
-    return unknownMembers.add(unknownMember(client));
+  void onUnknownMember(Client client) {
+    inAllPartitions.add(unknownMember(client));
   }
 
   void onDeletedCommit(String group, PartitionId id) {
@@ -125,9 +125,9 @@ final class PendingResets {
   /** Returns false for a new consumer, which may start at the real end. */
   boolean onMissingCommit(
       ConnectionPositions connection, Client client, String group, PartitionId id) {
-    if (pending.containsKey(resetOf(anyMember(group), id))) {
+    if (isPending(resetOf(anyMember(group), id)) && firstReused(id) != NO_RESET) {
       pending.putIfAbsent(resetOf(client, id), 1);
-    } else if (unknownMembers.contains(unknownMember(client))
+    } else if (inAllPartitions.contains(unknownMember(client))
         || store
             .recentLosses()
             .removal()
@@ -143,7 +143,7 @@ final class PendingResets {
 
   /** A refused member resumes at its commit instead of resetting. */
   void onFoundCommit(ConnectionPositions connection, Client client, PartitionId id, long offset) {
-    if (pending.containsKey(resetOf(client, id))) {
+    if (isPending(resetOf(client, id))) {
       startGrace(client, id);
     }
     noteCommit(connection, id, offset);
@@ -167,9 +167,8 @@ final class PendingResets {
             .orElse(NO_RESET);
     if (isRefused(connection, client, id)) {
       limit = Math.min(limit, firstReused(id));
-    }
-    if (!isWithin(RESET_TIME, connection.refusedNanos)) {
-      connection.resetting.remove(id);
+      Paused late = connection.pausedAtCheckEnd.get(id);
+      limit = late == null ? limit : Math.min(limit, late.loss().from());
     }
     if (commit != null && commit >= 0) {
       return Math.max(commit, Math.min(limit, pendingOffset(client, id)));
@@ -207,10 +206,17 @@ final class PendingResets {
   }
 
   private long pendingOffset(Client client, PartitionId id) {
-    if (pending.containsKey(resetOf(client, id))) {
-      return firstReused(id);
-    }
-    return pending.containsKey(uncommittedOf(client, id)) ? endAtRemoval(id) : NO_RESET;
+    return Math.min(
+        isPending(resetOf(client, id)) ? firstReused(id) : NO_RESET,
+        isPending(uncommittedOf(client, id)) ? endAtRemoval(id) : NO_RESET);
+  }
+
+  private boolean isPending(Position reset) {
+    return pending.containsKey(reset) || inAllPartitions.contains(inAnyPartition(reset));
+  }
+
+  private static Position inAnyPartition(Position reset) {
+    return new Position(reset.kind(), reset.client(), Position.ANY_PARTITION, 0, 0);
   }
 
   private long firstReused(PartitionId id) {
@@ -250,7 +256,7 @@ final class PendingResets {
   }
 
   private static Position unknownMember(Client client) {
-    return new Position(Kind.UNKNOWN_MEMBER, client, new PartitionId(new UUID(0, 0), 0), 0, 0);
+    return new Position(Kind.UNKNOWN_MEMBER, client, Position.ANY_PARTITION, 0, 0);
   }
 
   private static Client anyMember(String group) {

@@ -2,12 +2,8 @@ package io.minikafka.broker.data;
 
 import io.minikafka.Timers;
 import io.minikafka.directory.EpochStore;
-import io.minikafka.directory.RecentLosses.Kind;
-import io.minikafka.directory.RecentLosses.Position;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,51 +13,47 @@ final class PositionWriter {
   private final EpochStore store;
   private final Timers timers;
   private final Executor worker;
-  private final Supplier<List<Position>> positions;
 
   // Guarded by this.
-  private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Boolean> last = CompletableFuture.completedFuture(true);
   private Timers.@Nullable Timer refresh;
   private boolean queued;
   private boolean stopped;
 
-  PositionWriter(
-      EpochStore store, Timers timers, Executor worker, Supplier<List<Position>> positions) {
+  PositionWriter(EpochStore store, Timers timers, Executor worker) {
     this.store = store;
     this.timers = timers;
     this.worker = worker;
-    this.positions = positions;
   }
 
-  /** Completes when all earlier changes are stored, or the store has logged its failure. */
-  synchronized CompletableFuture<Void> request() {
-    if (!queued && !stopped && !store.recentLosses().isEmpty()) {
+  /** Completes with true when all earlier changes are stored, and with false if that has failed. */
+  synchronized CompletableFuture<Boolean> request() {
+    if (store.recentLosses().isEmpty()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    if (!queued && !stopped) {
       queued = true;
-      last = last.exceptionally(_ -> null).thenRunAsync(this::write, worker);
+      last = last.handleAsync((_, _) -> write(), worker);
     }
     return last;
   }
 
-  synchronized CompletableFuture<Void> stop() {
-    CompletableFuture<Void> written = request();
+  synchronized CompletableFuture<Boolean> stop() {
+    CompletableFuture<Boolean> written = request();
     stopped = true;
     return written;
   }
 
-  private void write() {
+  private boolean write() {
     synchronized (this) {
       queued = false;
     }
-    List<Position> all = positions.get();
-    store.storePositions(all);
-    if (all.stream()
-        .anyMatch(one -> one.kind() == Kind.RESETTING || one.kind() == Kind.UNCOMMITTED)) {
-      scheduleRefresh();
-    }
+    scheduleRefresh();
+    return store.storePositions();
   }
 
-  /** A crash would otherwise repeat the resets that have finished since. */
-  private synchronized void scheduleRefresh() {
+  /** A crash would otherwise treat the consumers that have resumed since as stale. */
+  synchronized void scheduleRefresh() {
     if (refresh != null) {
       refresh.cancel();
     }

@@ -5,26 +5,23 @@ import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.data.ClientIdentity.Library;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.LeaderEpochs;
-import io.minikafka.directory.RecentLosses;
 import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Kind;
 import io.minikafka.directory.RecentLosses.Loss;
+import io.minikafka.directory.RecentLosses.Member;
 import io.minikafka.directory.RecentLosses.Position;
 import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -38,17 +35,15 @@ import java.util.concurrent.Executor;
  * offsets is therefore accepted only if this broker gave the client that position. {@link
  * CommitCheck} has the rules for commits.
  *
- * <p>Another loss or a restart begins that time again. A clean stop stores the valid positions. A
- * crash can forget them, so that their consumers are reset and repeat records.
+ * <p>Another loss or a restart begins that time again. Stale offsets are stored with the loss, and
+ * a reset before the client learns of it. A crash can forget valid positions, so that their
+ * consumers are reset and repeat records.
  */
 public final class StalePositions {
   static final Duration WATCH_TIME = Duration.ofMinutes(10);
 
   /** By then, a heartbeat has told a member that it was removed. */
   private static final Duration REJOIN_TIME = Duration.ofSeconds(10);
-
-  /** About 2 MiB. Beyond this, the oldest positions are forgotten. */
-  private static final int MAX_KNOWN = 20_000;
 
   /** How to respond to a Kafka fetch. */
   public enum Verdict {
@@ -66,67 +61,27 @@ public final class StalePositions {
       String group, Target target, long offset, int leaderEpoch, boolean transactional) {}
 
   private final EpochStore store;
-  private final Executor worker;
   private final Timers timers;
-  private final long startNanos;
-  private final Set<Position> known = BoundedMaps.set(MAX_KNOWN);
-  private final FetchConnections fetching = new FetchConnections();
-  private final CommitCheck commits;
-  private final PendingResets resets;
-  private final PositionWriter writer;
+  private final CheckState state;
 
-  public StalePositions(EpochStore store, Timers timers, Executor worker) {
+  public StalePositions(EpochStore store, Locator locator, Timers timers, Executor worker) {
     this.store = store;
     this.timers = timers;
-    this.worker = worker;
-    this.startNanos = timers.nanoTime();
-    this.commits = new CommitCheck(store, fetching, startNanos);
-    this.resets = new PendingResets(store, fetching, timers);
-    this.writer = new PositionWriter(store, timers, worker, this::allPositions);
-    for (Position stored : store.recentLosses().positions()) {
-      switch (stored.kind()) {
-        case GIVEN, COMMITTED -> known.add(stored);
-        case STALE -> fetching.addStaleOffset(stored.client(), stored.partition(), stored.offset());
-        case RESUMED -> commits.load(stored);
-        case RESETTING, UNCOMMITTED, UNKNOWN_MEMBER -> resets.load(stored);
-      }
-    }
-    store.onLoss(this::scheduleEnd);
-    if (isWatching()) {
-      scheduleEnd();
-    }
-  }
-
-  private void scheduleEnd() {
-    RecentLosses watched = store.recentLosses();
-    timers.after(WATCH_TIME.toNanos(), () -> worker.execute(() -> end(watched)));
-  }
-
-  private void end(RecentLosses watched) {
-    if (store.forgetLosses(watched)) {
-      known.clear();
-      fetching.clearChecks();
-      resets.clear();
-      commits.clear();
-    }
+    this.state = new CheckState(store, locator, timers, worker);
+    state.start();
   }
 
   /** Stores the valid positions for the next start. Call it when all connections are closed. */
   public CompletableFuture<Void> stop() {
-    return writer.stop();
+    return state.stop();
   }
 
-  /** A response that starts a reset must wait for this, so that the reset outlasts a crash. */
-  public CompletableFuture<Void> storeResets() {
-    return writer.request();
-  }
-
-  private List<Position> allPositions() {
-    List<Position> all = new ArrayList<>(known);
-    fetching.saveTo(all);
-    commits.saveTo(all);
-    resets.saveTo(all);
-    return all;
+  /**
+   * A response that starts a reset must wait for this, so that the reset outlasts a crash. After
+   * false, the client must get a retriable error instead.
+   */
+  public CompletableFuture<Boolean> storeResets() {
+    return state.storeResets();
   }
 
   public LeaderEpochs epochs() {
@@ -174,7 +129,16 @@ public final class StalePositions {
     int nextEpoch = epochs().next();
     identity.onApiVersions(softwareName, correlationId, nextEpoch);
     if (isWatching() && identity.startsJavaClient()) {
-      commits.onJavaClientStart(client(session, clientId), nextEpoch);
+      state.javaClients.onStart(client(session, clientId), nextEpoch);
+    }
+  }
+
+  public void onFindCoordinator(Session session, String clientId, String group, int correlationId) {
+    ClientIdentity identity = session.positions().identity;
+    identity.onFindCoordinator();
+    if (isWatching() && identity.library() == Library.JAVA) {
+      state.javaClients.onFindCoordinator(
+          identity, client(session, clientId), group, correlationId, epochs().next());
     }
   }
 
@@ -188,7 +152,7 @@ public final class StalePositions {
       Client client = client(session, clientId);
       connection.client = client;
       connection.firstFetchNanos = timers.nanoTime();
-      fetching.add(client, connection);
+      state.fetching.add(client, connection);
     }
     LeaderEpochs epochs = epochs();
     if (!epochs.equals(connection.epochs)) {
@@ -203,6 +167,13 @@ public final class StalePositions {
    */
   public Verdict checkFetch(
       Session session, String clientId, Target target, long offset, int epoch) {
+    Verdict verdict = verdict(session, clientId, target, offset, epoch);
+    // The request can fail for another partition, and its retry is not a rewind.
+    setNextOffset(session, target.topic(), target.number(), offset);
+    return verdict;
+  }
+
+  private Verdict verdict(Session session, String clientId, Target target, long offset, int epoch) {
     ConnectionPositions connection = session.positions();
     PartitionId id = target.partition().id();
     int current = epochs().current(id);
@@ -216,7 +187,12 @@ public final class StalePositions {
         return Verdict.FENCED;
       }
     }
+    if (state.paused.refusesFetch(connection, id, offset)) {
+      state.resets.onRefused(connection, id);
+      return Verdict.STALE;
+    }
     if (!isWatching()) {
+      connection.resetting.remove(id);
       return Verdict.VALID;
     }
     Client client = client(session, clientId);
@@ -225,13 +201,13 @@ public final class StalePositions {
         if (isRejoining(session, clientId, loss)) {
           return Verdict.REJOINING;
         }
-        fetching.addStaleOffset(client, id, offset);
-        resets.onRefused(connection, id);
+        state.stale.add(StaleOffsets.position(client, id, offset));
+        state.resets.onRefused(connection, id);
         return Verdict.STALE;
       }
       onValidFetch(connection, client, target, loss, offset);
     }
-    resets.onValidFetch(connection, client, id);
+    state.resets.onValidFetch(connection, client, id);
     return Verdict.VALID;
   }
 
@@ -241,44 +217,47 @@ public final class StalePositions {
     if (offset > log.end() || (offset < log.start() && loss.from() < loss.end())) {
       return true;
     }
-    if (!connection.mayBeStale(loss)
-        || skipsNothing(target.partition(), loss, offset)
+    if (skipsNothing(target.partition(), loss, offset)
         || isKnown(Kind.COMMITTED, client, loss, offset)) {
       return false;
     }
     // A lag check can return the very offset that a paused consumer had before the loss.
-    return !isKnown(Kind.GIVEN, client, loss, offset)
-        || offset == connection.nextOffset(target)
-        || offset == fetching.staleOffset(client, loss.partition());
+    TopicPartition name = ConnectionPositions.name(target);
+    boolean isPausedOffset =
+        state.fetching.of(client).stream()
+            .filter(one -> one.mayBeStale(loss) && !one.isVerifiedSince(loss))
+            .anyMatch(one -> one.nextOffset(name) == offset);
+    return isPausedOffset
+        || state.stale.contains(client, loss.partition(), offset)
+        || (connection.mayBeStale(loss) && !isKnown(Kind.GIVEN, client, loss, offset));
   }
 
   private void onValidFetch(
       ConnectionPositions connection, Client client, Target target, Loss loss, long offset) {
     Partition partition = target.partition();
     boolean verified = connection.isVerifiedSince(loss);
-    long before = connection.nextOffset(target);
+    TopicPartition name = ConnectionPositions.name(target);
+    long before = connection.nextOffset(name);
     boolean inBackground = connection.identity.library() == Library.LIBRDKAFKA;
     if (inBackground && !verified && before > Math.max(offset, loss.from())) {
       // It has gone back by itself, and the application can still commit its old offset.
-      fetching.addStaleOffset(client, partition.id(), before);
+      state.stale.add(StaleOffsets.position(client, partition.id(), before));
     } else if (skipsNothing(partition, loss, offset) || isGiven(client, loss, offset)) {
       long start = partition.snapshot().start();
       // A member can resume where it already is, but so does an idle consumer after its reset.
-      if (!verified || offset != before || fetching.staleOffset(client, partition.id()) == 0) {
-        commits.onFetchFromKnownOffset(client, loss, offset, start, inBackground);
+      if (!verified || offset != before || !state.stale.hasReached(client, partition.id(), 1)) {
+        state.commits.onFetchFromKnownOffset(client, loss, offset, start, inBackground);
       }
       if (verified && offset < before) {
-        commits.onRewind(client, loss, offset, start);
+        state.commits.onRewind(client, name, loss);
       }
     }
     connection.onFetch(partition.id(), loss.epoch(), offset, offset);
-    // The request can fail for another partition, and its retry is not a rewind.
-    fetching.setNextOffset(connection, ConnectionPositions.name(target), offset);
   }
 
   /** Notes where a Kafka client will fetch next, whether or not that offset is valid. */
   public void setNextOffset(Session session, Topic topic, int partition, long offset) {
-    fetching.setNextOffset(
+    state.fetching.setNextOffset(
         session.positions(), new TopicPartition(topic.name(), partition), offset);
   }
 
@@ -316,19 +295,10 @@ public final class StalePositions {
             remember(new Position(Kind.GIVEN, client, id, last.epoch(), last.offset()));
             remember(new Position(Kind.GIVEN, client, id, last.epoch(), last.next()));
           });
-      Locator locator = session.data().locator();
-      connection.nextOffsets.forEach(
-          (name, offset) -> {
-            if (locator.locate(name.topic(), name.partition())
-                instanceof Result.Done<Target>(var target)) {
-              watched(target.partition().id())
-                  .filter(loss -> offset > loss.from() && !connection.isVerifiedSince(loss))
-                  .ifPresent(loss -> fetching.addStaleOffset(client, loss.partition(), offset));
-            }
-          });
-      resets.onClosed(connection, client);
+      state.paused.staleOffsets(connection, store.recentLosses()).forEach(state.stale::add);
+      state.resets.onClosed(connection, client);
     }
-    fetching.remove(client, connection);
+    state.fetching.remove(client, connection);
   }
 
   /**
@@ -342,12 +312,25 @@ public final class StalePositions {
   }
 
   private boolean isRejoining(Session session, String clientId, Loss loss) {
-    return timers.nanoTime() - loss.atNanos().orElse(startNanos) <= REJOIN_TIME.toNanos()
+    return timers.nanoTime() - loss.atNanos().orElse(state.startNanos) <= REJOIN_TIME.toNanos()
         && session.data().coordinator().removedMembers().containsClient(clientId);
   }
 
   public boolean acceptsCommit(Session session, String clientId, Commit commit) {
     PartitionId id = commit.target.partition().id();
+    ClientIdentity identity = session.positions().identity;
+    // Before 2.4, Java's client does not send its software name.
+    boolean isAdmin =
+        identity.commitsAsJavaAdmin() || AuditedRequests.isAdminClient(session.caller());
+    if (epochs().isInitial() || (isAdmin && !commit.transactional)) {
+      return true;
+    }
+    // The next consumer validates a commit that has an epoch. A producer has no reader of its own.
+    if (!commit.transactional
+        && !hasEpoch(session, commit)
+        && state.paused.isPausedAt(client(session, clientId), id, commit.offset)) {
+      return false;
+    }
     Map<PartitionId, Long> refused = session.positions().refusedCommits;
     // A paused consumer repeats its commit for longer than the watch lasts. A transaction aborts.
     boolean valid =
@@ -364,18 +347,18 @@ public final class StalePositions {
 
   private boolean isValid(Session session, String clientId, Commit commit, Loss loss) {
     long offset = commit.offset;
-    ClientIdentity identity = session.positions().identity;
-    // Before 2.4, Java's client does not send its software name.
-    boolean isAdmin = identity.commitsAsJavaAdmin() || clientId.startsWith("adminclient-");
-    if (skipsNothing(commit.target.partition(), loss, offset)
-        || (isAdmin && !commit.transactional)) {
+    if (skipsNothing(commit.target.partition(), loss, offset)) {
       return true;
     }
     Client client = client(session, clientId);
-    // sarama commits every offset with the epoch of the commit that it started from.
-    if (commit.leaderEpoch < 0 || !identity.validatesEpochs()) {
-      return commits.accepts(
+    if (!hasEpoch(session, commit)) {
+      return state.commits.accepts(
           session.positions(), client, commit, loss, isGiven(client, loss, offset));
+    }
+    if (commit.leaderEpoch >= loss.epoch()
+        && state.stale.contains(client, loss.partition(), offset)) {
+      // It has read up to its stale offset again, and may restart there.
+      state.commits.onCommitInNewEpoch(client, commit.group, loss);
     }
     return commit.leaderEpoch >= loss.epoch()
         || epochs()
@@ -384,6 +367,11 @@ public final class StalePositions {
             .isPresent()
         // A restored commit keeps its old epoch.
         || isKnown(Kind.COMMITTED, client, loss, offset);
+  }
+
+  /** sarama commits every offset with the epoch of the commit that it started from. */
+  private static boolean hasEpoch(Session session, Commit commit) {
+    return commit.leaderEpoch >= 0 && session.positions().identity.validatesEpochs();
   }
 
   private static boolean skipsNothing(Partition partition, Loss loss, long offset) {
@@ -396,51 +384,73 @@ public final class StalePositions {
   }
 
   private boolean isKnown(Kind kind, Client client, Loss loss, long offset) {
-    return known.contains(new Position(kind, client, loss.partition(), loss.epoch(), offset));
+    return state.known.contains(new Position(kind, client, loss.partition(), loss.epoch(), offset));
   }
 
   /** Notes a member that a restore lacks, or that joined just before the removal. */
   public void onUnknownMember(Session session, String clientId) {
-    if (isWatching() && resets.onUnknownMember(client(session, clientId))) {
-      var _ = storeResets();
-    }
+    state.resets.onUnknownMember(client(session, clientId));
   }
 
-  /** KafkaJS resets by deleting its commit, and a rebalance can then move the partition. */
-  public void onDeletedCommit(String group, PartitionId id) {
-    if (watched(id).isPresent()) {
-      resets.onDeletedCommit(group, id);
+  /**
+   * KafkaJS resets by deleting its commit, and a rebalance can then move the partition. Returns
+   * true if that starts a reset.
+   */
+  public boolean onDeletedCommit(String group, PartitionId id) {
+    if (watched(id).isEmpty()) {
+      return false;
     }
+    state.resets.onDeletedCommit(group, id);
+    return true;
   }
 
   /** Notes that a client has asked for the commit to resume from. Returns true if it will reset. */
   public boolean onOffsetFetch(
       Session session, String clientId, String group, FetchedOffset result) {
+    if (!isWatching(session, result.partition())) {
+      return false;
+    }
     Client client = client(session, clientId);
     PartitionId id = result.partition();
     long commit = result.commit().map(found -> found.offset()).orElse(-1L);
-    watched(id).ifPresent(loss -> commits.onOffsetFetch(client, group, loss, commit));
+    watched(id).ifPresent(loss -> state.commits.onOffsetFetch(client, group, loss, commit));
     if (commit < 0) {
-      return resets.onMissingCommit(session.positions(), client, group, id);
+      return state.resets.onMissingCommit(session.positions(), client, group, id);
     }
-    resets.onFoundCommit(session.positions(), client, id, commit);
+    state.resets.onFoundCommit(session.positions(), client, id, commit);
     return false;
   }
 
+  /** A consumer that was paused throughout the check resets after it. */
+  private boolean isWatching(Session session, PartitionId id) {
+    return isWatching() || session.positions().resetting.contains(id);
+  }
+
   /** Notes a committed offset that a client has received, and may fetch from. */
-  public void onCommitLookup(Session session, String clientId, PartitionId id, long offset) {
-    watched(id)
-        .ifPresent(
-            loss ->
-                remember(
-                    new Position(
-                        Kind.COMMITTED, client(session, clientId), id, loss.epoch(), offset)));
+  public void onCommitLookup(
+      Session session, String clientId, String group, PartitionId id, long offset) {
+    if (epochs().isInitial()) {
+      return;
+    }
+    Client client = client(session, clientId);
+    boolean isMember =
+        session.positions().identity.isMemberOf(group)
+            || store.recentLosses().removal().members().contains(Member.of(group, clientId));
+    state.paused.onCommitLookup(client, id, offset, isMember);
+    Loss loss = watched(id).orElse(null);
+    if (loss != null) {
+      // Another group's commit among the new records says no more than a lag check.
+      boolean resumes =
+          isMember || offset <= loss.end() || state.commits.hasResumed(client, group, loss);
+      remember(
+          new Position(resumes ? Kind.COMMITTED : Kind.GIVEN, client, id, loss.epoch(), offset));
+    }
   }
 
   /** Notes a result of ListOffsets, and returns the offset to report; see {@link PendingResets}. */
   public long onListed(
       Session session, String clientId, Partition partition, long found, boolean isLatest) {
-    if (!isWatching()) {
+    if (!isWatching(session, partition.id())) {
       return found;
     }
     ConnectionPositions connection = session.positions();
@@ -448,10 +458,10 @@ public final class StalePositions {
     PartitionId id = partition.id();
     long offset = found;
     if (isLatest) {
-      long limit = resets.onEndLookup(connection, client, id);
+      long limit = state.resets.onEndLookup(connection, client, id);
       offset = Math.min(found, Math.max(limit, partition.snapshot().start()));
     } else {
-      resets.onOtherLookup(connection, client, id);
+      state.resets.onOtherLookup(connection, client, id);
     }
     Loss loss = watched(id).orElse(null);
     // A verified connection may seek anywhere, and its lag checks must not admit another consumer.
@@ -463,7 +473,7 @@ public final class StalePositions {
 
   private void remember(Position position) {
     if (watched(position.partition()).filter(loss -> position.offset() > loss.from()).isPresent()) {
-      known.add(position);
+      state.known.add(position);
     }
   }
 

@@ -178,7 +178,7 @@ public final class AuditedRequests {
     return true;
   }
 
-  private static boolean isAdminClient(Caller caller) {
+  public static boolean isAdminClient(Caller caller) {
     return caller.clientName().startsWith(ADMIN_CLIENT_ID);
   }
 

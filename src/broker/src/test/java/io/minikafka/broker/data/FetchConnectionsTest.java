@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.directory.RecentLosses.Client;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class FetchConnectionsTest {
@@ -40,18 +38,6 @@ class FetchConnectionsTest {
 
     assertTrue(next.mayHaveReached(READ, 7));
     assertFalse(next.mayHaveReached(OTHER, 7));
-  }
-
-  @Test
-  void anEvictedStaleOffsetCountsUntilTheCheckEnds() {
-    var first = new PartitionId(new UUID(7, 8), 0);
-    connections.addStaleOffset(CLIENT, first, 7);
-    for (int i = 1; i <= FetchConnections.MAX_OFFSETS; i++) {
-      connections.addStaleOffset(CLIENT, new PartitionId(first.topicId(), i), 1);
-    }
-    assertEquals(7, connections.staleOffset(CLIENT, first));
-    connections.clearChecks();
-    assertEquals(0, connections.staleOffset(CLIENT, first));
   }
 
   private ConnectionPositions open() {

@@ -115,7 +115,8 @@ public final class LogRecovery {
         reason,
         false,
         0,
-        0);
+        0,
+        /* cutWholeBatches= */ false);
   }
 
   /** One log, once. */
@@ -432,7 +433,8 @@ public final class LogRecovery {
           verdict.refusal(),
           true,
           scannedBytes,
-          cutBytes);
+          cutBytes,
+          verdict.cut().filter(cut -> cut.removesWholeBatch(survey.reports())).isPresent());
     }
 
     private long lastAppendTime(List<SegmentReport> kept) {

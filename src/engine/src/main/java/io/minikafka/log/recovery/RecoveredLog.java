@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param readable false if nothing can be read either; then {@code offline} says why
  * @param scannedBytes bytes of log that were read and checked; 0 after a clean shutdown
  * @param cutBytes bytes of torn tail that were cut
+ * @param cutWholeBatches whether valid batches followed the first bad byte of that tail
  */
 public record RecoveredLog(
     PartitionId id,
@@ -40,7 +41,8 @@ public record RecoveredLog(
     String offline,
     boolean readable,
     long scannedBytes,
-    long cutBytes) {
+    long cutBytes,
+    boolean cutWholeBatches) {
 
   /** An unreadable log keeps the epoch of its checkpoint. */
   public RecoveredLog withEpochAtLeast(int min) {
@@ -60,7 +62,8 @@ public record RecoveredLog(
             offline,
             readable,
             scannedBytes,
-            cutBytes);
+            cutBytes,
+            cutWholeBatches);
   }
 
   /**

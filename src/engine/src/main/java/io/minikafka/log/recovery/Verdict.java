@@ -26,7 +26,16 @@ record Verdict(long start, long end, Optional<Cut> cut, List<DamageRange> damage
    * @param position in that segment; its size if it stays as it is
    * @param what is wrong there
    */
-  record Cut(int ordinal, int position, String what) {}
+  record Cut(int ordinal, int position, String what) {
+    boolean removesWholeBatch(List<SegmentReport> segments) {
+      for (int i = Math.max(0, ordinal); i < segments.size(); i++) {
+        if (segments.get(i).lastGoodPosition() >= (i == ordinal ? position : 0)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
 
   /**
    * What is known of a log besides its files.

@@ -60,8 +60,7 @@ final class NewEnd {
     try {
       last = plan.rewrites() ? Optional.of(write()) : Optional.empty();
       if (plan.cuts()) {
-        announce(last);
-        startLeaderEpoch();
+        announceInNewLeaderEpoch(last);
       }
       LogState before = log.state();
       LogState after = publish(last);
@@ -145,9 +144,9 @@ final class NewEnd {
     }
   }
 
-  private void startLeaderEpoch() {
+  private void announceInNewLeaderEpoch(Optional<Last> last) throws IOException {
     var reuse = new EpochStore.Reuse(plan.end(), plan.end(), log.state().epoch().number() + 1);
-    log.context().epochs().startAfterLoss(Map.of(log.id(), reuse));
+    log.context().epochs().startWithLoss(Map.of(log.id(), reuse), () -> announce(last));
   }
 
   private void save(DamageRanges ranges) throws IOException {

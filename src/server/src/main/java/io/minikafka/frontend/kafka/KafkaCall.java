@@ -5,6 +5,7 @@ import static io.minikafka.security.ResourceType.TOPIC;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
+import io.minikafka.broker.data.StalePositions;
 import io.minikafka.broker.data.pacing.ClientPacing;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.CloseReason;
@@ -62,13 +63,14 @@ public final class KafkaCall {
     this.body = body;
     this.caller = connection.session.caller();
     this.beganNanos = connection.broker().data().timers().nanoTime();
+    connection.session.positions().identity().onRequest(header.correlationId());
   }
 
   public short version() {
     return header.requestApiVersion();
   }
 
-  int correlationId() {
+  public int correlationId() {
     return header.correlationId();
   }
 
@@ -139,7 +141,17 @@ public final class KafkaCall {
     guard(
         () -> {
           noteError(KafkaErrors.topLevel(response));
-          complete(serialize(response));
+          StalePositions positions = connection.broker().data().positions();
+          if (refusesMember() && positions.isWatching()) {
+            positions.onUnknownMember(session(), clientId());
+            var _ =
+                positions
+                    .storeResets()
+                    .whenComplete(
+                        (stored, _) -> respondIfStored(response, Objects.equals(stored, true)));
+          } else {
+            complete(serialize(response));
+          }
         });
   }
 
@@ -252,6 +264,20 @@ public final class KafkaCall {
     }
   }
 
+  /** The client then discards its positions, and does not send its old member ID again. */
+  private boolean refusesMember() {
+    return error == Errors.UNKNOWN_MEMBER_ID
+        || (error == Errors.GROUP_ID_NOT_FOUND && api.isCommitOrHeartbeat());
+  }
+
+  private void respondIfStored(ApiMessage response, boolean stored) {
+    if (stored) {
+      guard(() -> complete(serialize(response)));
+    } else {
+      fail(Errors.COORDINATOR_NOT_AVAILABLE);
+    }
+  }
+
   private void failUnexpectedly(Throwable failure) {
     if (failure instanceof RejectedExecutionException
         || failure.getCause() instanceof RejectedExecutionException) {
@@ -281,10 +307,6 @@ public final class KafkaCall {
       return;
     }
     DataPlane data = connection.broker().data();
-    if (error == Errors.UNKNOWN_MEMBER_ID
-        || (error == Errors.GROUP_ID_NOT_FOUND && api.isCommitOrHeartbeat())) {
-      data.positions().onUnknownMember(session(), clientId());
-    }
     data.observer()
         .onKafkaRequest(
             api.name(),

@@ -113,10 +113,6 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
                 target,
                 one.fetchOffset(),
                 one.currentLeaderEpoch());
-        if (verdict != Verdict.VALID) {
-          positions.setNextOffset(
-              call.session(), target.topic(), one.partition(), one.fetchOffset());
-        }
         switch (verdict) {
           case VALID -> {}
           case FENCED -> stale.put(key, Errors.FENCED_LEADER_EPOCH);
@@ -133,8 +129,18 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     return stale;
   }
 
-  /** The client retries the other partitions. */
   private void refuseStale(
+      FetchRequestData request, KafkaCall call, Map<PartitionKey, Errors> stale) {
+    if (stale.containsValue(Errors.OFFSET_OUT_OF_RANGE)) {
+      var written = broker.data().positions().storeResets();
+      call.respond(written.thenApply(stored -> refusal(request, call, stored ? stale : Map.of())));
+    } else {
+      call.respond(refusal(request, call, stale));
+    }
+  }
+
+  /** The client retries the other partitions. */
+  private static FetchResponseData refusal(
       FetchRequestData request, KafkaCall call, Map<PartitionKey, Errors> stale) {
     var response = new FetchResponseData();
     for (FetchTopic topic : request.topics()) {
@@ -154,11 +160,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
       }
       response.responses().add(results);
     }
-    if (stale.containsValue(Errors.OFFSET_OUT_OF_RANGE)) {
-      call.respond(broker.data().positions().storeResets().thenApply(_ -> response));
-    } else {
-      call.respond(response);
-    }
+    return response;
   }
 
   private static void refuse(KafkaCall call, Errors error) {

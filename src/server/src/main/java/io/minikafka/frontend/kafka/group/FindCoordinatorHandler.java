@@ -23,9 +23,16 @@ record FindCoordinatorHandler(KafkaBroker broker) {
   private static final int FIRST_BATCHED_VERSION = 4;
 
   void handle(FindCoordinatorRequestData request, KafkaCall call) {
-    call.session().positions().identity().onFindCoordinator();
     boolean batched = call.version() >= FIRST_BATCHED_VERSION;
     List<String> keys = batched ? request.coordinatorKeys() : List.of(request.key());
+    if (request.keyType() == GROUP) {
+      for (String group : keys) {
+        broker
+            .data()
+            .positions()
+            .onFindCoordinator(call.session(), call.clientId(), group, call.correlationId());
+      }
+    }
     List<Coordinator> found =
         keys.stream().map(key -> find(request.keyType(), key, call).setKey(key)).toList();
     var checked =

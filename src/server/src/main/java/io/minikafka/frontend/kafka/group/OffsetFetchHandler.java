@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -86,6 +87,18 @@ final class OffsetFetchHandler {
         return CompletableFuture.completedFuture(response);
       }
     }
+    if (request.memberEpoch() >= 0) {
+      call.session().positions().identity().onMemberRequest(request.groupId());
+    }
+    Consumer<Errors> fail =
+        why -> {
+          short error = call.noteError(why);
+          if (call.version() < FIRST_TOP_LEVEL_ERROR_VERSION) {
+            wanted.values().forEach(partition -> partition.setErrorCode(error));
+          } else {
+            response.setErrorCode(error).setTopics(List.of());
+          }
+        };
     var done = new CompletableFuture<Reply<GroupResult.Offsets>>();
     call.session()
         .<GroupResult.Offsets>ask(
@@ -101,31 +114,33 @@ final class OffsetFetchHandler {
             case Reply.Answer(GroupResult.Offsets(var offsets, var pending)) -> {
               Set<PartitionId> unstable = stable ? pending : Set.of();
               if (everything) {
-                response.setTopics(byTopic(offsets, unstable, call));
+                response.setTopics(byTopic(request.groupId(), offsets, unstable, call));
               } else {
                 resets = noteLookups(request.groupId(), offsets, call);
                 offsets.forEach(
                     one ->
                         fill(
+                            request.groupId(),
                             Objects.requireNonNull(wanted.get(one.partition())),
                             one,
                             unstable,
                             call));
               }
             }
-            case Reply.Failure(var why) -> {
-              short error = call.noteError(KafkaErrors.ofGroupMember(why.error()));
-              if (call.version() < FIRST_TOP_LEVEL_ERROR_VERSION) {
-                wanted.values().forEach(partition -> partition.setErrorCode(error));
-              } else {
-                response.setErrorCode(error).setTopics(List.of());
-              }
-            }
+            case Reply.Failure(var why) -> fail.accept(KafkaErrors.ofGroupMember(why.error()));
             case Reply.Abandoned() -> call.abandon();
           }
-          return resets
-              ? broker.data().positions().storeResets().thenApply(_ -> response)
-              : CompletableFuture.completedFuture(response);
+          var written =
+              resets
+                  ? broker.data().positions().storeResets()
+                  : CompletableFuture.completedFuture(true);
+          return written.thenApply(
+              stored -> {
+                if (!stored) {
+                  fail.accept(Errors.COORDINATOR_NOT_AVAILABLE);
+                }
+                return response;
+              });
         });
   }
 
@@ -133,10 +148,8 @@ final class OffsetFetchHandler {
   private boolean noteLookups(String group, List<FetchedOffset> offsets, KafkaCall call) {
     StalePositions positions = broker.data().positions();
     boolean resets = false;
-    if (positions.isWatching()) {
-      for (FetchedOffset one : offsets) {
-        resets |= positions.onOffsetFetch(call.session(), call.clientId(), group, one);
-      }
+    for (FetchedOffset one : offsets) {
+      resets |= positions.onOffsetFetch(call.session(), call.clientId(), group, one);
     }
     return resets;
   }
@@ -191,14 +204,14 @@ final class OffsetFetchHandler {
   }
 
   private List<OffsetFetchResponseTopics> byTopic(
-      List<FetchedOffset> offsets, Set<PartitionId> unstable, KafkaCall call) {
+      String group, List<FetchedOffset> offsets, Set<PartitionId> unstable, KafkaCall call) {
     Map<String, OffsetFetchResponseTopics> topics = new TreeMap<>();
     for (FetchedOffset offset : offsets) {
       Uuid id = KafkaBroker.uuid(offset.partition().topicId());
       Optional<Topic> topic = broker.consumable(id);
       if (topic.isPresent() && call.access().seesTopic(topic.get().name())) {
         var result = uncommitted(offset.partition().partition());
-        fill(result, offset, unstable, call);
+        fill(group, result, offset, unstable, call);
         topics
             .computeIfAbsent(
                 topic.get().name(),
@@ -215,6 +228,7 @@ final class OffsetFetchHandler {
   }
 
   private void fill(
+      String group,
       OffsetFetchResponsePartitions result,
       FetchedOffset offset,
       Set<PartitionId> unstable,
@@ -227,7 +241,7 @@ final class OffsetFetchHandler {
       boolean fits = commit.metadata().getBytes(StandardCharsets.UTF_8).length <= Short.MAX_VALUE;
       StalePositions positions = broker.data().positions();
       positions.onCommitLookup(
-          call.session(), call.clientId(), offset.partition(), commit.offset());
+          call.session(), call.clientId(), group, offset.partition(), commit.offset());
       // After an epoch from another cluster, a client would ignore this broker's metadata.
       int current = positions.epochs().current(offset.partition());
       boolean foreign = commit.leaderEpoch() > current;

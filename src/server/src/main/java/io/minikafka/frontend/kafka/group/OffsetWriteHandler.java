@@ -51,6 +51,7 @@ final class OffsetWriteHandler {
     var response = new OffsetCommitResponseData();
     List<PartitionOffset> offsets = new ArrayList<>();
     List<OffsetCommitResponsePartition> undecided = new ArrayList<>();
+    boolean resets = false;
     for (var sent : request.topics()) {
       Optional<Topic> topic =
           byId ? broker.consumable(sent.topicId()) : broker.consumable(sent.name());
@@ -79,7 +80,7 @@ final class OffsetWriteHandler {
           result.setErrorCode(call.noteError(StaleCommits.ERROR));
         } else if (id.isPresent()) {
           if (partition.committedOffset() == -1) {
-            broker.data().positions().onDeletedCommit(request.groupId(), id.get());
+            resets |= broker.data().positions().onDeletedCommit(request.groupId(), id.get());
           }
           offsets.add(
               new PartitionOffset(
@@ -119,6 +120,27 @@ final class OffsetWriteHandler {
           return response;
         };
     var commit = new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets);
+    if (!resets) {
+      send(request, call, commit, onStatus, onResult);
+      return;
+    }
+    call.await(
+        broker.data().positions().storeResets(),
+        stored -> {
+          if (stored) {
+            send(request, call, commit, onStatus, onResult);
+          } else {
+            call.respond(onStatus.apply(Errors.COORDINATOR_NOT_AVAILABLE));
+          }
+        });
+  }
+
+  private void send(
+      OffsetCommitRequestData request,
+      KafkaCall call,
+      KafkaCommit commit,
+      Function<Errors, ApiMessage> onStatus,
+      Function<GroupResult, ApiMessage> onResult) {
     String group = request.groupId();
     if (request.generationIdOrMemberEpoch() >= 0) {
       coordinator.send(call, group, commit, onStatus, onResult);
