@@ -64,7 +64,7 @@ class ResetAfterReuseTest extends ReusedOffsetsRig {
       HeartbeatResponseData heartbeat = wire.call(oldMembersHeartbeat("g"), 3);
       assertEquals(retry.code(), heartbeat.errorCode());
       OffsetFetchResponseData commits = wire.call(offsetFetch("g"), 5);
-      assertEquals(retry.code(), commits.errorCode());
+      assertEquals(Errors.COORDINATOR_LOAD_IN_PROGRESS.code(), commits.errorCode());
       assertEquals(Map.of("t-0", 2L), committed(admin, "js"));
       assertEquals(Errors.NONE, DataRequests.error(valid.call(TOPIC.fetch(3), 11)));
 

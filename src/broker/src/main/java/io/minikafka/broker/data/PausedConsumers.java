@@ -22,8 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * since. Such a connection keeps its stale offset when the check for all others ends. Any thread.
  */
 final class PausedConsumers {
-  /** A connection's stale offset. */
-  record Paused(Loss loss, long offset) {}
+  /**
+   * A connection's stale offset.
+   *
+   * @param commit at which its client may resume, or -1
+   */
+  record Paused(Loss loss, long offset, long commit) {
+    boolean covers(long position) {
+      return position > loss.from() && position <= offset && position != commit;
+    }
+  }
 
   private final EpochStore store;
   private final Locator locator;
@@ -67,7 +75,7 @@ final class PausedConsumers {
             losses
                 .of(id, store.epochs())
                 .filter(loss -> offset > loss.from() && !connection.isVerifiedSince(loss))
-                .ifPresent(loss -> found.add(new Paused(loss, offset)));
+                .ifPresent(loss -> found.add(new Paused(loss, offset, -1)));
           }
         });
     return found;
@@ -91,18 +99,39 @@ final class PausedConsumers {
     restoredTopics.clear();
   }
 
-  /** A fetch at any other offset shows that the consumer has validated, reset or sought. */
-  boolean refusesFetch(ConnectionPositions connection, PartitionId id, long offset) {
-    return connection.pausedAtCheckEnd.computeIfPresent(
-            id, (_, one) -> one.offset == offset ? one : null)
-        != null;
+  /**
+   * A client discards what it has prefetched when it pauses, so a lower offset can be stale too.
+   */
+  boolean refusesFetch(ConnectionPositions connection, PartitionId id, long offset, int epoch) {
+    Paused one = connection.pausedAtCheckEnd.get(id);
+    if (one == null) {
+      return false;
+    }
+    boolean hasValidated = epoch >= 0 && connection.identity.validatesEpochs();
+    if (one.covers(offset) && (offset == one.offset || !hasValidated)) {
+      return true;
+    }
+    connection.pausedAtCheckEnd.remove(id);
+    return false;
   }
 
-  /** Whether a connection of the client has been paused at this offset since a check. */
-  boolean isPausedAt(Client client, PartitionId id, long offset) {
-    return fetching.of(client).stream()
-        .map(connection -> connection.pausedAtCheckEnd.get(id))
-        .anyMatch(one -> one != null && one.offset == offset);
+  /** Whether a commit without an epoch is probably that of a paused connection's application. */
+  boolean refusesCommit(ClientIdentity committer, Client client, StalePositions.Commit commit) {
+    long offset = commit.offset();
+    boolean prefetched = false;
+    boolean readByAnother = false;
+    for (ConnectionPositions reader : fetching.of(client)) {
+      Paused one = reader.pausedAtCheckEnd.get(commit.target().partition().id());
+      if (one == null) {
+        readByAnother |= reader.mayHaveReached(ConnectionPositions.name(commit.target()), offset);
+      } else if (one.covers(offset) && !committer.isNewLibrdkafka(one.loss)) {
+        if (offset == one.offset) {
+          return true;
+        }
+        prefetched = true;
+      }
+    }
+    return prefetched && !readByAnother;
   }
 
   /** A member that has lost a partition also looks paused. It resumes at its commit. */
@@ -110,7 +139,10 @@ final class PausedConsumers {
     for (ConnectionPositions connection : fetching.of(client)) {
       connection.pausedAtCheckEnd.computeIfPresent(
           id,
-          (_, one) -> commit == one.offset && (isMember || commit <= one.loss.end()) ? null : one);
+          (_, one) ->
+              isMember || commit <= one.loss.end()
+                  ? new Paused(one.loss, one.offset, commit)
+                  : one);
     }
   }
 }

@@ -187,7 +187,7 @@ public final class StalePositions {
         return Verdict.FENCED;
       }
     }
-    if (state.paused.refusesFetch(connection, id, offset)) {
+    if (state.paused.refusesFetch(connection, id, offset, epoch)) {
       state.resets.onRefused(connection, id);
       return Verdict.STALE;
     }
@@ -328,7 +328,7 @@ public final class StalePositions {
     // The next consumer validates a commit that has an epoch. A producer has no reader of its own.
     if (!commit.transactional
         && !hasEpoch(session, commit)
-        && state.paused.isPausedAt(client(session, clientId), id, commit.offset)) {
+        && state.paused.refusesCommit(identity, client(session, clientId), commit)) {
       return false;
     }
     Map<PartitionId, Long> refused = session.positions().refusedCommits;

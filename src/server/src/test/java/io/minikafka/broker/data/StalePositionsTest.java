@@ -112,12 +112,15 @@ class StalePositionsTest {
   @Test
   void aConsumerThatIsPausedThroughoutTheCheckStillResets() throws IOException {
     Session paused = pauseThroughoutTheCheck();
+    assertFalse(commits(5));
     assertEquals(Verdict.VALID, fetch(connect(), 7), "a new connection may seek");
+    assertTrue(commits(5));
     assertFalse(commits(7));
     assertTrue(commits(8));
     assertEquals(13, logEnd(paused));
     positions.onCommitLookup(paused, "app", "other", id, 7);
 
+    assertEquals(Verdict.STALE, fetch(paused, 5), "it had prefetched the rest");
     assertEquals(Verdict.STALE, fetch(paused, 7));
     assertEquals(3, logEnd(paused));
     assertEquals(Verdict.VALID, fetch(paused, 3));

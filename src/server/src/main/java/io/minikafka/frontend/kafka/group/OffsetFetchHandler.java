@@ -137,7 +137,8 @@ final class OffsetFetchHandler {
           return written.thenApply(
               stored -> {
                 if (!stored) {
-                  fail.accept(Errors.COORDINATOR_NOT_AVAILABLE);
+                  // librdkafka does not retry COORDINATOR_NOT_AVAILABLE for long.
+                  fail.accept(Errors.COORDINATOR_LOAD_IN_PROGRESS);
                 }
                 return response;
               });
