@@ -22,4 +22,9 @@ public record Caller(
   public Caller(long connection, String principal, String clientName, String host) {
     this(connection, principal, clientName, host, UserGroups.LOCAL);
   }
+
+  /** Whether it has the default client ID of Kafka's {@code Admin}. Any client can choose that. */
+  public boolean hasAdminClientId() {
+    return clientName.startsWith("adminclient-");
+  }
 }

@@ -5,7 +5,6 @@ import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.data.ClientIdentity.Library;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.RecentLosses.Client;
@@ -320,8 +319,7 @@ public final class StalePositions {
     PartitionId id = commit.target.partition().id();
     ClientIdentity identity = session.positions().identity;
     // Before 2.4, Java's client does not send its software name.
-    boolean isAdmin =
-        identity.commitsAsJavaAdmin() || AuditedRequests.isAdminClient(session.caller());
+    boolean isAdmin = identity.commitsAsJavaAdmin() || session.caller().hasAdminClientId();
     if (epochs().isInitial() || (isAdmin && !commit.transactional)) {
       return true;
     }

@@ -36,8 +36,6 @@ import java.util.function.LongFunction;
  * counted. The default ID of Kafka's admin client only makes the rules stricter.
  */
 public final class AuditedRequests {
-  private static final String ADMIN_CLIENT_ID = "adminclient-";
-
   private final Topics topics;
   private final Coordinator coordinator;
   private final Audit audit;
@@ -171,15 +169,11 @@ public final class AuditedRequests {
 
   /** Counts the request if it is. */
   private boolean isRepeated(Caller caller, AuditAction action, String resource) {
-    if (isAdminClient(caller) || audit.isFirstOnConnection(caller, action, resource)) {
+    if (caller.hasAdminClientId() || audit.isFirstOnConnection(caller, action, resource)) {
       return false;
     }
     audit.count(caller, action, resource, "", BrokerError.NONE);
     return true;
-  }
-
-  public static boolean isAdminClient(Caller caller) {
-    return caller.clientName().startsWith(ADMIN_CLIENT_ID);
   }
 
   /** A request that may be an application's is never refused because of the trail. */
@@ -193,7 +187,7 @@ public final class AuditedRequests {
     if (!isEnabled()) {
       return coordinator.ask(request);
     }
-    if (isAdminClient(caller) || action == AuditAction.GROUP_DELETE_OFFSETS) {
+    if (caller.hasAdminClientId() || action == AuditAction.GROUP_DELETE_OFFSETS) {
       return audit.change(
           caller,
           action,
