@@ -55,9 +55,10 @@ public final class EpochStore {
 
     default void onLoss() {}
 
-    default void beforeForgetting(RecentLosses losses) {}
+    default void beforeForgetting() {}
 
-    default void afterForgetting() {}
+    /** Precedes each write without losses. Frees what has expired. */
+    default void expire() {}
   }
 
   /**
@@ -205,26 +206,37 @@ public final class EpochStore {
     return !now.isEmpty() && now.equals(expected.withPositions(now.positions()));
   }
 
-  /** Forgets the recent losses, unless there has been another. */
+  /** Forgets the recent losses, unless there has been another. The listener can keep positions. */
   public synchronized void forgetLosses(RecentLosses expected) {
     if (hasOnly(expected)) {
-      listener.beforeForgetting(losses);
-      losses = RecentLosses.NONE;
-      listener.afterForgetting();
-      setLosses(losses);
+      listener.beforeForgetting();
+      losses = RecentLosses.NONE.withPositions(listener.positions(losses));
+      var _ = storePositions(/* evenIfUnchanged= */ true);
+    }
+  }
+
+  /** Forgets all truncations, losses and positions. Call it before there is a listener. */
+  public synchronized void forgetAll() {
+    forgetTopics(_ -> true);
+    if (!losses.isSettled()) {
+      setLosses(RecentLosses.NONE);
     }
   }
 
   /** Returns false unless the losses, and all positions that prevent a skip, are now durable. */
   public synchronized boolean storePositions() {
+    return storePositions(failedWrites.contains(RecentLosses.NAME));
+  }
+
+  private boolean storePositions(boolean evenIfUnchanged) {
     if (losses.isEmpty()) {
-      return true;
+      listener.expire();
     }
     if (failedWrites.contains(NAME)) {
       var _ = store(epochs.truncations());
     }
     List<Position> all = listener.positions(losses);
-    if (failedWrites.contains(RecentLosses.NAME) || !losses.positions().equals(all)) {
+    if (evenIfUnchanged || !losses.positions().equals(all)) {
       try {
         losses = writeWithPositions(losses, all);
       } catch (IOException e) {

@@ -58,13 +58,14 @@ public record RecentLosses(
 
   private static final Codec<Position> POSITION =
       Messages.of(
-          (kind, client, id, epoch, offset) ->
-              new Position(Kind.of(kind), client, id, epoch, offset),
+          (kind, client, id, epoch, offset, from) ->
+              new Position(Kind.of(kind), client, id, epoch, offset, from),
           field("kind", Codecs.U8, (Position one) -> one.kind.code),
           field("client", CLIENT, Position::client),
           field("partition", PARTITION, Position::partition),
           field("epoch", Codecs.U32, Position::epoch),
-          field("offset", Codecs.I64, Position::offset));
+          field("offset", Codecs.I64, Position::offset),
+          field("from", Codecs.U64, Position::from));
 
   private static final Codec<Member> MEMBER =
       Messages.of(
@@ -141,7 +142,13 @@ public record RecentLosses(
     /** The client is a removed member that has found no commit. */
     UNCOMMITTED(5),
     /** The client's member ID was refused. */
-    UNKNOWN_MEMBER(6);
+    UNKNOWN_MEMBER(6),
+    /** One consumer had reached the offset before the loss, and has not fetched validly since. */
+    PAUSED(7),
+    /** A new connection that starts at the offset is not the paused consumer of its client. */
+    CONTINUES(8),
+    /** The client has committed the offset in the new epoch. The hash includes the group. */
+    OWN_COMMIT(9);
 
     private final int code;
 
@@ -151,7 +158,10 @@ public record RecentLosses(
 
     /** Whether forgetting it can make a consumer skip records, and not only repeat them. */
     boolean preventsSkip() {
-      return this != GIVEN && this != COMMITTED && this != RESUMED;
+      return switch (this) {
+        case STALE, RESETTING, UNCOMMITTED, UNKNOWN_MEMBER, PAUSED -> true;
+        case GIVEN, COMMITTED, RESUMED, CONTINUES, OWN_COMMIT -> false;
+      };
     }
 
     private static Kind of(int code) {
@@ -162,13 +172,27 @@ public record RecentLosses(
     }
   }
 
-  /** A fact about a client, on all of its connections. The epoch is the loss's, or 0 for any. */
-  public record Position(Kind kind, Client client, PartitionId partition, int epoch, long offset) {
+  /**
+   * A fact about a client, on all of its connections.
+   *
+   * @param epoch the loss's, or 0 for any
+   * @param from where a paused or resetting consumer must continue; 0 for the other kinds
+   */
+  public record Position(
+      Kind kind, Client client, PartitionId partition, int epoch, long offset, long from) {
     public static final PartitionId ANY_PARTITION = new PartitionId(new UUID(0, 0), 0);
+
+    public Position(Kind kind, Client client, PartitionId partition, int epoch, long offset) {
+      this(kind, client, partition, epoch, offset, 0);
+    }
 
     public Position inTopic(UUID topic) {
       return new Position(
-          kind, client, new PartitionId(topic, partition.partition()), epoch, offset);
+          kind, client, new PartitionId(topic, partition.partition()), epoch, offset, from);
+    }
+
+    public Position withFrom(long next) {
+      return new Position(kind, client, partition, epoch, offset, next);
     }
   }
 
@@ -188,6 +212,10 @@ public record RecentLosses(
   public record Removal(Set<Member> members, Map<PartitionId, Long> ends) {
     static final Removal NONE = new Removal(Set.of(), Map.of());
 
+    public boolean contains(String group, Client client) {
+      return members.contains(new Member(group.hashCode(), client.clientIdHash));
+    }
+
     /** The earlier members may not have joined again yet, so their ends stay. */
     private Removal followedBy(Removal later) {
       Set<Member> allMembers = new HashSet<>(members);
@@ -200,6 +228,11 @@ public record RecentLosses(
 
   public boolean isEmpty() {
     return firstRestore == 0 && partitions.isEmpty();
+  }
+
+  /** Whether there is neither a loss nor a position that has outlasted one. */
+  public boolean isSettled() {
+    return isEmpty() && positions.isEmpty();
   }
 
   /** Whether the partition was created after all of the losses, and after this start. */

@@ -34,15 +34,14 @@ record RollbackDetector(LocalMeta meta, EpochStore epochs) {
       LOG.log(
           System.Logger.Level.INFO,
           "An earlier release has run on this data; continuing with its leader epochs");
-      epochs.forgetTopics(_ -> true);
-      epochs.forgetLosses(epochs.recentLosses());
+      epochs.forgetAll();
     }
     meta.delete(NAME);
   }
 
   /** Call it after all logs are closed. Blocks. */
   void onStop(Stream<CheckpointEntry> logs) {
-    if (epochs.hasTruncations() || !epochs.recentLosses().isEmpty()) {
+    if (epochs.hasTruncations() || !epochs.recentLosses().isSettled()) {
       store(Integer.toString(highestEpoch(logs)));
     }
   }

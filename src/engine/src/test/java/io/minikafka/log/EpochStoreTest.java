@@ -59,7 +59,7 @@ class EpochStoreTest {
     var positions =
         List.of(
             new RecentLosses.Position(
-                RecentLosses.Kind.COMMITTED, new RecentLosses.Client("::1", 97), ID, 1003, 12));
+                RecentLosses.Kind.PAUSED, new RecentLosses.Client("::1", 97), ID, 1003, 12, 3));
     storePositions(positions);
     var removal =
         new RecentLosses.Removal(Set.of(RecentLosses.Member.of("g", "a")), Map.of(ID, 9L));

@@ -3,28 +3,26 @@ package io.minikafka.broker.data;
 import io.minikafka.Timers;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.RecentLosses;
+import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Position;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * What {@link StalePositions} knows about the clients. It is loaded at a start, stored while the
- * check lasts, and freed when the check ends. Any thread.
+ * What {@link StalePositions} knows about the clients. It is stored, and loaded at a start. Only
+ * the paused consumers and unfinished resets outlast the check. Any thread.
  */
 final class CheckState implements EpochStore.Listener {
-  /** About 2 MiB. Beyond this, the oldest positions are forgotten. */
-  private static final int MAX_KNOWN = 20_000;
-
   private final EpochStore store;
   private final Executor worker;
   private final Timers timers;
   final long startNanos;
-  final Set<Position> known = BoundedMaps.set(MAX_KNOWN);
+  final KnownPositions known;
   final FetchConnections fetching = new FetchConnections();
   final StaleOffsets stale = new StaleOffsets();
   final NewJavaClients javaClients = new NewJavaClients();
@@ -41,7 +39,8 @@ final class CheckState implements EpochStore.Listener {
     this.timers = timers;
     this.worker = worker;
     this.startNanos = timers.nanoTime();
-    this.paused = new PausedConsumers(store, locator, fetching);
+    this.known = new KnownPositions(store);
+    this.paused = new PausedConsumers(store, locator, fetching, known);
     this.commits = new CommitCheck(store, fetching, stale, javaClients, startNanos);
     this.resets = new PendingResets(store, fetching, timers);
     this.writer = new PositionWriter(store, timers, worker);
@@ -52,19 +51,17 @@ final class CheckState implements EpochStore.Listener {
     store.setListener(this);
     if (!store.recentLosses().isEmpty()) {
       scheduleEnd(store.recentLosses());
-      writer.scheduleRefresh();
     }
+    writer.scheduleRefresh();
   }
 
   @Override
   public void onTopicRestore(String name, UUID id, List<UUID> earlierIds) {
-    paused.onTopicRestore(name, id);
+    paused.onTopicRestore(name, id, earlierIds);
+    resets.onTopicRestore(id, earlierIds);
     List<Position> earlier = new ArrayList<>();
     stale.saveTo(earlier);
-    resets.saveTo(earlier);
-    earlier.stream()
-        .filter(one -> earlierIds.contains(one.partition().topicId()))
-        .forEach(one -> load(one.inTopic(id)));
+    PausedConsumers.inTopic(earlier, id, earlierIds).forEach(stale::add);
   }
 
   @Override
@@ -72,9 +69,12 @@ final class CheckState implements EpochStore.Listener {
     List<Position> all = new ArrayList<>();
     resets.saveTo(all);
     // Before the stale offsets, because a connection adds to them before it is removed.
-    fetching.all().forEach(connection -> all.addAll(paused.staleOffsets(connection, losses)));
+    paused.saveTo(all, losses);
+    if (!losses.isEmpty()) {
+      fetching.all().forEach(connection -> untracked(connection).ifPresent(all::add));
+    }
     stale.saveTo(all);
-    all.addAll(known);
+    all.addAll(known.all());
     commits.saveTo(all);
     return all;
   }
@@ -87,24 +87,53 @@ final class CheckState implements EpochStore.Listener {
   }
 
   @Override
-  public void beforeForgetting(RecentLosses losses) {
-    paused.onCheckEnd(losses);
+  public void beforeForgetting() {
+    paused.onCheckEnd();
+    resets.onCheckEnd();
   }
 
   @Override
-  public void afterForgetting() {
-    known.clear();
+  public void expire() {
+    known.retain(paused::needs);
     stale.clear();
     javaClients.clear();
     fetching.clearChecks();
-    resets.clear();
+    resets.expire();
     commits.clear();
+  }
+
+  /** False in normal operation: no check runs, and no consumer is left over from one. */
+  boolean isActive() {
+    return !store.recentLosses().isSettled() || resets.isActive();
+  }
+
+  void onClosed(ConnectionPositions connection, Client client) {
+    paused.onClosed(connection, client).forEach(this::addStale);
+    untracked(connection).ifPresent(this::addStale);
+    resets.onClosed(connection, client);
+  }
+
+  private static Optional<Position> untracked(ConnectionPositions connection) {
+    long offset = connection.highestUntracked;
+    return Optional.ofNullable(connection.client)
+        .filter(_ -> offset > 0)
+        .map(client -> StaleOffsets.position(client, Position.ANY_PARTITION, offset));
+  }
+
+  private void addStale(Position one) {
+    if (!store.recentLosses().isEmpty()) {
+      stale.add(StaleOffsets.position(one.client(), one.partition(), one.offset()));
+    }
   }
 
   private void load(Position stored) {
     switch (stored.kind()) {
-      case GIVEN, COMMITTED -> known.add(stored);
-      case STALE -> stale.add(stored);
+      case GIVEN, COMMITTED, CONTINUES, OWN_COMMIT -> known.add(stored);
+      case STALE -> addStale(stored);
+      case PAUSED -> {
+        paused.load(stored);
+        addStale(stored);
+      }
       case RESUMED -> commits.load(stored);
       case RESETTING, UNCOMMITTED, UNKNOWN_MEMBER -> resets.load(stored);
     }

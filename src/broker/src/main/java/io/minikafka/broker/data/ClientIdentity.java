@@ -1,6 +1,5 @@
 package io.minikafka.broker.data;
 
-import io.minikafka.directory.RecentLosses.Loss;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
@@ -105,7 +104,7 @@ public final class ClientIdentity {
   }
 
   /** It connects to its coordinator when it starts, and continues its numbers after a reconnect. */
-  boolean isNewLibrdkafka(Loss loss) {
-    return library == Library.LIBRDKAFKA && connectedSince(loss.epoch()) && firstCorrelationId == 1;
+  boolean isNewLibrdkafka(int lossEpoch) {
+    return library == Library.LIBRDKAFKA && connectedSince(lossEpoch) && firstCorrelationId == 1;
   }
 }

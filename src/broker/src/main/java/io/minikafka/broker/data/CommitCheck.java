@@ -86,10 +86,6 @@ final class CommitCheck {
         resumed.get(groupKey(client, group.hashCode(), loss)), client.clientIdHash());
   }
 
-  void onCommitInNewEpoch(Client client, String group, Loss loss) {
-    resumed.put(groupKey(client, group.hashCode(), loss), client.clientIdHash());
-  }
-
   void onOffsetFetch(Client client, String group, Loss loss, long commit) {
     lookups.merge(
         new Key(client, loss),
@@ -168,12 +164,13 @@ final class CommitCheck {
     ClientIdentity identity = connection.identity;
     boolean isJava = identity.library() == Library.JAVA;
     TopicPartition name = ConnectionPositions.name(commit.target());
-    boolean paused = hasPausedReader(readers, name, commit.offset(), loss);
-    boolean readBefore = paused || stale.hasReached(client, loss.partition(), commit.offset());
+    boolean readBefore = wasReadBefore(readers, client, commit, loss);
     // A new Java client may commit what it has read, even if a predecessor had read further.
     boolean isSuccessor =
-        isJava && !paused && javaClients.isNew(identity, client, commit.group(), loss);
-    if (identity.isNewLibrdkafka(loss)
+        isJava
+            && !hasPausedReader(readers, name, commit.offset(), loss)
+            && javaClients.isNew(identity, client, commit.group(), loss);
+    if (identity.isNewLibrdkafka(loss.epoch())
         || (isSuccessor && !readBefore && identity.connectedDuringStartup())
         || ((isSuccessor || !readBefore) && wasReadSince(readers, commit, loss))) {
       resumed.put(group, client.clientIdHash());
@@ -199,9 +196,7 @@ final class CommitCheck {
    */
   private boolean acceptsInTransaction(Client host, Commit commit, Loss loss, boolean hasResumed) {
     List<ConnectionPositions> readers = fetching.of(host);
-    boolean readBefore =
-        hasPausedReader(readers, ConnectionPositions.name(commit.target()), commit.offset(), loss)
-            || stale.hasReached(host, loss.partition(), commit.offset());
+    boolean readBefore = wasReadBefore(readers, host, commit, loss);
     // The restore has fenced the old producers, so both this one and the partition are new.
     if (!readBefore && store.recentLosses().isNewPartition(loss)) {
       return true;
@@ -212,6 +207,13 @@ final class CommitCheck {
     }
     return wasReadSince(readers, commit, loss)
         && (hasResumed || (knowsEarlierReaders(loss) && !readBefore));
+  }
+
+  private boolean wasReadBefore(
+      List<ConnectionPositions> readers, Client client, Commit commit, Loss loss) {
+    return hasPausedReader(
+            readers, ConnectionPositions.name(commit.target()), commit.offset(), loss)
+        || stale.hasReached(client, loss.partition(), commit.offset());
   }
 
   private static boolean wasReadSince(List<ConnectionPositions> readers, Commit commit, Loss loss) {

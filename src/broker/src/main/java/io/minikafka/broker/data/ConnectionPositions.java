@@ -5,9 +5,9 @@ import io.minikafka.TopicPartition;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Loss;
+import io.minikafka.directory.RecentLosses.Position;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,16 +33,13 @@ public final class ConnectionPositions {
   /** The highest offset that did not fit in {@link #nextOffsets}. */
   volatile long highestUntracked;
 
-  /** The stale offsets among {@link #nextOffsets} when a check ended. */
-  final Map<PartitionId, PausedConsumers.Paused> pausedAtCheckEnd = new ConcurrentHashMap<>();
+  /** What {@link PausedConsumers} cannot derive from {@link #nextOffsets} and the recent losses. */
+  final Map<PartitionId, Position> paused = new ConcurrentHashMap<>();
 
   volatile boolean closed;
 
   /** The partitions that were refused, and have not been fetched since. */
-  final Set<PartitionId> resetting = ConcurrentHashMap.newKeySet();
-
-  /** When a partition last entered {@link #resetting}. */
-  volatile long refusedNanos;
+  final Map<PartitionId, Refusal> resetting = new ConcurrentHashMap<>();
 
   final Map<PartitionId, Long> refusedCommits = new ConcurrentHashMap<>();
 

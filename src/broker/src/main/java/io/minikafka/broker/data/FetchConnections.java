@@ -65,9 +65,6 @@ final class FetchConnections {
 
   /** Frees what only the check after a loss needs. */
   void clearChecks() {
-    for (ConnectionPositions connection : all()) {
-      connection.verified.clear();
-      connection.resetting.retainAll(connection.pausedAtCheckEnd.keySet());
-    }
+    all().forEach(connection -> connection.verified.clear());
   }
 }

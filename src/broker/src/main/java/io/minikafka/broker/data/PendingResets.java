@@ -3,19 +3,19 @@ package io.minikafka.broker.data;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.broker.data.ClientIdentity.Library;
-import io.minikafka.broker.data.PausedConsumers.Paused;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Kind;
 import io.minikafka.directory.RecentLosses.Loss;
-import io.minikafka.directory.RecentLosses.Member;
 import io.minikafka.directory.RecentLosses.Position;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -24,13 +24,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * sends the same request, so a lookup alone does not end a reset. Any thread.
  */
 final class PendingResets {
-  /** By then, a refused client has looked up its new position, unless it has stopped reading. */
-  private static final Duration RESET_TIME = Duration.ofMinutes(1);
+  /**
+   * How long a refused connection is told the earlier end. It may never fetch the partition again.
+   */
+  private static final Duration RESET_TIME = Duration.ofMinutes(15);
+
+  /** Like {@link #RESET_TIME}, for its client's connections that never fetch. */
+  private static final Duration SHARED_RESET_TIME = Duration.ofMinutes(1);
 
   /** How long a reset continues after a lookup, for connections that have not fetched since. */
   static final Duration GRACE_TIME = Duration.ofSeconds(10);
 
-  /** About 2 MiB. */
+  /** About 3 MiB. */
   static final int MAX_PENDING = 20_000;
 
   /** About 3 MiB for the other collections. */
@@ -39,6 +44,13 @@ final class PendingResets {
   private static final long NO_RESET = Long.MAX_VALUE;
 
   private record Lookup(ClientIdentity connection, PartitionId partition, int epoch) {}
+
+  /** Consumers are counted, because they can share a client ID. */
+  private record Reset(int consumers, long from, long sinceNanos) {
+    Reset plus(Reset later) {
+      return new Reset(consumers + later.consumers, Math.min(from, later.from), later.sinceNanos);
+    }
+  }
 
   private record Grace(long offset, long sinceNanos, Set<ClientIdentity> fetched) {}
 
@@ -49,14 +61,16 @@ final class PendingResets {
   /** The unknown members, and the clients with a reset that did not fit in {@link #pending}. */
   private final Set<Position> inAllPartitions = BoundedMaps.set(MAX_ENTRIES);
 
-  /** The number of consumers in each reset, because they can share a client ID. */
-  private final Map<Position, Integer> pending =
+  /** Resets without a connection. Each lasts until the check ends, and at least as long as one. */
+  private final Map<Position, Reset> pending =
       BoundedMaps.map(MAX_PENDING, evicted -> inAllPartitions.add(inAnyPartition(evicted)));
 
   private final Map<Position, Grace> inGrace = BoundedMaps.map(MAX_ENTRIES);
 
   /** The commit that a connection has found before it looks up the end; -1 starts a reset. */
   private final Map<Lookup, Long> foundCommits = BoundedMaps.map(MAX_ENTRIES);
+
+  private volatile boolean active;
 
   PendingResets(EpochStore store, FetchConnections fetching, Timers timers) {
     this.store = store;
@@ -68,7 +82,7 @@ final class PendingResets {
     if (stored.partition().equals(Position.ANY_PARTITION)) {
       inAllPartitions.add(stored);
     } else {
-      pending.merge(stored, 1, Integer::sum);
+      add(stored.withFrom(0), stored.from());
     }
   }
 
@@ -77,32 +91,100 @@ final class PendingResets {
     for (ConnectionPositions connection : fetching.all()) {
       Client client = connection.client;
       if (client != null) {
-        connection.resetting.forEach(id -> all.add(resetOf(client, id)));
+        connection.resetting.forEach(
+            (id, one) -> all.add(resetOf(client, id).withFrom(one.from())));
       }
     }
+    savePendingTo(all);
+  }
+
+  private void savePendingTo(List<Position> all) {
     inGrace.forEach(
         (reset, grace) -> {
           PartitionId id = reset.partition();
           if (grace.fetched.isEmpty() && isWithin(GRACE_TIME, grace.sinceNanos)) {
-            all.add(grace.offset == firstReused(id) ? reset : uncommittedOf(reset.client(), id));
+            Position key =
+                grace.offset == firstReused(id) ? reset : uncommittedOf(reset.client(), id);
+            all.add(key.withFrom(grace.offset));
           }
         });
     pending.forEach(
-        (reset, count) ->
-            all.addAll(
-                Collections.nCopies(Math.clamp((long) MAX_PENDING - all.size(), 1, count), reset)));
+        (key, reset) -> {
+          int copies = Math.clamp((long) MAX_PENDING - all.size(), 1, reset.consumers);
+          all.addAll(Collections.nCopies(copies, key.withFrom(reset.from)));
+        });
     all.addAll(inAllPartitions);
   }
 
-  void clear() {
-    inAllPartitions.clear();
-    List.of(pending, inGrace, foundCommits).forEach(Map::clear);
+  synchronized void onTopicRestore(UUID topic, List<UUID> earlierIds) {
+    for (ConnectionPositions connection : fetching.all()) {
+      Map.copyOf(connection.resetting)
+          .forEach(
+              (id, refusal) -> {
+                if (earlierIds.contains(id.topicId())) {
+                  connection.resetting.merge(
+                      new PartitionId(topic, id.partition()),
+                      refusal,
+                      (one, other) -> one.lowerTo(other.from()));
+                }
+              });
+    }
+    List<Position> earlier = new ArrayList<>();
+    savePendingTo(earlier);
+    PausedConsumers.inTopic(earlier, topic, earlierIds).forEach(this::load);
   }
 
-  void onRefused(ConnectionPositions connection, PartitionId id) {
-    connection.refusedNanos = timers.nanoTime();
-    connection.resetting.add(id);
+  /** Call it before the losses are forgotten. A later one can have lowered a reset's offset. */
+  synchronized void onCheckEnd() {
+    pending.replaceAll(
+        (key, one) -> new Reset(one.consumers, Math.min(one.from, offsetOf(key)), one.sinceNanos));
+    for (ConnectionPositions connection : fetching.all()) {
+      connection.resetting.replaceAll((id, one) -> one.lowerTo(firstReused(id)));
+    }
+  }
+
+  /** Call it only while no check runs. */
+  synchronized void expire() {
+    inAllPartitions.clear();
+    pending.values().removeIf(one -> !isWithin(StalePositions.WATCH_TIME, one.sinceNanos));
+    inGrace.values().removeIf(one -> !isWithin(GRACE_TIME, one.sinceNanos));
+    active =
+        !pending.isEmpty()
+            || !inGrace.isEmpty()
+            || fetching.all().stream().anyMatch(one -> !one.resetting.isEmpty());
+    if (!active) {
+      foundCommits.clear();
+    }
+  }
+
+  /** False if no client resets. */
+  boolean isActive() {
+    return active;
+  }
+
+  private synchronized void add(Position key, long from) {
+    pending.merge(key, new Reset(1, from, timers.nanoTime()), Reset::plus);
+    active = true;
+  }
+
+  /** For a request that one consumer can repeat. */
+  private synchronized void addOnce(Position key, long from) {
+    int added = pending.containsKey(key) ? 0 : 1;
+    pending.merge(key, new Reset(added, from, timers.nanoTime()), Reset::plus);
+    active = true;
+  }
+
+  synchronized void onRefused(ConnectionPositions connection, PartitionId id, long from) {
+    connection.resetting.put(id, new Refusal(from, timers.nanoTime()));
     foundCommits.remove(lookup(connection, id));
+    active = true;
+  }
+
+  /** Lets the client's refused connections continue at a commit or a time. */
+  void admit(Client client, PartitionId id, long offset) {
+    for (ConnectionPositions connection : fetching.of(client)) {
+      connection.resetting.computeIfPresent(id, (_, one) -> one.admit(offset));
+    }
   }
 
   void onValidFetch(ConnectionPositions connection, Client client, PartitionId id) {
@@ -111,7 +193,7 @@ final class PendingResets {
   }
 
   void onClosed(ConnectionPositions connection, Client client) {
-    connection.resetting.forEach(id -> pending.merge(resetOf(client, id), 1, Integer::sum));
+    connection.resetting.forEach((id, one) -> add(resetOf(client, id), one.from()));
   }
 
   void onUnknownMember(Client client) {
@@ -119,21 +201,18 @@ final class PendingResets {
   }
 
   void onDeletedCommit(String group, PartitionId id) {
-    pending.put(resetOf(anyMember(group), id), 1);
+    addOnce(resetOf(anyMember(group), id), firstReused(id));
   }
 
   /** Returns false for a new consumer, which may start at the real end. */
   boolean onMissingCommit(
       ConnectionPositions connection, Client client, String group, PartitionId id) {
-    if (isPending(resetOf(anyMember(group), id)) && firstReused(id) != NO_RESET) {
-      pending.putIfAbsent(resetOf(client, id), 1);
+    long ofGroup = pendingOffset(resetOf(anyMember(group), id));
+    if (ofGroup != NO_RESET) {
+      addOnce(resetOf(client, id), ofGroup);
     } else if (inAllPartitions.contains(unknownMember(client))
-        || store
-            .recentLosses()
-            .removal()
-            .members()
-            .contains(new Member(group.hashCode(), client.clientIdHash()))) {
-      pending.merge(uncommittedOf(client, id), 1, Integer::sum);
+        || store.recentLosses().removal().contains(group, client)) {
+      add(uncommittedOf(client, id), endAtRemoval(id));
     } else {
       return false;
     }
@@ -143,7 +222,7 @@ final class PendingResets {
 
   /** A refused member resumes at its commit instead of resetting. */
   void onFoundCommit(ConnectionPositions connection, Client client, PartitionId id, long offset) {
-    if (isPending(resetOf(client, id))) {
+    if (pendingOffset(resetOf(client, id)) != NO_RESET) {
       startGrace(client, id);
     }
     noteCommit(connection, id, offset);
@@ -165,11 +244,7 @@ final class PendingResets {
             .filter(grace -> !grace.fetched.contains(connection.identity))
             .map(Grace::offset)
             .orElse(NO_RESET);
-    if (isRefused(connection, client, id)) {
-      limit = Math.min(limit, firstReused(id));
-      Paused late = connection.pausedAtCheckEnd.get(id);
-      limit = late == null ? limit : Math.min(limit, late.loss().from());
-    }
+    limit = Math.min(limit, refusedOffset(connection, client, id));
     if (commit != null && commit >= 0) {
       return Math.max(commit, Math.min(limit, pendingOffset(client, id)));
     }
@@ -195,7 +270,10 @@ final class PendingResets {
           new Grace(lowest, timers.nanoTime(), ConcurrentHashMap.newKeySet(1)));
     }
     for (Position reset : List.of(resetOf(client, id), uncommittedOf(client, id))) {
-      pending.computeIfPresent(reset, (_, count) -> count > 1 ? count - 1 : null);
+      pending.computeIfPresent(
+          reset,
+          (_, one) ->
+              one.consumers > 1 ? new Reset(one.consumers - 1, one.from, one.sinceNanos) : null);
     }
     return offset;
   }
@@ -206,13 +284,21 @@ final class PendingResets {
   }
 
   private long pendingOffset(Client client, PartitionId id) {
-    return Math.min(
-        isPending(resetOf(client, id)) ? firstReused(id) : NO_RESET,
-        isPending(uncommittedOf(client, id)) ? endAtRemoval(id) : NO_RESET);
+    return Math.min(pendingOffset(resetOf(client, id)), pendingOffset(uncommittedOf(client, id)));
   }
 
-  private boolean isPending(Position reset) {
-    return pending.containsKey(reset) || inAllPartitions.contains(inAnyPartition(reset));
+  private long pendingOffset(Position key) {
+    Reset reset = pending.get(key);
+    if (reset != null) {
+      return Math.min(reset.from, offsetOf(key));
+    }
+    return inAllPartitions.contains(inAnyPartition(key)) ? offsetOf(key) : NO_RESET;
+  }
+
+  /** Where the recent losses make a reset continue. */
+  private long offsetOf(Position key) {
+    PartitionId id = key.partition();
+    return key.kind() == Kind.RESETTING ? firstReused(id) : endAtRemoval(id);
   }
 
   private static Position inAnyPartition(Position reset) {
@@ -231,12 +317,19 @@ final class PendingResets {
   }
 
   /** KafkaJS and franz-go look up offsets on a connection that never fetches. */
-  private boolean isRefused(ConnectionPositions connection, Client client, PartitionId id) {
-    if (connection.client != null) {
-      return connection.resetting.contains(id);
+  private long refusedOffset(ConnectionPositions connection, Client client, PartitionId id) {
+    boolean fetches = connection.client != null;
+    long offset = NO_RESET;
+    for (ConnectionPositions one : fetches ? List.of(connection) : fetching.of(client)) {
+      Refusal refusal = one.resetting.get(id);
+      if (refusal != null
+          && isWithin(fetches ? RESET_TIME : SHARED_RESET_TIME, refusal.atNanos())) {
+        offset = Math.min(offset, Math.min(refusal.from(), firstReused(id)));
+      } else {
+        one.resetting.computeIfPresent(id, (_, expired) -> expired.afterRealEnd());
+      }
     }
-    return fetching.of(client).stream()
-        .anyMatch(one -> one.resetting.contains(id) && isWithin(RESET_TIME, one.refusedNanos));
+    return offset;
   }
 
   private boolean isWithin(Duration time, long sinceNanos) {

@@ -28,9 +28,6 @@ final class PositionWriter {
 
   /** Completes with true when all earlier changes are stored, and with false if that has failed. */
   synchronized CompletableFuture<Boolean> request() {
-    if (store.recentLosses().isEmpty()) {
-      return CompletableFuture.completedFuture(true);
-    }
     if (!queued && !stopped) {
       queued = true;
       last = last.handleAsync((_, _) -> write(), worker);
@@ -39,7 +36,7 @@ final class PositionWriter {
   }
 
   synchronized CompletableFuture<Boolean> stop() {
-    CompletableFuture<Boolean> written = request();
+    CompletableFuture<Boolean> written = store.recentLosses().isSettled() ? last : request();
     stopped = true;
     return written;
   }
@@ -48,14 +45,18 @@ final class PositionWriter {
     synchronized (this) {
       queued = false;
     }
+    boolean stored = store.storePositions();
     scheduleRefresh();
-    return store.storePositions();
+    return stored;
   }
 
   /** A crash would otherwise treat the consumers that have resumed since as stale. */
   synchronized void scheduleRefresh() {
     if (refresh != null) {
       refresh.cancel();
+    }
+    if (store.recentLosses().isSettled()) {
+      return;
     }
     refresh =
         timers.after(

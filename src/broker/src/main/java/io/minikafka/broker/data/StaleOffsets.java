@@ -47,6 +47,11 @@ final class StaleOffsets {
     return offsets.contains(position(client, id, offset));
   }
 
+  /** Whether the client may have read that far in a partition whose offset did not fit. */
+  synchronized boolean mayBeUntracked(Client client, long offset) {
+    return hasReached(client, Position.ANY_PARTITION, offset);
+  }
+
   /** Whether the client, which can be a whole host, may have read that far before a loss. */
   synchronized boolean hasReached(Client client, PartitionId id, long offset) {
     return offset <= highestUntracked

@@ -10,7 +10,6 @@ import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.RecentLosses.Client;
 import io.minikafka.directory.RecentLosses.Kind;
 import io.minikafka.directory.RecentLosses.Loss;
-import io.minikafka.directory.RecentLosses.Member;
 import io.minikafka.directory.RecentLosses.Position;
 import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.partition.Partition;
@@ -32,7 +31,8 @@ import java.util.concurrent.Executor;
  * comes from the metadata, and sarama, for one, sends it without validating its position. But a
  * running consumer fetches soon. For {@link #WATCH_TIME} after a loss, a fetch among the reused
  * offsets is therefore accepted only if this broker gave the client that position. {@link
- * CommitCheck} has the rules for commits.
+ * CommitCheck} has the rules for commits, and {@link PausedConsumers} for consumers that take
+ * longer.
  *
  * <p>Another loss or a restart begins that time again. Stale offsets are stored with the loss, and
  * a reset before the client learns of it. A crash can forget valid positions, so that their
@@ -166,7 +166,20 @@ public final class StalePositions {
    */
   public Verdict checkFetch(
       Session session, String clientId, Target target, long offset, int epoch) {
-    Verdict verdict = verdict(session, clientId, target, offset, epoch);
+    PartitionId id = target.partition().id();
+    ConnectionPositions connection = session.positions();
+    boolean fenced = epoch >= 0 && epoch < epochs().current(id);
+    if (epoch < watched(id).map(Loss::epoch).orElse(0)) {
+      // The epoch of a crash that lost nothing does not count.
+      connection.lackedEpoch = true;
+    }
+    if (!state.isActive()) {
+      return fenced ? Verdict.FENCED : Verdict.VALID;
+    }
+    if (!connection.nextOffsets.containsKey(ConnectionPositions.name(target))) {
+      state.paused.onFirstFetch(connection, client(session, clientId), id, offset);
+    }
+    Verdict verdict = fenced ? Verdict.FENCED : verdict(session, clientId, target, offset, epoch);
     // The request can fail for another partition, and its retry is not a rewind.
     setNextOffset(session, target.topic(), target.number(), offset);
     return verdict;
@@ -174,40 +187,42 @@ public final class StalePositions {
 
   private Verdict verdict(Session session, String clientId, Target target, long offset, int epoch) {
     ConnectionPositions connection = session.positions();
-    PartitionId id = target.partition().id();
-    int current = epochs().current(id);
-    Loss loss = watched(id).orElse(null);
-    if (epoch < current) {
-      // The epoch of a crash that lost nothing does not count.
-      if (epoch < (loss == null ? 0 : loss.epoch())) {
-        connection.lackedEpoch = true;
-      }
-      if (epoch >= 0) {
-        return Verdict.FENCED;
-      }
-    }
-    if (state.paused.refusesFetch(connection, id, offset, epoch)) {
-      state.resets.onRefused(connection, id);
-      return Verdict.STALE;
-    }
-    if (!isWatching()) {
-      connection.resetting.remove(id);
-      return Verdict.VALID;
-    }
     Client client = client(session, clientId);
-    if (loss != null) {
-      if (!connection.isVerifiedSince(loss) && isStale(connection, client, target, loss, offset)) {
+    PartitionId id = target.partition().id();
+    Loss loss = watched(id).orElse(null);
+    if (mustStillReset(connection, target, offset, epoch)
+        || (loss != null
+            && !connection.isVerifiedSince(loss)
+            && isStale(connection, client, target, loss, offset))) {
+      if (loss != null) {
         if (isRejoining(session, clientId, loss)) {
           return Verdict.REJOINING;
         }
         state.stale.add(StaleOffsets.position(client, id, offset));
-        state.resets.onRefused(connection, id);
-        return Verdict.STALE;
       }
+      long from = loss == null ? Long.MAX_VALUE : loss.from();
+      state.resets.onRefused(
+          connection, id, state.paused.onRefused(connection, client, target, offset, from));
+      return Verdict.STALE;
+    }
+    if (loss != null) {
       onValidFetch(connection, client, target, loss, offset);
     }
+    connection.paused.remove(id);
     state.resets.onValidFetch(connection, client, id);
     return Verdict.VALID;
+  }
+
+  /** The rules for one consumer, which apply during and after the check. */
+  private boolean mustStillReset(
+      ConnectionPositions connection, Target target, long offset, int epoch) {
+    Refusal earlier = connection.resetting.get(target.partition().id());
+    if (earlier != null && offset == earlier.admitted()) {
+      return false;
+    }
+    boolean resetTooFar = earlier != null && earlier.sawRealEnd() && offset > earlier.from();
+    return (resetTooFar || state.paused.refusesFetch(connection, target, offset, epoch))
+        && offset != target.partition().snapshot().start();
   }
 
   private boolean isStale(
@@ -226,9 +241,12 @@ public final class StalePositions {
         state.fetching.of(client).stream()
             .filter(one -> one.mayBeStale(loss) && !one.isVerifiedSince(loss))
             .anyMatch(one -> one.nextOffset(name) == offset);
+    boolean untracked =
+        offset <= connection.highestUntracked || state.stale.mayBeUntracked(client, offset);
     return isPausedOffset
         || state.stale.contains(client, loss.partition(), offset)
-        || (connection.mayBeStale(loss) && !isKnown(Kind.GIVEN, client, loss, offset));
+        || (connection.mayBeStale(loss)
+            && (untracked || !isKnown(Kind.GIVEN, client, loss, offset)));
   }
 
   private void onValidFetch(
@@ -288,14 +306,13 @@ public final class StalePositions {
     if (client == null) {
       return;
     }
-    if (isWatching()) {
+    if (state.isActive()) {
       connection.verified.forEach(
           (id, last) -> {
             remember(new Position(Kind.GIVEN, client, id, last.epoch(), last.offset()));
             remember(new Position(Kind.GIVEN, client, id, last.epoch(), last.next()));
           });
-      state.paused.staleOffsets(connection, store.recentLosses()).forEach(state.stale::add);
-      state.resets.onClosed(connection, client);
+      state.onClosed(connection, client);
     }
     state.fetching.remove(client, connection);
   }
@@ -326,6 +343,8 @@ public final class StalePositions {
     // The next consumer validates a commit that has an epoch. A producer has no reader of its own.
     if (!commit.transactional
         && !hasEpoch(session, commit)
+        && state.isActive()
+        && commit.offset > commit.target.partition().snapshot().start()
         && state.paused.refusesCommit(identity, client(session, clientId), commit)) {
       return false;
     }
@@ -356,7 +375,13 @@ public final class StalePositions {
     if (commit.leaderEpoch >= loss.epoch()
         && state.stale.contains(client, loss.partition(), offset)) {
       // It has read up to its stale offset again, and may restart there.
-      state.commits.onCommitInNewEpoch(client, commit.group, loss);
+      remember(
+          new Position(
+              Kind.OWN_COMMIT,
+              inGroup(client, commit.group),
+              loss.partition(),
+              loss.epoch(),
+              offset));
     }
     return commit.leaderEpoch >= loss.epoch()
         || epochs()
@@ -382,7 +407,7 @@ public final class StalePositions {
   }
 
   private boolean isKnown(Kind kind, Client client, Loss loss, long offset) {
-    return state.known.contains(new Position(kind, client, loss.partition(), loss.epoch(), offset));
+    return state.known.contains(kind, client, loss.partition(), offset);
   }
 
   /** Notes a member that a restore lacks, or that joined just before the removal. */
@@ -405,7 +430,7 @@ public final class StalePositions {
   /** Notes that a client has asked for the commit to resume from. Returns true if it will reset. */
   public boolean onOffsetFetch(
       Session session, String clientId, String group, FetchedOffset result) {
-    if (!isWatching(session, result.partition())) {
+    if (!mayReset()) {
       return false;
     }
     Client client = client(session, clientId);
@@ -420,35 +445,39 @@ public final class StalePositions {
   }
 
   /** A consumer that was paused throughout the check resets after it. */
-  private boolean isWatching(Session session, PartitionId id) {
-    return isWatching() || session.positions().resetting.contains(id);
+  private boolean mayReset() {
+    return isWatching() || state.resets.isActive();
   }
 
   /** Notes a committed offset that a client has received, and may fetch from. */
   public void onCommitLookup(
       Session session, String clientId, String group, PartitionId id, long offset) {
-    if (epochs().isInitial()) {
+    if (!state.isActive()) {
       return;
     }
     Client client = client(session, clientId);
-    boolean isMember =
+    boolean resumes =
         session.positions().identity.isMemberOf(group)
-            || store.recentLosses().removal().members().contains(Member.of(group, clientId));
-    state.paused.onCommitLookup(client, id, offset, isMember);
+            || store.recentLosses().removal().contains(group, client);
     Loss loss = watched(id).orElse(null);
     if (loss != null) {
       // Another group's commit among the new records says no more than a lag check.
-      boolean resumes =
-          isMember || offset <= loss.end() || state.commits.hasResumed(client, group, loss);
+      resumes |=
+          offset <= loss.end()
+              || state.commits.hasResumed(client, group, loss)
+              || isKnown(Kind.OWN_COMMIT, inGroup(client, group), loss, offset);
       remember(
           new Position(resumes ? Kind.COMMITTED : Kind.GIVEN, client, id, loss.epoch(), offset));
+    }
+    if (state.paused.onCommitLookup(client, id, offset, resumes) || resumes) {
+      state.resets.admit(client, id, offset);
     }
   }
 
   /** Notes a result of ListOffsets, and returns the offset to report; see {@link PendingResets}. */
   public long onListed(
       Session session, String clientId, Partition partition, long found, boolean isLatest) {
-    if (!isWatching(session, partition.id())) {
+    if (!mayReset()) {
       return found;
     }
     ConnectionPositions connection = session.positions();
@@ -460,6 +489,9 @@ public final class StalePositions {
       offset = Math.min(found, Math.max(limit, partition.snapshot().start()));
     } else {
       state.resets.onOtherLookup(connection, client, id);
+      if (found > partition.snapshot().start()) {
+        state.resets.admit(client, id, found);
+      }
     }
     Loss loss = watched(id).orElse(null);
     // A verified connection may seek anywhere, and its lag checks must not admit another consumer.
@@ -477,5 +509,9 @@ public final class StalePositions {
 
   private static Client client(Session session, String clientId) {
     return new Client(session.caller().host(), clientId.hashCode());
+  }
+
+  private static Client inGroup(Client client, String group) {
+    return new Client(client.host(), 31 * client.clientIdHash() + group.hashCode());
   }
 }
