@@ -148,7 +148,9 @@ public record RecentLosses(
     /** A new connection that starts at the offset is not the paused consumer of its client. */
     CONTINUES(8),
     /** The client has committed the offset in the new epoch. The hash includes the group. */
-    OWN_COMMIT(9);
+    OWN_COMMIT(9),
+    /** A connection has taken this PAUSED offset from below, and may be another consumer's. */
+    TAKEN(10);
 
     private final int code;
 
@@ -159,7 +161,7 @@ public record RecentLosses(
     /** Whether forgetting it can make a consumer skip records, and not only repeat them. */
     boolean preventsSkip() {
       return switch (this) {
-        case STALE, RESETTING, UNCOMMITTED, UNKNOWN_MEMBER, PAUSED -> true;
+        case STALE, RESETTING, UNCOMMITTED, UNKNOWN_MEMBER, PAUSED, TAKEN -> true;
         case GIVEN, COMMITTED, RESUMED, CONTINUES, OWN_COMMIT -> false;
       };
     }
@@ -189,6 +191,10 @@ public record RecentLosses(
     public Position inTopic(UUID topic) {
       return new Position(
           kind, client, new PartitionId(topic, partition.partition()), epoch, offset, from);
+    }
+
+    public Position withKind(Kind next) {
+      return new Position(next, client, partition, epoch, offset, from);
     }
 
     public Position withFrom(long next) {

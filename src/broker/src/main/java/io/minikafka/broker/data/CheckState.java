@@ -130,7 +130,7 @@ final class CheckState implements EpochStore.Listener {
     switch (stored.kind()) {
       case GIVEN, COMMITTED, CONTINUES, OWN_COMMIT -> known.add(stored);
       case STALE -> addStale(stored);
-      case PAUSED -> {
+      case PAUSED, TAKEN -> {
         paused.load(stored);
         addStale(stored);
       }

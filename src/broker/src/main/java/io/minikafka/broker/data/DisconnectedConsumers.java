@@ -2,6 +2,7 @@ package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
 import io.minikafka.directory.RecentLosses.Client;
+import io.minikafka.directory.RecentLosses.Kind;
 import io.minikafka.directory.RecentLosses.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,13 +35,23 @@ final class DisconnectedConsumers {
     return List.copyOf(offsets.getOrDefault(new Key(client, id), List.of()));
   }
 
-  /** Takes the lowest offset at or above the position, so that the others still cover theirs. */
+  /**
+   * Takes the lowest offset at or above the position, so that the others still cover theirs. A
+   * lower position can be another consumer's, so the exact offset then stays.
+   */
   Optional<Position> take(Client client, PartitionId id, long position) {
     Optional<Position> found =
         of(client, id).stream()
-            .filter(one -> position <= one.offset())
+            .filter(
+                one ->
+                    one.kind() == Kind.TAKEN ? position == one.offset() : position <= one.offset())
             .min(Comparator.comparingLong(Position::offset));
     found.ifPresent(this::remove);
+    found
+        .filter(one -> position < one.offset())
+        .map(one -> one.withKind(Kind.TAKEN))
+        .filter(one -> !of(client, id).contains(one))
+        .ifPresent(this::add);
     return found;
   }
 

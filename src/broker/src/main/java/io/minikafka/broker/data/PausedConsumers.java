@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  * has no time limit. When its connection closes, its stale offset waits for the client's next
  * connection that starts at or below it.
  *
- * <p>Such an offset is a position of kind PAUSED. One that was only refused has the kind STALE; it
- * can be a valid seek, so it ends with its connection. Any thread.
+ * <p>Such an offset is a position of kind PAUSED or TAKEN. One that was only refused has the kind
+ * STALE; it can be a valid seek, so it ends with its connection. Any thread.
  */
 final class PausedConsumers {
   private final EpochStore store;
@@ -57,7 +57,7 @@ final class PausedConsumers {
   synchronized void saveTo(List<Position> all, RecentLosses losses) {
     all.addAll(disconnected.all());
     for (ConnectionPositions connection : fetching.all()) {
-      find(connection, losses).stream().filter(one -> one.kind() == Kind.PAUSED).forEach(all::add);
+      find(connection, losses).stream().filter(one -> one.kind() != Kind.STALE).forEach(all::add);
     }
   }
 
@@ -113,7 +113,7 @@ final class PausedConsumers {
             }
           }
         });
-    own.stream().filter(one -> one.kind() == Kind.PAUSED).forEach(disconnected::add);
+    own.stream().filter(one -> one.kind() != Kind.STALE).forEach(disconnected::add);
     return own;
   }
 
@@ -129,7 +129,7 @@ final class PausedConsumers {
         .or(
             () ->
                 of(client, id)
-                    .filter(one -> one.kind() == Kind.PAUSED && one.offset() == offset)
+                    .filter(one -> one.kind() != Kind.STALE && one.offset() == offset)
                     .findAny())
         .ifPresent(one -> connection.paused.put(id, one));
   }
@@ -151,7 +151,7 @@ final class PausedConsumers {
     var refused = new Position(Kind.STALE, client, id, known.epoch(id), offset, from);
     Position kept =
         find(connection, target)
-            .map(one -> one.kind() == Kind.PAUSED ? one : merge(one, refused))
+            .map(one -> one.kind() != Kind.STALE ? one : merge(one, refused))
             .orElse(refused);
     connection.paused.put(id, kept);
     return Math.min(from, kept.from());
@@ -166,25 +166,31 @@ final class PausedConsumers {
     PartitionId id = commit.target().partition().id();
     TopicPartition name = ConnectionPositions.name(commit.target());
     long offset = commit.offset();
-    int checkedEpoch = store.recentLoss(id).map(Loss::epoch).orElse(Integer.MAX_VALUE);
+    int checkedEpoch =
+        store
+            .recentLoss(id)
+            .filter(loss -> offset > loss.from())
+            .map(Loss::epoch)
+            .orElse(Integer.MAX_VALUE);
     boolean readByAnother =
         fetching.of(client).stream()
             .anyMatch(one -> !one.paused.containsKey(id) && one.mayHaveReached(name, offset));
-    return of(client, id)
+    // A disconnected consumer may have stopped, and the other reader be its successor.
+    return (readByAnother ? connected(client, id) : of(client, id))
         .filter(one -> one.epoch() < checkedEpoch && !committer.isNewLibrdkafka(one.epoch()))
         .anyMatch(one -> covers(one, offset) && (offset == one.offset() || !readByAnother));
   }
 
   /**
    * A member that has lost a partition also looks paused, and so does a consumer that has stopped.
-   * Both resume at a commit. Returns true if it is among the client's stale offsets.
+   * Both resume at a commit. Returns true if it is a reused offset below the client's stale ones.
    */
   synchronized boolean onCommitLookup(Client client, PartitionId id, long commit, boolean resumes) {
     boolean covered = of(client, id).anyMatch(one -> covers(one, commit));
     if (covered) {
       known.add(resumes ? Kind.COMMITTED : Kind.CONTINUES, client, id, commit);
     }
-    return covered;
+    return covered && of(client, id).noneMatch(one -> one.offset() == commit);
   }
 
   /** Whether a valid position could be taken for that of a paused consumer. */
@@ -195,7 +201,7 @@ final class PausedConsumers {
 
   private boolean covers(Position one, long offset) {
     return offset > one.from()
-        && offset <= one.offset()
+        && (one.kind() == Kind.TAKEN ? offset == one.offset() : offset <= one.offset())
         && !known.contains(Kind.COMMITTED, one.client(), one.partition(), offset);
   }
 
@@ -204,9 +210,11 @@ final class PausedConsumers {
   }
 
   private Stream<Position> of(Client client, PartitionId id) {
-    return Stream.concat(
-        disconnected.of(client, id).stream(),
-        fetching.of(client).stream().flatMap(one -> Stream.ofNullable(one.paused.get(id))));
+    return Stream.concat(disconnected.of(client, id).stream(), connected(client, id));
+  }
+
+  private Stream<Position> connected(Client client, PartitionId id) {
+    return fetching.of(client).stream().flatMap(one -> Stream.ofNullable(one.paused.get(id)));
   }
 
   private Collection<Position> find(ConnectionPositions connection, RecentLosses losses) {

@@ -11,6 +11,7 @@ import io.minikafka.directory.RecentLosses.Position;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +62,7 @@ final class PendingResets {
   /** The unknown members, and the clients with a reset that did not fit in {@link #pending}. */
   private final Set<Position> inAllPartitions = BoundedMaps.set(MAX_ENTRIES);
 
-  /** Resets without a connection. Each lasts until the check ends, and at least as long as one. */
+  /** Resets without a connection. Each lasts until the check ends, and at least ten minutes. */
   private final Map<Position, Reset> pending =
       BoundedMaps.map(MAX_PENDING, evicted -> inAllPartitions.add(inAnyPartition(evicted)));
 
@@ -91,8 +92,8 @@ final class PendingResets {
     for (ConnectionPositions connection : fetching.all()) {
       Client client = connection.client;
       if (client != null) {
-        connection.resetting.forEach(
-            (id, one) -> all.add(resetOf(client, id).withFrom(one.from())));
+        recentRefusals(connection)
+            .forEach((id, one) -> all.add(resetOf(client, id).withFrom(one.from())));
       }
     }
     savePendingTo(all);
@@ -175,7 +176,11 @@ final class PendingResets {
   }
 
   synchronized void onRefused(ConnectionPositions connection, PartitionId id, long from) {
-    connection.resetting.put(id, new Refusal(from, timers.nanoTime()));
+    // The client repeats a refused incremental fetch in full.
+    connection.resetting.merge(
+        id,
+        new Refusal(from, timers.nanoTime()),
+        (earlier, now) -> earlier.sawRealEnd() ? now.afterRealEnd() : now);
     foundCommits.remove(lookup(connection, id));
     active = true;
   }
@@ -193,7 +198,13 @@ final class PendingResets {
   }
 
   void onClosed(ConnectionPositions connection, Client client) {
-    connection.resetting.forEach((id, one) -> add(resetOf(client, id), one.from()));
+    recentRefusals(connection).forEach((id, one) -> add(resetOf(client, id), one.from()));
+  }
+
+  private Map<PartitionId, Refusal> recentRefusals(ConnectionPositions connection) {
+    Map<PartitionId, Refusal> recent = new HashMap<>(connection.resetting);
+    recent.values().removeIf(one -> !isWithin(RESET_TIME, one.atNanos()));
+    return recent;
   }
 
   void onUnknownMember(Client client) {

@@ -169,11 +169,12 @@ public final class StalePositions {
     PartitionId id = target.partition().id();
     ConnectionPositions connection = session.positions();
     boolean fenced = epoch >= 0 && epoch < epochs().current(id);
-    if (epoch < watched(id).map(Loss::epoch).orElse(0)) {
-      // The epoch of a crash that lost nothing does not count.
+    // The epoch of a crash that lost nothing does not count.
+    boolean lacksEpoch = epoch < watched(id).map(Loss::epoch).orElse(0);
+    if (lacksEpoch) {
       connection.lackedEpoch = true;
     }
-    if (!state.isActive()) {
+    if (!state.isActive() || (fenced && !lacksEpoch)) {
       return fenced ? Verdict.FENCED : Verdict.VALID;
     }
     if (!connection.nextOffsets.containsKey(ConnectionPositions.name(target))) {

@@ -56,11 +56,12 @@ class PausedConsumersTest extends StalePositionsRig {
     assertFalse(commits(7));
     assertEquals(13, logEnd(session));
     for (int attempt = 0; attempt < 2; attempt++) {
-      assertEquals(Verdict.STALE, fetch(session, 5));
+      assertEquals(Verdict.STALE, fetch(session, 7));
       assertTrue(positions.storeResets().join());
       session = reconnect(session, cause);
     }
     assertEquals(3, logEnd(session));
+    assertEquals(Verdict.STALE, fetch(session, 7));
     assertEquals(Verdict.VALID, fetch(session, 3));
 
     assertTrue(commits(7));
@@ -113,7 +114,7 @@ class PausedConsumersTest extends StalePositionsRig {
     assertEquals(Verdict.VALID, fetch(connect(), 10));
     for (long offset : List.of(7L, 9L, 7L)) {
       Session next = connect();
-      assertEquals(Verdict.FENCED, fetchInEpochZero(next, offset));
+      assertEquals(Verdict.FENCED, fetchInEpoch(next, offset, 0));
       assertEquals(Verdict.STALE, fetch(next, offset));
       assertEquals(Verdict.VALID, fetch(next, 3));
     }
@@ -127,14 +128,61 @@ class PausedConsumersTest extends StalePositionsRig {
     readTo(offset).close();
     Session next = reconnect(paused, Interruption.RESTART);
     assertEquals(Verdict.VALID, fetch(connect(), offset));
-    assertEquals(Verdict.STALE, fetch(next, 7));
+    assertEquals(Verdict.STALE, fetch(next, 6), "it had prefetched the rest");
   }
 
   @Test
   void aRestartedConsumerStartsAtItsCommit() throws IOException {
     pauseThroughoutTheCheck().close();
     positions.onCommitLookup(connect(), "app", "g", id, 5);
-    assertEquals(Verdict.VALID, fetch(connect(), 5));
+    Session successor = readTo(5);
+    assertEquals(Verdict.VALID, fetch(successor, 7));
+    assertTrue(commits(7));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 5})
+  void aNeighborWithTheSameIdDoesNotEraseTheStaleOffset(long start) throws IOException {
+    Session neighbor = reconnect(pauseThroughoutTheCheck(), Interruption.CRASH);
+    assertEquals(start == 0 ? Verdict.VALID : Verdict.STALE, fetch(neighbor, start));
+    assertEquals(Verdict.VALID, fetch(neighbor, 3));
+    readTo(6);
+
+    Session paused = reconnect(neighbor, Interruption.RESTART);
+    assertEquals(Verdict.STALE, fetch(paused, 7));
+    paused = reconnect(paused, Interruption.RECONNECT);
+    assertEquals(Verdict.STALE, fetch(paused, 7));
+    assertEquals(3, logEnd(paused));
+    assertEquals(Verdict.VALID, fetch(paused, 3));
+    readTo(7);
+  }
+
+  @Test
+  void aRefusedIncrementalFetchAtTheRealEndIsAlsoRefusedInFull() throws IOException {
+    Session session = pauseThroughoutTheCheck();
+    assertEquals(Verdict.STALE, fetch(session, 7));
+    timers.advanceMs(2 * WATCH_MS);
+    assertEquals(13, logEnd(session));
+    assertEquals(Verdict.STALE, fetch(session, 13));
+    assertEquals(Verdict.STALE, fetch(session, 13));
+  }
+
+  @Test
+  void aLaterLossDoesNotAdmitAStaleCommitBelowIt() throws IOException {
+    Session session = pauseThroughoutTheCheck();
+    broker.epochs.startWithLoss(Map.of(id, new EpochStore.Reuse(6, 6, 0)), () -> {});
+    session.close();
+    assertFalse(commits(5));
+  }
+
+  @Test
+  void aConsumerThatOnlyALaterCrashHasFencedIsNotStale() throws IOException {
+    loseRecords();
+    broker.epochs.startAfterCrash(Map.of(id, new EpochStore.Reuse(13, 13, 0)));
+    Session session = connect();
+    positions.onApiVersions(session, "app", "apache-kafka-java", 50);
+    assertEquals(Verdict.FENCED, fetchInEpoch(session, 13, 1));
+    assertEquals(Verdict.VALID, fetchInEpoch(session, 13, 2));
   }
 
   @ParameterizedTest
@@ -193,6 +241,8 @@ class PausedConsumersTest extends StalePositionsRig {
     Session session = pauseThroughoutTheCheck();
     assertEquals(Verdict.STALE, fetch(session, 7));
     if (atCommit) {
+      positions.onCommitLookup(connect(), "app", "other", id, 7);
+      assertEquals(Verdict.STALE, fetch(session, 7));
       positions.onCommitLookup(connect(), "app", "g", id, 5);
     } else {
       positions.onListed(session, "app", target.partition(), 5, /* isLatest= */ false);
@@ -217,9 +267,9 @@ class PausedConsumersTest extends StalePositionsRig {
     assertEquals(3, logEnd(session));
   }
 
-  private Verdict fetchInEpochZero(Session session, long offset) {
+  private Verdict fetchInEpoch(Session session, long offset, int epoch) {
     positions.beginFetch(session, "app");
-    return positions.checkFetch(session, "app", target, offset, 0);
+    return positions.checkFetch(session, "app", target, offset, epoch);
   }
 
   private Session pauseThroughoutTheCheck() throws IOException {

@@ -135,6 +135,14 @@ class StalePositionsTest extends StalePositionsRig {
     assertEquals(Verdict.VALID, fetch(refused, 3));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void anInterruptionDoesNotReviveAnExpiredReset(Interruption cause) throws IOException {
+    Session former = refuseAndWaitTwoMinutes();
+    timers.advanceMs(2 * WATCH_MS);
+    assertEquals(13, logEnd(reconnect(former, cause)));
+  }
+
   @Test
   void aRefusedMemberRegainsThePartitionAtItsCommit() throws IOException {
     Session former = refuseAndWaitTwoMinutes();
