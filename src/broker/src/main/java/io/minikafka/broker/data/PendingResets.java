@@ -103,7 +103,8 @@ final class PendingResets {
     inGrace.forEach(
         (reset, grace) -> {
           PartitionId id = reset.partition();
-          if (grace.fetched.isEmpty() && isWithin(GRACE_TIME, grace.sinceNanos)) {
+          // The response can be lost, and a fetch since then can be another consumer's.
+          if (isWithin(GRACE_TIME, grace.sinceNanos)) {
             Position key =
                 grace.offset == firstReused(id) ? reset : uncommittedOf(reset.client(), id);
             all.add(key.withFrom(grace.offset));

@@ -114,6 +114,14 @@ class StalePositionsTest extends StalePositionsRig {
   }
 
   @Test
+  void aLookupThatIsLostInAStopIsRepeatedBesideAnotherReader() throws IOException {
+    Session next = reconnect(refuseAndWaitTwoMinutes(), Interruption.RECONNECT);
+    assertEquals(3, logEnd(next));
+    assertEquals(Verdict.VALID, fetch(connect(), 0));
+    assertEquals(3, logEnd(reconnect(next, Interruption.RESTART)));
+  }
+
+  @Test
   void aRefusedSeekLeavesNothingBehind() throws IOException {
     refuseAndWaitTwoMinutes().close();
     timers.advanceMs(2 * WATCH_MS);
