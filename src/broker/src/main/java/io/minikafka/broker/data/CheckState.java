@@ -94,7 +94,7 @@ final class CheckState implements EpochStore.Listener {
 
   @Override
   public void expire() {
-    known.retain(paused::needs);
+    paused.expire();
     stale.clear();
     javaClients.clear();
     fetching.clearChecks();

@@ -39,8 +39,8 @@ final class PausedConsumers {
   /** Guarded by this, as is each move of an offset to or from a connection. */
   private final DisconnectedConsumers disconnected = new DisconnectedConsumers();
 
-  /** A restored topic has its loss before it is published. */
-  private final Map<String, UUID> restoredTopics = new ConcurrentHashMap<>();
+  /** A restored topic has its loss before it is published, and a deleted one can return. */
+  private final Map<String, UUID> topicIds = new ConcurrentHashMap<>();
 
   PausedConsumers(
       EpochStore store, Locator locator, FetchConnections fetching, KnownPositions known) {
@@ -62,7 +62,7 @@ final class PausedConsumers {
   }
 
   synchronized void onTopicRestore(String name, UUID id, List<UUID> earlierIds) {
-    restoredTopics.put(name, id);
+    topicIds.put(name, id);
     inTopic(disconnected.all(), id, earlierIds).forEach(disconnected::add);
     for (ConnectionPositions connection : fetching.all()) {
       for (Position one : inTopic(connection.paused.values(), id, earlierIds)) {
@@ -86,7 +86,12 @@ final class PausedConsumers {
       find(connection, store.recentLosses())
           .forEach(one -> connection.paused.put(one.partition(), afterRecentLoss(one)));
     }
-    restoredTopics.clear();
+  }
+
+  /** Call it only while no check runs. */
+  void expire() {
+    topicIds.clear();
+    known.retain(this::needs);
   }
 
   private Position afterRecentLoss(Position one) {
@@ -194,7 +199,7 @@ final class PausedConsumers {
   }
 
   /** Whether a valid position could be taken for that of a paused consumer. */
-  synchronized boolean needs(Position valid) {
+  private synchronized boolean needs(Position valid) {
     return (valid.kind() == Kind.COMMITTED || valid.kind() == Kind.CONTINUES)
         && reaches(of(valid.client(), valid.partition()), valid.offset());
   }
@@ -223,6 +228,9 @@ final class PausedConsumers {
       for (TopicPartition name : connection.nextOffsets.keySet()) {
         for (PartitionId id : ids(name)) {
           find(connection, name, id, losses).ifPresent(one -> found.put(id, one));
+          if (found.containsKey(id)) {
+            topicIds.putIfAbsent(name.topic(), id.topicId());
+          }
         }
       }
     }
@@ -268,7 +276,7 @@ final class PausedConsumers {
 
   private Set<PartitionId> ids(TopicPartition name) {
     Set<PartitionId> ids = new HashSet<>();
-    Optional.ofNullable(restoredTopics.get(name.topic()))
+    Optional.ofNullable(topicIds.get(name.topic()))
         .ifPresent(id -> ids.add(new PartitionId(id, name.partition())));
     if (locator.topic(name.topic()) instanceof Result.Done<Topic>(var topic)) {
       ids.add(new PartitionId(topic.id(), name.partition()));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.broker.Entries;
 import io.minikafka.broker.data.StalePositions.Verdict;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.RecentLosses.Client;
@@ -210,10 +211,26 @@ class PausedConsumersTest extends StalePositionsRig {
     if (reconnects) {
       session = reconnect(session, Interruption.RECONNECT);
     }
-    Topic copy = broker.create("copy", 1);
+    assertResetsAfterATopicRestore(session, "copy");
+  }
+
+  @Test
+  void aStaleOffsetOutlastsADeletionDuringTheCheck() throws Exception {
+    Session session = readTo(7);
+    loseRecords();
+    broker.delete("t");
+    timers.advanceMs(WATCH_MS);
+    assertResetsAfterATopicRestore(session, "t");
+  }
+
+  private void assertResetsAfterATopicRestore(Session session, String name) throws Exception {
+    Topic copy = broker.create(name, 1);
+    for (int i = 0; i < 13; i++) {
+      Entries.append(copy.partitions().getFirst(), Entries.batch("x"));
+    }
     target = new Locator.Target(copy, copy.partitions().getFirst());
     broker.epochs.startWithTopicRestore(
-        "copy",
+        name,
         copy.id(),
         List.of(id.topicId()),
         Map.of(target.partition().id(), new EpochStore.Reuse(13, 13, 0)));
