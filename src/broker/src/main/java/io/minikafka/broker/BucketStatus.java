@@ -96,7 +96,7 @@ public record BucketStatus(
     addMissingRanges(found);
     if (retentionPaused) {
       found.add(
-          "a restore has paused retention; check the clock and the topics' limits, then run 'minikafka bucket resume-retention'");
+          "a restore has paused retention; check the clock and the topics' limits, then run 'minikafka broker resume-retention'");
     }
     if (ownership == Ownership.NOT_OWNER) {
       // Every other problem follows from this one.

@@ -169,7 +169,7 @@ final class BackupRestoreCommand extends BaseCommand {
       report.onWarning(describeGap(source));
       report.onWarning(NEXT_STEPS);
       if (at != null) {
-        report.onWarning("Retention is paused until you run 'minikafka bucket resume-retention'.");
+        report.onWarning("Retention is paused until you run 'minikafka broker resume-retention'.");
       } else if (file != null && report.hasProblems()) {
         // Released scripts rely on the exit code 0 for such an archive.
         report.onWarning(
