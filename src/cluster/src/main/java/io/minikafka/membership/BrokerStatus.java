@@ -19,8 +19,12 @@ public record BrokerStatus(
     this(address, role, lagMs, "", BrokerProfile.UNREGISTERED);
   }
 
-  /** Equal for two brokers if clients reach both at one address. */
-  String clientAddress() {
+  /** Whether clients reach both brokers at one address. */
+  boolean sharesAddressWith(BrokerStatus other) {
+    return addressKey().equalsIgnoreCase(other.addressKey());
+  }
+
+  private String addressKey() {
     // Without an advertised address, a client is given the one that it has connected to.
     return profile.advertised().isEmpty()
         ? address.replaceFirst("\\d+$", "") + new TreeSet<>(profile.dataPorts())
