@@ -262,7 +262,11 @@ final class BucketClusterCosts implements Callable<Integer> {
     Thread.ofPlatform().daemon().start(load);
     Thread.sleep(2_000);
     long renewals = proxy.requestsByKind().get(RENEWAL);
+    long deadline = System.nanoTime() + SECONDS.toNanos(60);
     while (proxy.requestsByKind().get(RENEWAL) == renewals) {
+      if (System.nanoTime() > deadline) {
+        throw new IllegalStateException("the leader has not renewed its lease for 60 s");
+      }
       Thread.sleep(5);
     }
     Thread.sleep(leaseAgeMs);
