@@ -143,7 +143,9 @@ public record ClusterStatus(
     for (BrokerStatus one : brokers) {
       for (BrokerStatus other : brokers) {
         OptionalInt id = one.profile().nodeId();
-        if (id.isPresent() && id.equals(other.profile().nodeId()) && !one.sharesAddressWith(other)) {
+        if (id.isPresent()
+            && id.equals(other.profile().nodeId())
+            && !one.sharesAddressWith(other)) {
           return Optional.of(
               "brokers %s and %s advertise different addresses with node ID %d, so some clients would not follow a failover; give each its own minikafka.node-id, or let both advertise one host and port"
                   .formatted(one.address(), other.address(), id.getAsInt()));
