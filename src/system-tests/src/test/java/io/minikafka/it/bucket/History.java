@@ -5,15 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.minikafka.directory.ResumeOffsets;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,6 +29,7 @@ final class History {
   private final BucketBroker broker;
   private final List<TopicPartition> partitions;
   private final byte[] filler = new byte[RECORD_BYTES];
+  private final List<Long> firstRecordsAfterGaps = new ArrayList<>();
   private long records;
 
   History(BucketBroker broker, String topic, int partitions, Map<String, String> config)
@@ -61,30 +66,46 @@ final class History {
     return new ProducerRecord<>(topic, (int) (number % partitions.size()), null, value(number));
   }
 
+  /** After a lossy restore, each partition's next record follows the default gap. */
+  void expectGap() {
+    firstRecordsAfterGaps.add(records);
+  }
+
   /** Reads every record, in order, and compares every byte. */
   void verify() {
     try (var consumer = broker.consumer(Map.of())) {
-      assertEquals(
-          records, consumer.endOffsets(partitions).values().stream().mapToLong(end -> end).sum());
+      Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
       consumer.assign(partitions);
       partitions.forEach(partition -> consumer.seek(partition, 0));
-      long[] next = new long[partitions.size()];
+      long[] next = LongStream.range(0, partitions.size()).toArray();
+      Map<TopicPartition, Long> readUpTo = new HashMap<>();
+      partitions.forEach(partition -> readUpTo.put(partition, 0L));
       for (long read = 0; read < records; ) {
         var polled = consumer.poll(Duration.ofMinutes(2));
         assertFalse(polled.isEmpty(), "only " + read + " of " + records + " records arrived");
         for (var record : polled) {
-          assertEquals(next[record.partition()]++, record.offset());
-          check(record.partition(), record.offset(), record.value());
+          long number = next[record.partition()];
+          next[record.partition()] += partitions.size();
+          assertEquals(offset(number), record.offset());
+          check(record.partition(), number / partitions.size(), record.value());
+          readUpTo.put(partitions.get(record.partition()), record.offset() + 1);
         }
         read += polled.count();
       }
+      assertEquals(readUpTo, ends);
     }
   }
 
-  void check(int partition, long offset, byte[] value) {
-    if (!Arrays.equals(value(offset * partitions.size() + partition), value)) {
-      fail("wrong value in %s-%d at offset %d".formatted(topic, partition, offset));
+  /** The index counts the partition's records, so it equals the offset before the first gap. */
+  void check(int partition, long index, byte[] value) {
+    if (!Arrays.equals(value(index * partitions.size() + partition), value)) {
+      fail("wrong value in record %d of %s-%d".formatted(index, topic, partition));
     }
+  }
+
+  private long offset(long number) {
+    long gaps = firstRecordsAfterGaps.stream().filter(first -> first <= number).count();
+    return number / partitions.size() + gaps * ResumeOffsets.DEFAULT_GAP;
   }
 
   private byte[] value(long number) {

@@ -59,6 +59,7 @@ class LostDiskIT {
           history.verify();
           watch.print("read");
           loseDisk(broker, "payments-" + size, watch);
+          history.expectGap();
           history.verify();
           watch.print("read after the restore");
           assertEquals(0, broker.metric("problems"));
