@@ -282,7 +282,7 @@ class RecoveryProceduresIT {
           "the records",
           () -> {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.value()));
-            return read.size() >= end;
+            return consumer.position(ORDERS) >= end;
           });
     }
     assertEquals(IntStream.range(0, written).boxed().toList(), read);
