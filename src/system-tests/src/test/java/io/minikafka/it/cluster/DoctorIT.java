@@ -160,6 +160,7 @@ class DoctorIT {
             Node.launcher(),
             "serve",
             "--host=127.0.0.1",
+            "-Dminikafka.node-id=" + (nodes.size() + 1),
             "--port=" + FreePorts.next(),
             "--http-port=" + httpPort));
     words.addAll(List.of(flags));
