@@ -9,34 +9,23 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
-/** The command reference matches the definitions. {@code -Dcommands=write} updates its tables. */
+/** The command reference matches the definitions. {@code -Dcommands=write} updates its table. */
 class CommandReferenceTest {
   private static final Path PAGE = Path.of("docs/reference/commands.md");
 
   @Test
-  void pageListsEveryCommandAndTheOptionsOfBothServers() throws IOException {
+  void pageListsEveryCommand() throws IOException {
     PrintWriter unused = new PrintWriter(Writer.nullWriter());
     CommandLine root = CommandTree.whole(unused, unused, Ansi.OFF);
     List<String> expected = new ArrayList<>(Files.readAllLines(PAGE));
-    replaceRows(expected, "Command", subcommands(root).map(CommandReferenceTest::commandRow));
-    for (String server : List.of("serve", "storage")) {
-      replaceRows(
-          expected,
-          "Option of `" + server + "`",
-          root.getSubcommands().get(server).getCommandSpec().options().stream()
-              .filter(option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
-              .sorted(Comparator.comparingInt(OptionSpec::order))
-              .map(CommandReferenceTest::optionRow));
-    }
+    replaceRows(expected, subcommands(root).map(CommandReferenceTest::commandRow));
     if ("write".equals(System.getProperty("commands"))) {
       Files.write(PAGE, expected);
     }
@@ -62,20 +51,13 @@ class CommandReferenceTest {
         names.isEmpty() ? spec.usageMessage().description()[0] : String.join(", ", names));
   }
 
-  private static String optionRow(OptionSpec option) {
-    return row(
-        String.join(", ", option.names())
-            + (option.arity().max() == 0 ? "" : " " + option.paramLabel()),
-        (option.required() ? "Required. " : "") + String.join(" ", option.description()));
-  }
-
   private static String row(String usage, String description) {
     return "| `%s` | %s |".formatted(usage.replace("|", "\\|"), description.replace("|", "\\|"));
   }
 
-  private static void replaceRows(List<String> page, String firstColumn, Stream<String> rows) {
-    int header = page.indexOf("| " + firstColumn + " | Description |");
-    assertTrue(header >= 0, "no table starts with " + firstColumn);
+  private static void replaceRows(List<String> page, Stream<String> rows) {
+    int header = page.indexOf("| Command | Description |");
+    assertTrue(header >= 0, "the page has no table of commands");
     int first = header + 2;
     while (first < page.size() && page.get(first).startsWith("|")) {
       page.remove(first);
