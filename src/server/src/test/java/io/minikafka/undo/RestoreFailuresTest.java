@@ -11,7 +11,6 @@ import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.suite.Slow;
 import io.minikafka.topic.SettingChange;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -104,15 +103,15 @@ class RestoreFailuresTest extends UndoRig {
     delete("t");
     List<String> later = produce("t", "b", 2);
     commit("g", 1);
-    List<Path> crashes = new CopyOnWriteArrayList<>();
-    broker.beforeEachFsync(() -> crashes.add(copyData()));
+    List<Crash> crashes = new CopyOnWriteArrayList<>();
+    broker.beforeEachFsync(() -> crashes.add(copyState()));
     restore(UNDELETE);
     broker.beforeEachFsync(() -> {});
-    crashes.add(copyData());
+    crashes.add(copyState());
 
     Set<Boolean> outcomes = new HashSet<>();
-    for (Path data : crashes) {
-      try (var restarted = EmbeddedBroker.start(data, bucket::copy);
+    for (Crash crash : crashes) {
+      try (var restarted = EmbeddedBroker.start(crash.data(), crash.bucket()::copy);
           var client = restarted.admin()) {
         boolean restored = client.listTopics().names().get().contains("t-replaced");
         outcomes.add(restored);
@@ -121,7 +120,7 @@ class RestoreFailuresTest extends UndoRig {
         assertEquals(
             restored ? Map.of("t-0", 4L, "t-replaced-0", 1L) : Map.of("t-0", 1L),
             committed(client, "g"));
-        await(() -> topicDirectories(data) == (restored ? 3 : 2));
+        await(() -> topicDirectories(crash.data()) == (restored ? 3 : 2));
       }
     }
     assertEquals(2, outcomes.size());

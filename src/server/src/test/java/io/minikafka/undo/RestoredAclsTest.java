@@ -22,7 +22,6 @@ import io.minikafka.security.TestAcls;
 import io.minikafka.security.TopicOrigins;
 import io.minikafka.suite.Slow;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -155,14 +154,14 @@ class RestoredAclsTest extends UndoRig {
   @Test
   @Slow
   void noCrashExposesACopy() throws Exception {
-    List<Path> crashes = new CopyOnWriteArrayList<>();
-    broker.beforeEachFsync(() -> crashes.add(copyData()));
+    List<Crash> crashes = new CopyOnWriteArrayList<>();
+    broker.beforeEachFsync(() -> crashes.add(copyState()));
     restore(as("copy", false));
     broker.beforeEachFsync(() -> {});
-    crashes.add(copyData());
+    crashes.add(copyState());
     Set<Boolean> outcomes = new HashSet<>();
-    for (Path data : crashes) {
-      try (var restarted = EmbeddedBroker.start(data, bucket::copy, secured())) {
+    for (Crash crash : crashes) {
+      try (var restarted = EmbeddedBroker.start(crash.data(), crash.bucket()::copy, secured())) {
         boolean exists = restarted.controls().topics().describe("copy") instanceof Result.Done<?>;
         outcomes.add(exists);
         if (!exists) {

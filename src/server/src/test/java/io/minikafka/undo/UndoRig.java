@@ -235,6 +235,13 @@ abstract class UndoRig {
     return offsets;
   }
 
+  /** A broker refuses a bucket with a later recovery point, so each crash keeps its own. */
+  record Crash(MemoryBucket bucket, Path data) {}
+
+  Crash copyState() {
+    return new Crash(bucket.copy(), copyData());
+  }
+
   /** Repeats the copy until no other thread has changed a file meanwhile. */
   Path copyData() {
     Path data = root.resolve("data");
