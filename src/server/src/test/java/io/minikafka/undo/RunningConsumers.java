@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,6 +32,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -127,8 +129,12 @@ public final class RunningConsumers implements AutoCloseable {
           for (String name : readers.keySet()) {
             poll(name);
           }
-          return admin.describeConsumerGroups(groupsWithMembers).all().get().values().stream()
-              .allMatch(group -> group.groupState() == GroupState.STABLE);
+          // A group that is newer than the backup does not exist until it has joined again.
+          return admin.listGroups().all().get().stream()
+              .filter(group -> group.groupState().equals(Optional.of(GroupState.STABLE)))
+              .map(GroupListing::groupId)
+              .toList()
+              .containsAll(groupsWithMembers);
         });
   }
 
