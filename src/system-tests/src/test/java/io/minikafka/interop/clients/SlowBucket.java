@@ -24,12 +24,8 @@ public enum SlowBucket {
   /** Of a log-normal distribution whose 99th percentile is 2.5 times its median. */
   private static final double SIGMA = Math.log(2.5) / 2.326;
 
-  /**
-   * 20 MB in a run of two minutes. At 5 Mbit/s, a recovery point and the offloads can leave the log
-   * a third of the link. A burst of over 12 MB then outlasts librdkafka's request timeout of 60 s.
-   */
-  int burstMb(int seconds) {
-    return this == UPLINK_5_MBIT || this == UPLINK_50_MBIT ? seconds / 6 : 0;
+  int burstMb() {
+    return this == UPLINK_5_MBIT || this == UPLINK_50_MBIT ? 20 : 0;
   }
 
   void applyTo(BucketProxy proxy) {

@@ -98,7 +98,7 @@ public final class SlowBucketRun implements AutoCloseable {
         "librdkafka",
         Program.condaPython("python/steady_clients.py", "confluent_kafka")
             .with(arguments)
-            .with("" + scenario.burstMb(seconds)));
+            .with("" + scenario.burstMb()));
 
     long putsBefore = puts();
     long beganNanos = System.nanoTime();
