@@ -1,6 +1,9 @@
 package io.minikafka.bucket;
 
 import io.minikafka.TransferLimits;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,17 +19,29 @@ public record Uploads(Bucket offloads, Bucket recoveryPoints) {
    *
    * @param besideLog whether a cluster's log uses the same link. Connections share a slow link
    *     evenly and clients wait for the log, so each then uploads one large object at a time.
+   * @param linkIsCongested by that log; see {@link YieldingBucket}
    */
   public static Uploads of(
-      Bucket bucket, TransferLimits limits, boolean besideLog, LongSupplier nanoClock) {
+      Bucket bucket,
+      TransferLimits limits,
+      boolean besideLog,
+      BooleanSupplier linkIsCongested,
+      LongSupplier nanoClock) {
     if (limits.size() == 1 && !besideLog) {
       return new Uploads(bucket, bucket);
     }
     TransferLimits smallest = TransferLimits.SMALLEST;
     long partBytes = OBJECT_BYTES * smallest.offloadThreads() * smallest.partUploads();
     long packBytes = OBJECT_BYTES * smallest.packUploads();
-    return new Uploads(
-        new UploadWindow(bucket, partBytes, besideLog ? YIELDING_BYTES : partBytes, nanoClock),
-        new UploadWindow(bucket, packBytes, besideLog ? YIELDING_BYTES : packBytes, nanoClock));
+    LongFunction<Bucket> window =
+        bytes ->
+            besideLog
+                ? new UploadWindow(
+                    new YieldingBucket(bucket, linkIsCongested, nanoClock, LockSupport::parkNanos),
+                    bytes,
+                    YIELDING_BYTES,
+                    nanoClock)
+                : new UploadWindow(bucket, bytes, bytes, nanoClock);
+    return new Uploads(window.apply(partBytes), window.apply(packBytes));
   }
 }

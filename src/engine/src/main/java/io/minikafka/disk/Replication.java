@@ -36,6 +36,9 @@ public interface Replication {
    */
   long maxUnflushedBytes();
 
+  /** Whether changes queue for a link so slow that other uploads should wait. Never blocks. */
+  boolean isLinkCongested();
+
   /** Whether writing so many bytes now might have to wait for the storage nodes. Never blocks. */
   boolean writeMayBlock(int bytes);
 

@@ -148,7 +148,7 @@ final class Assembly {
                   threads.forcer(),
                   resources.observers(),
                   fatal),
-              bucket != null ? Optional.of(bucket.forLogs()) : Optional.empty());
+              bucket != null ? Optional.of(bucket.forLogs(storage.disk())) : Optional.empty());
       PeriodicTask.blocking(
               threads.timers(), DIRECTORY_CHECK_MS, threads.worker(), logs::failIfDeleted)
           .start();

@@ -252,6 +252,11 @@ public final class ReplicatedDisk implements Disk, Replication {
   }
 
   @Override
+  public boolean isLinkCongested() {
+    return producers.congestsSlowLink(log.end() - log.confirmed());
+  }
+
+  @Override
   public boolean writeMayBlock(int bytes) {
     return log.end() - log.confirmed() + bytes > log.maxQueuedBytes();
   }

@@ -37,6 +37,9 @@ public final class ProducerLimit {
   /** Producers continue at their rate until a copy has reached its own. */
   private static final int INITIAL_WINDOWS = 2;
 
+  /** The backlog of a link of about 15 Mbit/s. */
+  private static final long SLOW_BACKLOG_BYTES = 2 << 20;
+
   private final long minBytes;
   private final LongSupplier backlogBytes;
   private final LongSupplier maxBytes;
@@ -86,6 +89,12 @@ public final class ProducerLimit {
       long window = Math.clamp(rate.windowBytes(updatedNanos), min, ceiling);
       return isLate ? Math.min(window, (long) creditBytes) : window;
     }
+  }
+
+  /** Whether the link is slow, and these unconfirmed bytes fill half of its backlog. */
+  public boolean congestsSlowLink(long unconfirmedBytes) {
+    long backlog = backlogBytes.getAsLong();
+    return backlog <= SLOW_BACKLOG_BYTES && unconfirmedBytes >= backlog / 2;
   }
 
   public synchronized void setStandbysLag(boolean lag) {

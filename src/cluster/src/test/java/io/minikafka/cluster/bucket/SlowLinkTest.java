@@ -121,6 +121,7 @@ class SlowLinkTest {
         bucket,
         LARGEST,
         besideLog,
+        () -> false,
         () -> {
           steps.incrementAndGet();
           return clock.getAsLong();

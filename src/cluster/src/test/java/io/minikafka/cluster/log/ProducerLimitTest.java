@@ -59,6 +59,15 @@ class ProducerLimitTest {
   }
 
   @Test
+  void onlyABurstOnASlowLinkCongestsIt() {
+    backlogBytes = MIB;
+    assertTrue(limit.congestsSlowLink(MB));
+    assertFalse(limit.congestsSlowLink(10_000));
+    backlogBytes = 30 * MB;
+    assertFalse(limit.congestsSlowLink(maxBytes));
+  }
+
+  @Test
   void theLimitFollowsTheStorageAndTheMemory() {
     assertEquals(8 * MIB, limit.bytes());
     produce(2, 1_000 * MB);

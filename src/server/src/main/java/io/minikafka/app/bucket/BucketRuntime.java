@@ -14,6 +14,8 @@ import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.Uploads;
 import io.minikafka.bucket.provider.Buckets;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.Replication;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.PartMonitor;
@@ -73,6 +75,7 @@ public final class BucketRuntime implements AutoCloseable {
 
   private volatile boolean isFailover;
   private volatile boolean aborted;
+  private volatile Optional<Replication> replication = Optional.empty();
   private volatile Optional<PrefixGuard> guard = Optional.empty();
   private volatile Optional<BucketBackup> backup = Optional.empty();
   private volatile Optional<PartMonitor> partMonitor = Optional.empty();
@@ -87,7 +90,8 @@ public final class BucketRuntime implements AutoCloseable {
             ? Optional.of(conditional)
             : Optional.empty();
     this.bucket = bucket;
-    this.uploads = Uploads.of(bucket, limits, isClusterOnBucket, System::nanoTime);
+    this.uploads =
+        Uploads.of(bucket, limits, isClusterOnBucket, this::isLinkCongested, System::nanoTime);
     this.clock = clock;
     this.handover = new BucketHandover(bucket, backups, () -> backup);
     this.access = new AccessProbe(bucket, backups, System::nanoTime);
@@ -152,7 +156,8 @@ public final class BucketRuntime implements AutoCloseable {
         : Optional.of("this broker does not own " + bucket);
   }
 
-  public BucketSetup forLogs() {
+  public BucketSetup forLogs(Disk disk) {
+    replication = disk.replication();
     return new BucketSetup(
         uploads.offloads(),
         offloads,
@@ -162,6 +167,10 @@ public final class BucketRuntime implements AutoCloseable {
         MemoryBudget.remoteSegmentBytes(),
         RemoteStore.Limits.PART_BYTES,
         limits);
+  }
+
+  private boolean isLinkCongested() {
+    return !aborted && replication.filter(Replication::isLinkCongested).isPresent();
   }
 
   /** Starts the recovery points and the offload. Call once, when all partitions are open. */
