@@ -10,6 +10,7 @@ import io.minikafka.bucket.S3Server;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.it.cluster.Node;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -262,13 +263,7 @@ final class BucketClusterCosts implements Callable<Integer> {
     Thread.ofPlatform().daemon().start(load);
     Thread.sleep(2_000);
     long renewals = proxy.requestsByKind().get(RENEWAL);
-    long deadline = System.nanoTime() + SECONDS.toNanos(60);
-    while (proxy.requestsByKind().get(RENEWAL) == renewals) {
-      if (System.nanoTime() > deadline) {
-        throw new IllegalStateException("the leader has not renewed its lease for 60 s");
-      }
-      Thread.sleep(5);
-    }
+    Poll.await(() -> proxy.requestsByKind().get(RENEWAL) != renewals);
     Thread.sleep(leaseAgeMs);
     signal.send(leader);
     double[] ms = load.get();

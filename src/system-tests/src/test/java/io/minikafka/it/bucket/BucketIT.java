@@ -35,7 +35,9 @@ class BucketIT {
       transactions.verifyRestored();
       history.verify();
       assertTrue(broker.metric("remote_bytes") > 4_000_000);
+      history.expectGap();
       history.fillTo(7);
+      history.verify();
     }
   }
 }
