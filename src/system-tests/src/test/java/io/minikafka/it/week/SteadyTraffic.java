@@ -61,24 +61,10 @@ final class SteadyTraffic {
                     .filter(WARNING.asPredicate())
                     .filter(DENIAL.asPredicate().negate())
                     .forEach(line -> report.violation(name + " warns in steady traffic", line)));
-    Map<String, String> remaining = connections();
-    Map<String, String> opened = new HashMap<>(remaining);
-    opened.keySet().removeAll(connected.keySet());
-    connected.keySet().removeAll(remaining.keySet());
-    // After an outage, librdkafka closes its bootstrap connection at its next metadata refresh.
-    connected
-        .values()
-        .removeIf(
-            name ->
-                isLibrdkafka(name) && remaining.containsValue(name) && !opened.containsValue(name));
+    connected.keySet().removeAll(connections().keySet());
     connected.forEach(
         (id, client) ->
             report.violation(client + " was disconnected in steady traffic", "connection " + id));
-  }
-
-  private static boolean isLibrdkafka(String name) {
-    return Stream.of(Client.values())
-        .anyMatch(one -> one.library == Client.Library.LIBRDKAFKA && name.equals(one.name()));
   }
 
   /** The name of the client for each connection. */
