@@ -11,6 +11,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from invoices import Invoices
 
 address, registry_urls, ca_file = sys.argv[1:]
+refreshes: set[str] = set()
 
 
 def report(*words: object) -> None:
@@ -39,6 +40,12 @@ def invoices(client: dict) -> Invoices | None:
     })
 
 
+def refresh_if_requested(client: dict, handle: Producer | Consumer) -> None:
+    if client["name"] in refreshes:
+        refreshes.remove(client["name"])
+        handle.list_topics(client["topics"][0])
+
+
 def produce(client: dict, stop: threading.Event) -> None:
     (topic,) = client["topics"]
     producer = Producer(config(client))
@@ -52,6 +59,7 @@ def produce(client: dict, stop: threading.Event) -> None:
         producer.produce(topic, value, f"key-{key}", on_delivery=delivered)
 
     for number in itertools.count(client["firstRound"]):
+        refresh_if_requested(client, producer)
         report("round", client["name"], number)
         try:
             for key in range(client["keys"]):
@@ -86,6 +94,7 @@ def consume(client: dict, stop: threading.Event) -> None:
     else:
         consumer.subscribe(client["topics"])
     while not stop.is_set():
+        refresh_if_requested(client, consumer)
         message = consumer.poll(0.5)
         if message is None:
             continue
@@ -111,6 +120,8 @@ for line in sys.stdin:
     request = json.loads(line)
     if "stop" in request:
         stops.pop(request["stop"]).set()
+    elif "refresh" in request:
+        refreshes.add(request["refresh"])
     else:
         stops[request["name"]] = threading.Event()
         threading.Thread(target=run, args=(request, stops[request["name"]]), daemon=True).start()

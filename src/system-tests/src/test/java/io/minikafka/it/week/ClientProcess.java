@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 /**
  * Runs clients in a program of {@code programs/week}. Its arguments are the broker's address, the
  * registry's URLs and the CA file. Each line of its input is a JSON object that starts or stops a
- * client. Each line of its output is {@code EVENT CLIENT DETAIL}.
+ * client, or refreshes its metadata. Each line of its output is {@code EVENT CLIENT DETAIL}.
  */
 final class ClientProcess implements ClientRunner {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -73,6 +73,11 @@ final class ClientProcess implements ClientRunner {
   @Override
   public void stop(Client client) throws IOException {
     send(JSON.createObjectNode().put("stop", client.name()));
+  }
+
+  /** Does not wait. Only librdkafka's program supports it. */
+  void refreshMetadata(Client client) throws IOException {
+    send(JSON.createObjectNode().put("refresh", client.name()));
   }
 
   private void send(JsonNode request) throws IOException {

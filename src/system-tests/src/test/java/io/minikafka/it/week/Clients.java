@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 /** Starts and stops clients of all libraries. One thread. */
 final class Clients implements AutoCloseable {
   private final Deployment deployment;
+  private final ClientProcess librdkafka;
   private final Map<Client.Library, ClientRunner> runners = new EnumMap<>(Client.Library.class);
   private final Map<Client, Future<?>> ends = new EnumMap<>(Client.class);
 
@@ -22,8 +23,8 @@ final class Clients implements AutoCloseable {
         Program.condaPython("week/clients.py", "confluent_kafka, google.protobuf, httpx");
     Program node = Program.node("week/clients.js", "kafkajs");
     runners.put(Client.Library.JAVA, new JavaClients(access, history, jobs));
-    runners.put(
-        Client.Library.LIBRDKAFKA, new ClientProcess("librdkafka", python, access, history));
+    librdkafka = new ClientProcess("librdkafka", python, access, history);
+    runners.put(Client.Library.LIBRDKAFKA, librdkafka);
     runners.put(Client.Library.KAFKAJS, new ClientProcess("kafkajs", node, access, history));
   }
 
@@ -48,6 +49,10 @@ final class Clients implements AutoCloseable {
   void restart(Predicate<Client> condition) throws Exception {
     stop(condition);
     startAll();
+  }
+
+  ClientProcess librdkafka() {
+    return librdkafka;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.minikafka.it.cluster.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,18 +31,22 @@ final class SteadyTraffic {
 
   private final Deployment deployment;
   private final Access access;
+  private final Clients clients;
   private final ClientHistory history;
   private final Report report;
 
-  SteadyTraffic(Deployment deployment, Access access, ClientHistory history, Report report) {
+  SteadyTraffic(
+      Deployment deployment, Access access, Clients clients, ClientHistory history, Report report) {
     this.deployment = deployment;
     this.access = access;
+    this.clients = clients;
     this.history = history;
     this.report = report;
   }
 
   void check() throws Exception {
     Report.log("  steady traffic");
+    closeBootstrapConnections();
     Map<String, String> connected = connections();
     if (connected.isEmpty()) {
       report.violation("no connection of a client is listed", "");
@@ -67,16 +72,38 @@ final class SteadyTraffic {
             report.violation(client + " was disconnected in steady traffic", "connection " + id));
   }
 
+  /**
+   * After an outage, librdkafka can keep a bootstrap connection, which it closes at its next
+   * metadata refresh. Its timer could start that refresh during the check.
+   */
+  private void closeBootstrapConnections() throws Exception {
+    for (Client client : Client.matching(one -> one.library == Client.Library.LIBRDKAFKA)) {
+      // A consumer also has a connection to its coordinator.
+      int needed = client.isProducer() ? 1 : 2;
+      if (connectionCount(client) > needed) {
+        Report.log("  " + client + " refreshes its metadata");
+        clients.librdkafka().refreshMetadata(client);
+        if (!deployment.eventually(() -> connectionCount(client) <= needed)) {
+          report.violation(client + " keeps a connection that it does not need", "");
+        }
+      }
+    }
+  }
+
+  private int connectionCount(Client client) throws Exception {
+    return Collections.frequency(connections().values(), client.name());
+  }
+
   /** The name of the client for each connection. */
   private Map<String, String> connections() throws Exception {
-    Map<String, String> clients = new HashMap<>();
+    Map<String, String> names = new HashMap<>();
     var json = new ObjectMapper().readerFor(JsonNode.class);
     for (JsonNode one :
         json.<JsonNode>readValues(deployment.run("connections list --output json")).readAll()) {
-      clients.put(one.get("id").asText(), one.get("clientName").asText());
+      names.put(one.get("id").asText(), one.get("clientName").asText());
     }
-    clients.values().removeIf(name -> !namesClient(name));
-    return clients;
+    names.values().removeIf(name -> !namesClient(name));
+    return names;
   }
 
   private Map<String, String> logs() throws IOException {

@@ -48,7 +48,7 @@ final class Steps implements AutoCloseable {
     audit = new LogAudit(deployment, access, resources, history, report);
     clients = new Clients(deployment, access, history, jobs);
     deniedUser = new DeniedUser(access, report);
-    steady = new SteadyTraffic(deployment, access, history, report);
+    steady = new SteadyTraffic(deployment, access, clients, history, report);
     undeletes = random.nextInt(KEYED_TOPICS.size());
   }
 
