@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 public final class UploadWindow extends ForwardingBucket<Bucket> {
   /** A large upload that moves less than this in a second shows that the link is slow. */
-  private static final int LARGE_BYTES = 1 << 20;
+  static final int LARGE_BYTES = 1 << 20;
 
   private final long minBytes;
   private final long slowLinkBytes;

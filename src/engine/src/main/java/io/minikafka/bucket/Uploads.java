@@ -1,9 +1,10 @@
 package io.minikafka.bucket;
 
+import static io.minikafka.TransferLimits.SMALLEST;
+
 import io.minikafka.TransferLimits;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,36 +13,39 @@ import java.util.function.LongSupplier;
  */
 public record Uploads(Bucket offloads, Bucket recoveryPoints) {
   private static final long OBJECT_BYTES = 4 << 20;
-  private static final long YIELDING_BYTES = 1 << 20;
+  private static final long MIN_PART_BYTES =
+      OBJECT_BYTES * SMALLEST.offloadThreads() * SMALLEST.partUploads();
+  private static final long MIN_PACK_BYTES = OBJECT_BYTES * SMALLEST.packUploads();
 
-  /**
-   * Each may have as many bytes in flight as on the smallest broker, and more on a fast link.
-   *
-   * @param besideLog whether a cluster's log uses the same link. Connections share a slow link
-   *     evenly and clients wait for the log, so each then uploads one large object at a time.
-   * @param linkIsCongested by that log; see {@link YieldingBucket}
-   */
-  public static Uploads of(
-      Bucket bucket,
-      TransferLimits limits,
-      boolean besideLog,
-      BooleanSupplier linkIsCongested,
-      LongSupplier nanoClock) {
-    if (limits.size() == 1 && !besideLog) {
+  /** Each may have as many bytes in flight as on the smallest broker, and more on a fast link. */
+  public static Uploads of(Bucket bucket, TransferLimits limits, LongSupplier nanoClock) {
+    if (limits.size() == 1) {
       return new Uploads(bucket, bucket);
     }
-    TransferLimits smallest = TransferLimits.SMALLEST;
-    long partBytes = OBJECT_BYTES * smallest.offloadThreads() * smallest.partUploads();
-    long packBytes = OBJECT_BYTES * smallest.packUploads();
-    LongFunction<Bucket> window =
-        bytes ->
-            besideLog
-                ? new UploadWindow(
-                    new YieldingBucket(bucket, linkIsCongested, nanoClock, LockSupport::parkNanos),
-                    bytes,
-                    YIELDING_BYTES,
-                    nanoClock)
-                : new UploadWindow(bucket, bytes, bytes, nanoClock);
-    return new Uploads(window.apply(partBytes), window.apply(packBytes));
+    return new Uploads(
+        new UploadWindow(bucket, MIN_PART_BYTES, MIN_PART_BYTES, nanoClock),
+        new UploadWindow(bucket, MIN_PACK_BYTES, MIN_PACK_BYTES, nanoClock));
+  }
+
+  /**
+   * For a link that a cluster's log also uses. Connections share a slow link evenly and clients
+   * wait for the log, so each writer then uploads one large object at a time.
+   *
+   * @param linkIsCongested by that log; see {@link YieldingBucket}
+   * @param pointIsAwaited a recovery point then does not yield. A deletion waits only briefly for
+   *     it, and cannot be undone without it.
+   */
+  public static Uploads besideLog(
+      Bucket bucket,
+      BooleanSupplier linkIsCongested,
+      BooleanSupplier pointIsAwaited,
+      LongSupplier nanoClock) {
+    BooleanSupplier packsYield =
+        () -> !pointIsAwaited.getAsBoolean() && linkIsCongested.getAsBoolean();
+    var parts = new YieldingBucket(bucket, linkIsCongested, nanoClock, LockSupport::parkNanos);
+    var packs = new YieldingBucket(bucket, packsYield, nanoClock, LockSupport::parkNanos);
+    return new Uploads(
+        new UploadWindow(parts, MIN_PART_BYTES, UploadWindow.LARGE_BYTES, nanoClock),
+        new UploadWindow(packs, MIN_PACK_BYTES, UploadWindow.LARGE_BYTES, nanoClock));
   }
 }

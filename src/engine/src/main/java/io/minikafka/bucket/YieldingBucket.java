@@ -15,15 +15,13 @@ import java.util.function.LongSupplier;
  * copy as much as the log writes, so they must keep their share under sustained load. Thread-safe.
  */
 final class YieldingBucket extends ForwardingBucket<Bucket> {
-  private static final int LARGE_BYTES = 1 << 20;
-
   /** Long, so that few checks fall between two requests of a burst. */
   private static final long PAUSE_NANOS = SECONDS.toNanos(2);
 
   private static final long PAUSE_COST_NANOS = 10 * PAUSE_NANOS;
   private static final long MAX_DEBT_NANOS = 30 * PAUSE_COST_NANOS;
 
-  private final BooleanSupplier linkIsCongested;
+  private final BooleanSupplier shouldYield;
   private final LongSupplier nanoClock;
   private final LongConsumer sleepNanos;
 
@@ -31,12 +29,9 @@ final class YieldingBucket extends ForwardingBucket<Bucket> {
   private long paidNanos;
 
   YieldingBucket(
-      Bucket bucket,
-      BooleanSupplier linkIsCongested,
-      LongSupplier nanoClock,
-      LongConsumer sleepNanos) {
+      Bucket bucket, BooleanSupplier shouldYield, LongSupplier nanoClock, LongConsumer sleepNanos) {
     super(bucket);
-    this.linkIsCongested = linkIsCongested;
+    this.shouldYield = shouldYield;
     this.nanoClock = nanoClock;
     this.sleepNanos = sleepNanos;
     this.paidNanos = nanoClock.getAsLong();
@@ -44,7 +39,7 @@ final class YieldingBucket extends ForwardingBucket<Bucket> {
 
   @Override
   public void put(String key, Source source, long position, int length) throws IOException {
-    while (length >= LARGE_BYTES && linkIsCongested.getAsBoolean() && tryPause()) {
+    while (length >= UploadWindow.LARGE_BYTES && shouldYield.getAsBoolean() && tryPause()) {
       sleepNanos.accept(PAUSE_NANOS);
     }
     bucket.put(key, source, position, length);

@@ -3,6 +3,7 @@ package io.minikafka.bucket;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +38,15 @@ class YieldingBucketTest {
     assertEquals(0, upload(100_000));
     assertEquals(40, upload(LARGE.length));
     assertEquals(LARGE.length, bucket.get("part", LARGE.length).length);
+  }
+
+  @Test
+  void anAwaitedRecoveryPointDoesNotWaitForTheLog() throws IOException {
+    var stored = new MemoryBucket();
+    Uploads uploads =
+        Uploads.besideLog(stored, () -> fail("yields to the log"), () -> true, nanos::get);
+    uploads.recoveryPoints().put("pack", Bucket.Source.of(LARGE), 0, LARGE.length);
+    assertEquals(LARGE.length, stored.objects().get("pack").length);
   }
 
   @Test

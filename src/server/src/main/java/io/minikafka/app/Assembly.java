@@ -130,6 +130,9 @@ final class Assembly {
    */
   LogDirectory openLogs(Consumer<String> fatal) {
     BucketRuntime bucket = resources.bucket();
+    if (bucket != null) {
+      storage.disk().replication().ifPresent(bucket::yieldUploadsTo);
+    }
     DataDirectory.prepare(storage.disk(), resources.directory());
     try {
       Path copyMark = resources.directory().resolve(Restore.COPY_MARK);
@@ -148,7 +151,7 @@ final class Assembly {
                   threads.forcer(),
                   resources.observers(),
                   fatal),
-              bucket != null ? Optional.of(bucket.forLogs(storage.disk())) : Optional.empty());
+              bucket != null ? Optional.of(bucket.forLogs()) : Optional.empty());
       PeriodicTask.blocking(
               threads.timers(), DIRECTORY_CHECK_MS, threads.worker(), logs::failIfDeleted)
           .start();

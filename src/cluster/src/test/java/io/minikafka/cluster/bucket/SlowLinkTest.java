@@ -117,15 +117,14 @@ class SlowLinkTest {
   }
 
   private Uploads uploads(Bucket bucket, LongSupplier clock) {
-    return Uploads.of(
-        bucket,
-        LARGEST,
-        besideLog,
-        () -> false,
+    LongSupplier counted =
         () -> {
           steps.incrementAndGet();
           return clock.getAsLong();
-        });
+        };
+    return besideLog
+        ? Uploads.besideLog(bucket, () -> false, () -> false, counted)
+        : Uploads.of(bucket, LARGEST, counted);
   }
 
   private void start(int count, Bucket bucket) throws Exception {

@@ -178,6 +178,8 @@ public final class BucketBackup {
   private final AtomicInteger extraPoints = new AtomicInteger();
 
   private final AtomicInteger pins = new AtomicInteger();
+
+  /** Requested rounds that are queued or running. */
   private final AtomicInteger waitingRequests = new AtomicInteger();
 
   /** Shared by all callers of {@link #capture} until its round begins. Guarded by this. */
@@ -332,8 +334,11 @@ public final class BucketBackup {
             () -> {
               try {
                 synchronized (rounds) {
-                  waitingRequests.decrementAndGet();
-                  round.run();
+                  try {
+                    round.run();
+                  } finally {
+                    waitingRequests.decrementAndGet();
+                  }
                   report("");
                 }
                 result.complete(null);
@@ -342,6 +347,11 @@ public final class BucketBackup {
               }
             });
     return result;
+  }
+
+  /** Whether a deletion, another request or a shutdown waits for the round in progress. */
+  public boolean isAwaited() {
+    return stopping || waitingRequests.get() > 0;
   }
 
   /** Protects the points of any history that is read after this call. */

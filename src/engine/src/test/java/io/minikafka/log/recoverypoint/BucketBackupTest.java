@@ -21,6 +21,7 @@ import io.minikafka.sim.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -57,6 +58,30 @@ class BucketBackupTest {
       assertEquals(clock.millis(), backup.status().recoveryPointMs().orElseThrow());
     }
     assertEquals(5, bucket.objects().size());
+  }
+
+  @Test
+  void aPointIsAwaitedOnlyWhileARequestNeedsIt() {
+    BucketBackup backup = start(directory, bucket);
+    clock.advance(MINUTE);
+    Set<Boolean> awaited = new HashSet<>();
+    bucket.hook(
+        (_, _) -> {
+          awaited.add(backup.isAwaited());
+          return Fault.NONE;
+        });
+    directory.append("0.log", 100, random);
+    backup.capture().join();
+    assertEquals(Set.of(true), awaited);
+
+    awaited.clear();
+    directory.append("0.log", 100, random);
+    clock.advance(MINUTE);
+    assertEquals(Set.of(false), awaited);
+
+    bucket.always(Fault.UNAVAILABLE);
+    assertTrue(backup.capture().isCompletedExceptionally());
+    assertFalse(backup.isAwaited());
   }
 
   @Test

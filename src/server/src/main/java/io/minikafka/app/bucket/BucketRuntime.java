@@ -14,7 +14,6 @@ import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.Uploads;
 import io.minikafka.bucket.provider.Buckets;
-import io.minikafka.disk.Disk;
 import io.minikafka.disk.Replication;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.recoverypoint.BucketBackup;
@@ -91,7 +90,10 @@ public final class BucketRuntime implements AutoCloseable {
             : Optional.empty();
     this.bucket = bucket;
     this.uploads =
-        Uploads.of(bucket, limits, isClusterOnBucket, this::isLinkCongested, System::nanoTime);
+        isClusterOnBucket
+            ? Uploads.besideLog(
+                bucket, this::isLinkCongested, this::isPointAwaited, System::nanoTime)
+            : Uploads.of(bucket, limits, System::nanoTime);
     this.clock = clock;
     this.handover = new BucketHandover(bucket, backups, () -> backup);
     this.access = new AccessProbe(bucket, backups, System::nanoTime);
@@ -156,8 +158,7 @@ public final class BucketRuntime implements AutoCloseable {
         : Optional.of("this broker does not own " + bucket);
   }
 
-  public BucketSetup forLogs(Disk disk) {
-    replication = disk.replication();
+  public BucketSetup forLogs() {
     return new BucketSetup(
         uploads.offloads(),
         offloads,
@@ -169,8 +170,17 @@ public final class BucketRuntime implements AutoCloseable {
         limits);
   }
 
+  /** In a cluster on the bucket, large uploads wait while this replication congests the link. */
+  public void yieldUploadsTo(Replication replication) {
+    this.replication = Optional.of(replication);
+  }
+
   private boolean isLinkCongested() {
     return !aborted && replication.filter(Replication::isLinkCongested).isPresent();
+  }
+
+  private boolean isPointAwaited() {
+    return backup.filter(BucketBackup::isAwaited).isPresent();
   }
 
   /** Starts the recovery points and the offload. Call once, when all partitions are open. */
