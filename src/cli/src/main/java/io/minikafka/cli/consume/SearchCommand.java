@@ -293,11 +293,16 @@ public final class SearchCommand extends AdminCommand {
     }
 
     private void print(FoundRecord found) throws IOException {
+      FieldSource fields =
+          FoundRecords.whole(request, found, !format.raw, Objects.requireNonNull(stub)::read)
+              .orElse(null);
+      if (fields == null) {
+        report.deleted(found);
+        return;
+      }
       if (!format.raw) {
         report.checkDecoding(found);
       }
-      FieldSource fields =
-          FoundRecords.whole(request, found, !format.raw, Objects.requireNonNull(stub)::read);
       if (output.isJson()) {
         RecordJson.write(out, RecordJson.Metadata.of(topic, found), fields);
       } else {

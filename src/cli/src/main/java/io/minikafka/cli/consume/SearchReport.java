@@ -71,6 +71,12 @@ final class SearchReport {
     }
   }
 
+  void deleted(FoundRecord found) {
+    err.println(
+        "offset %d of partition %d was deleted before it could be printed"
+            .formatted(found.getOffset(), found.getPartition()));
+  }
+
   /** Notes the fields of a printed record that are not shown as requested. */
   void checkDecoding(FoundRecord found) {
     for (RecordField field : List.of(found.getKey(), found.getValue())) {

@@ -1,6 +1,8 @@
 package io.minikafka.cli.recordjson;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.FieldFormat;
 import io.minikafka.admin.v1.FoundHeader;
 import io.minikafka.admin.v1.FoundRecord;
@@ -23,27 +25,47 @@ public final class FoundRecords {
    * @param request the search that found the record
    * @param decode whether to include the decoded key and value
    * @param read calls RecordService.Read, if that is needed
+   * @return empty if that call finds the record deleted, for example by retention
    */
-  public static FieldSource whole(
+  public static Optional<FieldSource> whole(
       RecordServiceSearchRequest request,
       FoundRecord found,
       boolean decode,
       Function<RecordServiceReadRequest, Iterator<RecordServiceReadResponse>> read) {
-    if (found.getTruncated()) {
-      return new PieceReader(
-          read.apply(
-              RecordServiceReadRequest.newBuilder()
-                  .setTopic(request.getTopic())
-                  .setPartition(found.getPartition())
-                  .setOffset(found.getOffset())
-                  .setSkipDecoding(request.getSkipDecoding() || !decode)
-                  .setKeyFormat(
-                      decode ? request.getKeyFormat() : FieldFormat.FIELD_FORMAT_UNSPECIFIED)
-                  .setValueFormat(
-                      decode ? request.getValueFormat() : FieldFormat.FIELD_FORMAT_UNSPECIFIED)
-                  .build()),
-          2 * found.getHeaderCount() + 4);
+    if (!found.getTruncated()) {
+      return Optional.of(inMemory(found, decode));
     }
+    Iterator<RecordServiceReadResponse> responses =
+        read.apply(
+            RecordServiceReadRequest.newBuilder()
+                .setTopic(request.getTopic())
+                .setPartition(found.getPartition())
+                .setOffset(found.getOffset())
+                .setSkipDecoding(request.getSkipDecoding() || !decode)
+                .setKeyFormat(
+                    decode ? request.getKeyFormat() : FieldFormat.FIELD_FORMAT_UNSPECIFIED)
+                .setValueFormat(
+                    decode ? request.getValueFormat() : FieldFormat.FIELD_FORMAT_UNSPECIFIED)
+                .build());
+    return isDeleted(responses)
+        ? Optional.empty()
+        : Optional.of(new PieceReader(responses, 2 * found.getHeaderCount() + 4));
+  }
+
+  /** Waits for the first response, so that the caller has printed nothing of a deleted record. */
+  private static boolean isDeleted(Iterator<RecordServiceReadResponse> responses) {
+    try {
+      var _ = responses.hasNext();
+      return false;
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.OUT_OF_RANGE) {
+        return true;
+      }
+      throw e;
+    }
+  }
+
+  private static FieldSource inMemory(FoundRecord found, boolean decode) {
     Deque<Optional<ByteString>> fields = new ArrayDeque<>();
     fields.add(stored(found.hasKey(), found.getKey()));
     fields.add(stored(found.hasValue(), found.getValue()));

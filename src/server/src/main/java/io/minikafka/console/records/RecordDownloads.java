@@ -58,11 +58,11 @@ final class RecordDownloads {
       RecordServiceSearchResponse response = responses.next();
       response.getSkippedList().forEach(RecordAddress::failIfUnreadable);
       for (FoundRecord found : response.getRecordsList()) {
-        RecordJson.write(
-            out,
-            RecordJson.Metadata.of(search.getTopic(), found),
-            FoundRecords.whole(search, found, true, records::read));
-        started = true;
+        var fields = FoundRecords.whole(search, found, true, records::read);
+        if (fields.isPresent()) {
+          RecordJson.write(out, RecordJson.Metadata.of(search.getTopic(), found), fields.get());
+          started = true;
+        }
       }
       if (!started && System.nanoTime() - startNanos > START_NANOS) {
         out.write(' ');

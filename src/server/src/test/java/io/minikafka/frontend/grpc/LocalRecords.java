@@ -109,7 +109,7 @@ record LocalRecords(EmbeddedBroker broker) {
       RecordJson.write(
           out,
           RecordJson.Metadata.of(request.getTopic(), found),
-          FoundRecords.whole(request.build(), found, true, this::read));
+          FoundRecords.whole(request.build(), found, true, this::read).orElseThrow());
     }
     return out.toString(UTF_8).lines().toList();
   }

@@ -61,6 +61,24 @@ class SearchCommandIT {
     }
   }
 
+  /** Each record is larger than a pipe, so the search waits in the first one. */
+  @Test
+  void continuesAfterALargeResultThatIsDeletedBeforeItIsPrinted() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "t");
+      Path input = Files.writeString(dir.resolve("in"), ("x".repeat(250_000) + "\n").repeat(3));
+      rig.ok("produce", "t", "--file", input.toString());
+
+      Launcher.Result result =
+          rig.shell(
+              "MINIKAFKA search t --format '%o %v\\n' | { dd bs=1 count=1 status=none;"
+                  + " MINIKAFKA topic delete-records t 0 --before 2 >&2; cat; } | cut -c -3");
+      assertEquals(0, result.exitCode(), result.err());
+      assertEquals("0 x\n2 x\n", result.out());
+      assertTrue(result.err().contains("offset 1 of partition 0 was deleted"), result.err());
+    }
+  }
+
   private static void produce(BrokerProcess broker) {
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress("127.0.0.1", broker.httpPort()).usePlaintext().build();
