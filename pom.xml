@@ -6,7 +6,7 @@
 
   <groupId>io.minikafka</groupId>
   <artifactId>minikafka-parent</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>1.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>minikafka</name>
   <description>A durable event log for Kafka clients, as one small process or a replicated cluster.</description>

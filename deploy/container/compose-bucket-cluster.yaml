@@ -2,7 +2,7 @@
 # secret, and everything is on one machine. Clients on the host use localhost:9092,localhost:9093.
 services:
   broker1: &broker
-    image: minikafka:0.7.0-SNAPSHOT
+    image: minikafka:1.0.0-SNAPSHOT
     ports:
       - 127.0.0.1:9092:9092
       - 127.0.0.1:8080:8080

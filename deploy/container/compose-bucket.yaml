@@ -2,7 +2,7 @@
 # bucket is on the same machine. For real data, remove the other services and name your own bucket.
 services:
   broker:
-    image: minikafka:0.7.0-SNAPSHOT
+    image: minikafka:1.0.0-SNAPSHOT
     ports:
       - 127.0.0.1:9092:9092
       - 127.0.0.1:8080:8080

@@ -1,7 +1,7 @@
 # A broker for the host (localhost:9092) and for other services (kafka:19092). docs/develop/testing.md builds the image.
 services:
   kafka:
-    image: minikafka-kafka:0.7.0-SNAPSHOT
+    image: minikafka-kafka:1.0.0-SNAPSHOT
     ports:
       - 127.0.0.1:9092:9092
       - 127.0.0.1:9080:8080 # the console and the schema registry
@@ -19,7 +19,7 @@ services:
 
   # Stands for your application.
   client:
-    image: minikafka-kafka:0.7.0-SNAPSHOT
+    image: minikafka-kafka:1.0.0-SNAPSHOT
     command: kafka-topics.sh --bootstrap-server kafka:19092 --describe --topic orders
     depends_on:
       kafka:

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.minikafka</groupId>
     <artifactId>minikafka-broker-parent</artifactId>
-    <version>0.7.0-SNAPSHOT</version>
+    <version>1.0.0-SNAPSHOT</version>
     <relativePath>../broker-parent/pom.xml</relativePath>
   </parent>
   <artifactId>minikafka-admin-api</artifactId>

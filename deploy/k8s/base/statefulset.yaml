@@ -25,7 +25,7 @@ spec:
       containers:
         - name: minikafka
           # The version of the build; an overlay may name another (images: in its kustomization).
-          image: minikafka:0.7.0-SNAPSHOT
+          image: minikafka:1.0.0-SNAPSHOT
           # Settings belong in the ConfigMap; args and env would override it.
           envFrom:
             - configMapRef:

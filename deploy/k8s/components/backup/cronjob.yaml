@@ -29,7 +29,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: backup
-              image: minikafka:0.7.0-SNAPSHOT
+              image: minikafka:1.0.0-SNAPSHOT
               workingDir: /backups
               command:
                 - sh

@@ -43,7 +43,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: storage
-          image: minikafka-storage:0.7.0-SNAPSHOT
+          image: minikafka-storage:1.0.0-SNAPSHOT
           # Pod N is node N + 1. It lists the first three peers, or all up to itself.
           command:
             - sh
