@@ -66,7 +66,8 @@
     <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HttpWindows|Race|Races|Stress))Test.class]</tests.apart>
 
     <!-- To upgrade Quarkus:
-         1. Remove netty.version and its BOM once the Quarkus BOM has Netty 4.1.138 or later.
+         1. Remove netty.version and its BOM once the Quarkus BOM has Netty 4.1.138 or later. Do the same for
+            Vert.x and Micrometer once it has the versions below.
          2. Review DataPort, ClusterPorts, Relays, HttpBounds, OpenCalls and LocalCall, which use the impl packages
             of Vert.x. Review SettingsReader, HealthGrpcService and the filters in frontend.grpc.http, which use
             Quarkus's runtime classes.
@@ -79,6 +80,10 @@
     <netty.version>4.1.141.Final</netty.version>
     <!-- Newer than in the Quarkus BOM and in BookKeeper, for the security fixes of 2.21.5. -->
     <jackson.version>2.21.9</jackson.version>
+    <!-- Newer than in the Quarkus BOM or in BookKeeper, for security fixes. -->
+    <vertx.version>4.5.35</vertx.version>
+    <micrometer.version>1.16.9</micrometer.version>
+    <commons-configuration.version>2.15.1</commons-configuration.version>
     <!-- To upgrade Kafka:
          1. Set the same version in the POMs under src/system-tests/programs, and update the three codecs below.
          2. Review frontend.kafka and cli.importer, which use the internals of org.apache.kafka.common.
@@ -89,7 +94,8 @@
     <!-- The versions that kafka-clients is built with. They override those of the Quarkus BOM. -->
     <zstd.version>1.5.7-17</zstd.version>
     <lz4.version>1.11.2</lz4.version>
-    <snappy.version>1.1.10.7</snappy.version>
+    <!-- Newer than that, for security fixes. -->
+    <snappy.version>1.1.10.12</snappy.version>
     <!-- The client of cluster mode. 4.18 needs Netty 4.2, so src/storage-node/pom.xml sets its own version until
          Quarkus uses that. bookkeeper.peer and FreeSpacePlacement are compiled against this version and run on both.
 

@@ -17,6 +17,8 @@
   <properties>
     <output>${dist.directory}/storage</output>
     <bookkeeper.version>4.18.2</bookkeeper.version>
+    <!-- Newer than in BookKeeper, for security fixes. -->
+    <netty.version>4.2.21.Final</netty.version>
   </properties>
 
   <dependencyManagement>
@@ -27,6 +29,18 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-configuration2</artifactId>
+        <version>${commons-configuration.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
