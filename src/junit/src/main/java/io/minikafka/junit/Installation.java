@@ -116,7 +116,8 @@ final class Installation implements MinikafkaExtension.Resource {
       if (training != null && training.isAlive()) {
         LOG.info("Finishing the AOT caches in " + home + ", so that later runs start faster");
       }
-      if (training != null && !(training.waitFor(2, MINUTES) && training.exitValue() == 0)) {
+      if (training != null
+          && !(training.waitFor(2, MINUTES) && Files.exists(home.resolve(TRAINED)))) {
         LOG.warning("Cannot create the broker's AOT caches; see " + home.resolve("train.log"));
       }
     } catch (InterruptedException e) {

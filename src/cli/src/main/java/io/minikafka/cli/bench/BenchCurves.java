@@ -46,9 +46,9 @@ final class BenchCurves {
   }
 
   private static Process start(Path home, Path directory, String run) throws IOException {
+    // The manifest names this release's jars. Their directories may also hold an earlier release's.
     String classPath =
-        Stream.of(
-                "quarkus-app/app/*", "quarkus-app/lib/boot/*", "quarkus-app/lib/main/*", "report/*")
+        Stream.of("quarkus-app/quarkus-run.jar", "report/*")
             .map(jars -> home.resolve(jars).toString())
             .collect(Collectors.joining(File.pathSeparator));
     return new ProcessBuilder(

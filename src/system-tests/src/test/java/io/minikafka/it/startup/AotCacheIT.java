@@ -3,7 +3,7 @@ package io.minikafka.it.startup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
@@ -34,7 +34,9 @@ class AotCacheIT {
 
   @BeforeEach
   void aCacheWasMade() {
-    assumeTrue(Files.exists(APP.resolve("broker.aot")), "built with -Dtrain.skip: no AOT caches");
+    assumeFalse(Boolean.getBoolean("train.skip"), "built with -Dtrain.skip: no AOT caches");
+    // The build only warns about this.
+    assertTrue(Files.exists(APP.resolve("broker.aot")), "minikafka-train has failed");
   }
 
   @Test
@@ -125,7 +127,9 @@ class AotCacheIT {
     assertEquals(0, Launcher.runCommand(Map.of(), copy).exitCode());
     Path cache = dir.toRealPath().resolve("quarkus-app/broker.aot");
     // The launcher would not even check the cache of a moved installation.
-    Files.writeString(cache.resolveSibling("broker.aot.home"), dir.toRealPath() + "\n");
+    Path home = cache.resolveSibling("broker.aot.home");
+    Files.writeString(
+        home, Files.readString(home).replace(whole.toRealPath() + "/", dir.toRealPath() + "/"));
     try (FileChannel channel = FileChannel.open(cache, StandardOpenOption.WRITE)) {
       channel.write(ByteBuffer.allocate((int) (channel.size() / 2)), channel.size() / 8);
     }

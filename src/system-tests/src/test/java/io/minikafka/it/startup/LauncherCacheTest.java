@@ -59,6 +59,7 @@ class LauncherCacheTest {
     new Random(7).nextBytes(bytes);
     Files.write(cache, bytes);
     assertEquals(0, shell("cksum <%s >%s".formatted(cache, sum)).exitCode());
+    assertEquals(0, shell("cksum %s/*.jar >%s.home".formatted(app, cache)).exitCode());
   }
 
   @Test
@@ -70,10 +71,17 @@ class LauncherCacheTest {
 
   @Test
   void isLeftOutAfterTheInstallationHasMoved() throws Exception {
-    Path home = cache.resolveSibling(name + ".home");
-    Files.writeString(home, dir.toRealPath() + "\n");
-    assertEquals(1, given(launch("")).size());
-    Files.writeString(home, "/elsewhere\n");
+    shell("cd %s && mkdir b && cp -a minikafka quarkus-app b".formatted(dir));
+    Result result = shell("sh %s/b/minikafka %s".formatted(dir, words));
+    assertEquals(0, result.exitCode(), result::err);
+    assertEquals(List.of(), given(result));
+  }
+
+  @Test
+  void isLeftOutIfAnEarlierReleaseTrainedIt() throws Exception {
+    Path home = Files.writeString(cache.resolveSibling(name + ".home"), dir.toRealPath() + "\n");
+    assertEquals(List.of(), given(launch("")));
+    Files.delete(home);
     assertEquals(List.of(), given(launch("")));
   }
 
