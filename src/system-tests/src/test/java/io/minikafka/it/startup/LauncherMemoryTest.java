@@ -48,6 +48,14 @@ class LauncherMemoryTest {
     write("proc/self/cgroup", cgroupVersion == 1 ? "4:memory:/pod/box\n0::/\n" : "0::/pod/box\n");
   }
 
+  /** Java uses stale addresses only with a positive ttl. */
+  @Test
+  void aBrokerKeepsAddressesWhileLookupsFail() throws Exception {
+    Result result = launch("", "serve");
+    assertEquals("5", last("-Dsun.net.inetaddr.ttl=", result));
+    assertEquals("86400", last("-Dsun.net.inetaddr.stale.ttl=", result));
+  }
+
   @Test
   void pageCacheCountsAsFree() throws Exception {
     cgroup("", 256, 150, 0);
