@@ -124,6 +124,8 @@
     <nimbus-oidc.version>11.39</nimbus-oidc.version>
     <!-- What that SDK is built with. The Quarkus BOM has an older one. -->
     <nimbus-jose.version>10.9.1</nimbus-jose.version>
+    <!-- Fencing needs each PUT sent once. After an upgrade, compare RetryAndFollowUpInterceptor with bucket.http.Connections. -->
+    <okhttp.version>5.4.0</okhttp.version>
     <aws.version>2.59.7</aws.version>
     <google-auth.version>1.58.0</google-auth.version>
     <google-http.version>2.2.0</google-http.version>

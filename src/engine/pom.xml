@@ -41,6 +41,11 @@
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
     </dependency>
+    <!-- Connections to a bucket. The JDK's client resolves the name for each request, and tries only one address. -->
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp-jvm</artifactId>
+    </dependency>
     <!-- Signs requests to a bucket; loaded only with one. The SDK's S3 client would take 24 MB more memory. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -35,7 +35,7 @@ final class LayerRules {
           entry(
               "bookkeeper",
               "org.apache.bookkeeper org.apache.zookeeper com.google.common io.netty.buffer"),
-          entry("bucket.http", "javax"),
+          entry("bucket.http", "javax okhttp3 okio"),
           entry("bucket.azure", "javax.crypto com.microsoft.aad.msal4j com.fasterxml.jackson"),
           entry("bucket.gcs", "com.google.auth com.google.api.client com.fasterxml.jackson"),
           entry("bucket.s3", "software.amazon.awssdk com.fasterxml.jackson.core"),

@@ -7,11 +7,14 @@ import com.microsoft.aad.msal4j.HttpResponse;
 import com.microsoft.aad.msal4j.IHttpClient;
 import com.microsoft.aad.msal4j.MsalException;
 import io.minikafka.bucket.http.HttpTransport;
+import io.minikafka.bucket.http.Request;
 import io.minikafka.bucket.http.RequestFailure;
 import io.minikafka.bucket.http.Response;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpRequest.BodyPublishers;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /** Sends MSAL's requests with the bucket's proxies, CAs and time limits, and explains errors. */
 final class MsalTransport implements IHttpClient {
@@ -31,20 +34,20 @@ final class MsalTransport implements IHttpClient {
   @Override
   public HttpResponse send(HttpRequest request) throws RequestFailure {
     URI uri = URI.create(request.url().toString());
-    var builder = java.net.http.HttpRequest.newBuilder(uri);
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     if (request.headers() != null) {
-      request.headers().forEach(builder::header);
+      headers.putAll(request.headers());
     }
     if (request.body() != null) {
-      builder.setHeader("Content-Type", "application/x-www-form-urlencoded");
+      headers.put("Content-Type", "application/x-www-form-urlencoded");
     }
-    builder.method(
-        request.httpMethod().name(),
-        request.body() == null ? BodyPublishers.noBody() : BodyPublishers.ofString(request.body()));
+    Request sent = new Request(request.httpMethod().name(), uri, headers);
+    String body = Objects.requireNonNullElse(request.body(), "");
     if (metadataService) {
       http.proxies().bypass(uri);
     }
-    Response response = metadataService ? http.sendToMetadataService(builder) : http.send(builder);
+    Response response =
+        metadataService ? http.sendToMetadataService(sent, body) : http.send(sent, body);
     // Azure Arc names a file with a key in a 401, and MSAL then asks again.
     boolean challenge =
         metadataService

@@ -1,8 +1,11 @@
 package io.minikafka.bucket.gcs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.api.client.http.LowLevelHttpRequest;
 import com.google.api.client.http.LowLevelHttpResponse;
 import io.minikafka.bucket.http.HttpTransport;
+import io.minikafka.bucket.http.Request;
 import io.minikafka.bucket.http.RequestFailure;
 import io.minikafka.bucket.http.Response;
 import java.io.ByteArrayInputStream;
@@ -10,8 +13,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of Google's auth library with the bucket's proxies, CAs and time limits. */
@@ -53,12 +56,12 @@ final class TokenTransport extends com.google.api.client.http.HttpTransport {
     if (uri.getScheme().equals("http")) {
       http.proxies().bypass(uri);
     }
-    HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     return new LowLevelHttpRequest() {
       @Override
       public void addHeader(String name, String value) {
         if (!name.equalsIgnoreCase("Accept-Encoding")) {
-          request.header(name, value);
+          headers.merge(name, value, (first, next) -> first + ", " + next);
         }
       }
 
@@ -69,15 +72,10 @@ final class TokenTransport extends com.google.api.client.http.HttpTransport {
           getStreamingContent().writeTo(body);
         }
         if (getContentType() != null) {
-          request.header("Content-Type", getContentType());
+          headers.put("Content-Type", getContentType());
         }
-        request.method(
-            method,
-            body.size() == 0
-                ? BodyPublishers.noBody()
-                : BodyPublishers.ofByteArray(body.toByteArray()));
         try {
-          return new Success(send(request));
+          return new Success(send(new Request(method, uri, headers), body.toString(UTF_8)));
         } catch (RequestFailure e) {
           throw new Failed(e);
         }
@@ -85,9 +83,11 @@ final class TokenTransport extends com.google.api.client.http.HttpTransport {
     };
   }
 
-  private Response send(HttpRequest.Builder request) throws RequestFailure {
+  private Response send(Request request, String body) throws RequestFailure {
     Response response =
-        metadataServer == null ? http.send(request) : http.sendToMetadataService(request);
+        metadataServer == null
+            ? http.send(request, body)
+            : http.sendToMetadataService(request, body);
     int status = response.status();
     if (status / 100 == 2) {
       return response;

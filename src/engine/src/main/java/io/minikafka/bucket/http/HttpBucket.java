@@ -8,7 +8,6 @@ import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.bucket.http.HttpTransport.SettingNames;
 import io.minikafka.bucket.http.Requests.Call;
 import java.io.IOException;
-import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,7 +232,7 @@ public final class HttpBucket implements BucketClient {
       return Map.of("Range", "bytes=" + (position + received) + "-" + (position + length - 1));
     }
 
-    int read(ResponseInfo response, HttpExchange body) throws IOException, RequestFailure {
+    int read(HttpExchange.Head response, HttpExchange body) throws IOException, RequestFailure {
       if (response.statusCode() == 416 && received == 0) {
         body.readAll(response);
         return 0;

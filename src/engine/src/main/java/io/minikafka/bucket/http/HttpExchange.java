@@ -1,299 +1,233 @@
 package io.minikafka.bucket.http;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import io.minikafka.bucket.Bucket.Sink;
 import io.minikafka.bucket.http.HttpTransport.SettingNames;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
-import java.net.http.HttpResponse.ResponseInfo;
+import java.net.UnknownHostException;
+import java.net.http.HttpHeaders;
 import java.nio.ByteBuffer;
-import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
+import okhttp3.Call;
+import okhttp3.MediaType;
+import okhttp3.RequestBody;
+import okhttp3.ResponseBody;
+import okio.BufferedSink;
+import okio.BufferedSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP request and its response, driven by the calling thread. The client's callbacks only
- * queue steps, which the caller runs while it waits. The time limits therefore cover both bodies,
- * and no other thread touches the caller's file, even after a timeout.
+ * One HTTP request and its response, on the calling thread. Other threads can only abort it, so
+ * none of them touches the caller's file. An {@link IOException} comes from that file.
  */
-final class HttpExchange implements AutoCloseable {
-  /** Deliveries from the client, of about 16 KiB each, that may wait for the caller. */
-  private static final int READ_AHEAD = 8;
-
+final class HttpExchange implements AutoCloseable, Watchdog.Listener {
   /** A page of 1,000 keys of the maximum length fits. */
   private static final int MAX_DOCUMENT_BYTES = 4 << 20;
 
-  private interface Step {
-    void run() throws IOException, RequestFailure;
-  }
+  /** A response before its body. */
+  record Head(int statusCode, HttpHeaders headers) {}
 
-  /** Fails if the server does not respond to a small request. */
-  interface Probe {
-    void run() throws IOException, RequestFailure;
-  }
-
-  private final HttpClient client;
-  private final Proxies proxies;
-  private final SettingNames names;
-  private final Limits limits;
-  private final AtomicInteger largeTransfers;
-  private final BlockingQueue<Step> steps = new LinkedBlockingQueue<>();
-  private final Queue<ByteBuffer> received = new ArrayDeque<>();
-  private String server = "";
-  private @Nullable CompletableFuture<HttpResponse<Void>> pending;
-  private @Nullable ResponseInfo response;
-  private boolean complete;
-  private Probe probe = () -> {};
-  private int sentBytes;
+  private final HttpTransport http;
+  private final URI uri;
+  private final Call call;
+  private final Watchdog watchdog;
+  private final AtomicReference<@Nullable RequestFailure> aborted = new AtomicReference<>();
+  private @Nullable IOException sourceFailure;
+  private @Nullable ResponseBody responseBody;
 
   HttpExchange(
-      HttpClient client,
-      Proxies proxies,
-      SettingNames names,
+      HttpTransport http,
+      Request request,
+      @Nullable Upload upload,
       Limits limits,
-      AtomicInteger largeTransfers) {
-    this.client = client;
-    this.proxies = proxies;
-    this.names = names;
-    this.limits = limits;
-    this.largeTransfers = largeTransfers;
-    if (limits.isLarge()) {
-      largeTransfers.incrementAndGet();
-    }
-  }
-
-  /** A request body whose blocks are read as the socket accepts them. */
-  BodyPublisher publisher(Upload upload, Probe probe) {
-    this.probe = probe;
-    return upload.length() == 0
-        ? BodyPublishers.noBody()
-        : BodyPublishers.fromPublisher(
-            subscriber -> subscriber.onSubscribe(new Sender(upload, subscriber)), upload.length());
+      Watchdog.Probe probe)
+      throws RequestFailure {
+    this.http = http;
+    uri = request.uri();
+    call = http.connections().newCall(request, upload == null ? null : new Body(upload));
+    watchdog =
+        new Watchdog(limits, http.largeTransfers(), http.connections().stallNanos(), probe, this);
   }
 
   /** Returns when the response's headers have arrived. */
-  ResponseInfo send(HttpRequest.Builder builder) throws IOException, RequestFailure {
-    URI uri = builder.build().uri();
-    proxies.authorization(uri).ifPresent(value -> builder.header("Proxy-Authorization", value));
-    server = proxies.describe(uri);
-    pending =
-        client.sendAsync(
-            builder.build(),
-            info -> {
-              steps.add(() -> response = info);
-              return BodySubscribers.fromSubscriber(new Receiver());
-            });
-    var _ =
-        pending.whenComplete(
-            (whole, failure) -> {
-              finish(failure);
-              if (whole != null) {
-                // The response to a refused CONNECT does not reach the body handler.
-                steps.add(() -> checkProxyAccepted(whole.statusCode()));
-              }
-            });
-    while (response == null) {
-      runStep();
+  Head send() throws IOException, RequestFailure {
+    watchdog.start();
+    okhttp3.Response response;
+    try {
+      response = execute();
+    } catch (InterruptedException e) {
+      throw RequestFailure.interrupted();
+    } catch (IOException e) {
+      if (sourceFailure != null) {
+        throw sourceFailure;
+      }
+      throw explain(e);
     }
-    checkProxyAccepted(response.statusCode());
-    return response;
+    watchdog.pause();
+    responseBody = response.body();
+    // OkHttp gives a malformed line an empty name.
+    var headers = response.headers().newBuilder().removeAll("").build().toMultimap();
+    return new Head(response.code(), HttpHeaders.of(headers, (_, _) -> true));
   }
 
-  private void checkProxyAccepted(int status) throws RequestFailure {
-    if (status == 407) {
-      throw RequestFailure.refused(
-          "cannot connect to %s (HTTP 407); check the user and password in the proxy's URL"
-              .formatted(server));
-    }
+  /** While it connects, OkHttp throws {@link InterruptedException} without declaring it. */
+  private okhttp3.Response execute() throws IOException, InterruptedException {
+    return call.execute();
   }
 
   /** Passes on up to {@code maxBytes} of the response's body and returns their number. */
   int read(int maxBytes, Sink sink) throws IOException, RequestFailure {
+    BufferedSource body = requireNonNull(responseBody).source();
     int count = 0;
-    while (!complete || !received.isEmpty()) {
-      ByteBuffer bytes = received.poll();
-      if (bytes == null) {
-        runStep();
-        continue;
-      }
-      int size = Math.min(bytes.remaining(), maxBytes - count);
-      if (size > 0) {
-        sink.write(bytes.slice(bytes.position(), size), count);
-        count += size;
-      }
-      if (size < bytes.remaining()) {
-        break;
-      }
+    // The end is awaited even after the last wanted byte, so that the connection can be reused.
+    while (awaitBytes(body) && count < maxBytes) {
+      byte[] bytes = body.readByteArray(Math.min(body.getBuffer().size(), maxBytes - count));
+      sink.write(ByteBuffer.wrap(bytes), count);
+      count += bytes.length;
     }
     return count;
   }
 
-  Response readAll(ResponseInfo head) throws IOException, RequestFailure {
+  private boolean awaitBytes(BufferedSource body) throws RequestFailure {
+    watchdog.resume(0);
+    try {
+      return !body.exhausted();
+    } catch (IOException e) {
+      throw explain(e);
+    } finally {
+      watchdog.pause();
+    }
+  }
+
+  Response readAll(Head head) throws IOException, RequestFailure {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     read(MAX_DOCUMENT_BYTES, Sink.into(body));
     return new Response(head.statusCode(), head.headers(), body.toByteArray());
   }
 
+  @Override
+  public void onStall() {
+    http.connections().closeIdle();
+  }
+
+  @Override
+  public void onTimeout() {
+    abort(RequestFailure.unavailable("timed out waiting for " + http.proxies().describe(uri)));
+  }
+
+  @Override
+  public void abort(RequestFailure reason) {
+    aborted.compareAndSet(null, reason);
+    call.cancel();
+  }
+
   /** Closes the connection unless the response was read to its end. */
   @Override
   public void close() {
-    if (limits.isLarge()) {
-      largeTransfers.decrementAndGet();
+    watchdog.close();
+    call.cancel();
+    if (responseBody != null) {
+      responseBody.close();
     }
-    if (pending != null && !complete) {
-      pending.cancel(true);
-    }
+    http.onEnd(this);
   }
 
-  /**
-   * The buffers of sockets and proxies can take a whole upload at once, and then hide its progress.
-   * A silent upload therefore gets the time that the slowest link needs to drain them, for as long
-   * as the server responds to probes.
-   */
-  private void runStep() throws IOException, RequestFailure {
-    long drainNanos = response == null ? Limits.transferNanos(sentBytes) : 0;
-    while (limits.remainingNanos() > 0) {
-      long start = System.nanoTime();
-      int transfers = largeTransfers.get();
-      Step step = nextStep();
-      if (step != null) {
-        limits.share(System.nanoTime() - start, transfers);
-        step.run();
-        return;
+  private RequestFailure explain(IOException failure) {
+    if (Thread.currentThread().isInterrupted()) {
+      return RequestFailure.interrupted();
+    }
+    String server = http.proxies().describe(uri);
+    // The suppressed failures are those of the host's further addresses.
+    for (Throwable other : failure.getSuppressed()) {
+      RequestFailure found = findBadSetting(other, server);
+      if (found != null) {
+        return found;
       }
-      if (drainNanos <= 0) {
-        break;
-      }
-      probe.run();
-      drainNanos -= limits.share(System.nanoTime() - start, transfers);
     }
-    throw RequestFailure.unavailable("timed out waiting for " + server);
+    RequestFailure known = findBadSetting(failure, server);
+    if (known != null) {
+      return known;
+    }
+    String problem =
+        failure instanceof ConnectException || failure instanceof NoRouteToHostException
+            ? "cannot connect to " + server
+            : "the connection to " + server + " failed";
+    String detail =
+        (failure.getCause() instanceof ConnectException cause ? cause : failure).getMessage();
+    return requireNonNullElse(
+        aborted.get(),
+        RequestFailure.unavailable(detail == null ? problem : problem + " (" + detail + ")"));
   }
 
-  private @Nullable Step nextStep() throws RequestFailure {
-    try {
-      return steps.poll(
-          Math.min(limits.remainingNanos(), limits.idleNanos()), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      throw RequestFailure.interrupted();
-    }
-  }
-
-  private void finish(@Nullable Throwable failure) {
-    if (failure != null) {
-      steps.add(
-          () -> {
-            throw explain(failure);
-          });
-    }
-  }
-
-  /** The client's exceptions for a failed connection have no message. */
-  private RequestFailure explain(Throwable failure) {
-    String problem = "the connection to " + server + " failed";
-    String detail = "";
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      detail = Objects.requireNonNullElse(cause.getMessage(), detail);
-      switch (cause) {
-        case UnresolvedAddressException _ -> {
-          return RequestFailure.unavailable(
+  private @Nullable RequestFailure findBadSetting(@Nullable Throwable failure, String server) {
+    SettingNames names = http.names();
+    return switch (failure) {
+      case null -> null;
+      case UnknownHostException _ ->
+          RequestFailure.unavailable(
               "unknown host in %s; check %s".formatted(server, names.host()));
-        }
-        case CertificateException _ -> {
-          return RequestFailure.badEndpoint(
+      case CertificateException e ->
+          RequestFailure.badEndpoint(
               "the certificate of %s is not trusted (%s); for a private CA, set %s"
-                  .formatted(server, detail, names.caBundle()));
-        }
-        case SSLException e when String.valueOf(e.getMessage()).contains("plaintext") -> {
-          return RequestFailure.refused(
+                  .formatted(server, e.getMessage(), names.caBundle()));
+      case SSLException e when String.valueOf(e.getMessage()).contains("nrecognized SSL message") ->
+          RequestFailure.refused(
               "%s does not use TLS; check the scheme of %s".formatted(server, names.url()));
-        }
-        case ConnectException _ -> problem = "cannot connect to " + server;
-        default -> {}
-      }
-    }
-    return RequestFailure.unavailable(
-        detail.isEmpty() || detail.startsWith("java.") ? problem : problem + " (" + detail + ")");
+      case Connections.ProxyRefusedException _ ->
+          RequestFailure.refused(
+              "cannot connect to %s (HTTP 407); check the user and password in the proxy's URL"
+                  .formatted(server));
+      default -> findBadSetting(failure.getCause(), server);
+    };
   }
 
-  private final class Sender implements Flow.Subscription {
+  /** Reads the upload's blocks as the socket accepts them. */
+  private final class Body extends RequestBody {
     private final Upload upload;
-    private final Flow.Subscriber<? super ByteBuffer> socket;
-    private volatile boolean cancelled;
-    private int sent;
 
-    Sender(Upload upload, Flow.Subscriber<? super ByteBuffer> socket) {
+    Body(Upload upload) {
       this.upload = upload;
-      this.socket = socket;
+    }
+
+    /** The request has the header, if its signature covers one. */
+    @Override
+    public @Nullable MediaType contentType() {
+      return null;
     }
 
     @Override
-    public void request(long blocks) {
-      steps.add(() -> send(blocks));
+    public long contentLength() {
+      return upload.length();
+    }
+
+    /** Forbids OkHttp to send it again, whatever the response. */
+    @Override
+    public boolean isOneShot() {
+      return true;
     }
 
     @Override
-    public void cancel() {
-      cancelled = true;
-    }
-
-    private void send(long blocks) throws IOException {
-      for (long i = 0; i < blocks && sent < upload.length() && !cancelled; i++) {
-        ByteBuffer block = upload.block(sent);
-        sent += block.remaining();
-        sentBytes = sent;
-        socket.onNext(block);
-        if (sent == upload.length()) {
-          socket.onComplete();
+    public void writeTo(BufferedSink socket) throws IOException {
+      ByteBuffer block = upload.newBlock();
+      for (int sent = 0; sent < upload.length(); ) {
+        watchdog.pause();
+        try {
+          sent += upload.fill(block, sent).remaining();
+        } catch (IOException e) {
+          sourceFailure = e;
+          throw e;
         }
+        watchdog.resume(sent);
+        socket.write(block);
       }
-    }
-  }
-
-  private final class Receiver implements Flow.Subscriber<List<ByteBuffer>> {
-    private volatile Flow.@Nullable Subscription socket;
-
-    @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      socket = subscription;
-      subscription.request(READ_AHEAD);
-    }
-
-    @Override
-    public void onNext(List<ByteBuffer> buffers) {
-      steps.add(
-          () -> {
-            received.addAll(buffers);
-            Objects.requireNonNull(socket).request(1);
-          });
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      finish(failure);
-    }
-
-    @Override
-    public void onComplete() {
-      steps.add(() -> complete = true);
     }
   }
 }

@@ -1,17 +1,26 @@
 package io.minikafka.bucket.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minikafka.bucket.Bucket.Source;
 import io.minikafka.protocol.Pem;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import okhttp3.Dns;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections to a bucket and to the source of its credentials, and the time limits of calls.
@@ -30,7 +39,8 @@ public final class HttpTransport implements AutoCloseable {
   /** Not the bucket's timeout, which for a cluster's lease is shorter than a token may take. */
   private static final Duration TOKEN_TIMEOUT = Duration.ofSeconds(10);
 
-  private final HttpClient client;
+  private final Connections connections;
+  private final Set<HttpExchange> inFlight = ConcurrentHashMap.newKeySet();
   private final Proxies proxies;
   private final SettingNames names;
   private final AtomicInteger largeTransfers = new AtomicInteger();
@@ -40,15 +50,20 @@ public final class HttpTransport implements AutoCloseable {
   HttpTransport(Environment settings, SettingNames names, Duration idleTimeout) {
     this.names = names;
     this.idleTimeout = idleTimeout;
-    // No callback blocks, so the selector thread can run them and no pool is needed.
-    HttpClient.Builder builder =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(Runnable::run);
-    settings
-        .file(names.caBundle())
-        .map(file -> trusting(names.caBundle(), file))
-        .ifPresent(builder::sslContext);
     this.proxies = new Proxies(settings);
-    this.client = builder.proxy(proxies).build();
+    this.connections = openConnections(proxies, names.caBundle(), settings.file(names.caBundle()));
+  }
+
+  Connections connections() {
+    return connections;
+  }
+
+  SettingNames names() {
+    return names;
+  }
+
+  AtomicInteger largeTransfers() {
+    return largeTransfers;
   }
 
   public Proxies proxies() {
@@ -60,34 +75,54 @@ public final class HttpTransport implements AutoCloseable {
     return new Limits(idleTimeout, bytes);
   }
 
-  /** Sends a small request once, such as one for a token. */
-  public Response send(HttpRequest.Builder request) throws RequestFailure {
-    return send(request, new Limits(TOKEN_TIMEOUT, 0));
+  /** Sends a small request once, such as one for a token. The body of a GET is empty. */
+  public Response send(Request request, String body) throws RequestFailure {
+    return send(request, body, new Limits(TOKEN_TIMEOUT, 0));
   }
 
   /** Waits half as long, because a metadata service is on this machine or does not exist. */
-  public Response sendToMetadataService(HttpRequest.Builder request) throws RequestFailure {
-    return send(request, new Limits(TOKEN_TIMEOUT.dividedBy(2), 0));
+  public Response sendToMetadataService(Request request, String body) throws RequestFailure {
+    return send(request, body, new Limits(TOKEN_TIMEOUT.dividedBy(2), 0));
   }
 
-  private Response send(HttpRequest.Builder request, Limits limits) throws RequestFailure {
-    try (HttpExchange exchange = exchange(limits)) {
-      return exchange.readAll(exchange.send(request));
+  private Response send(Request request, String body, Limits limits) throws RequestFailure {
+    byte[] bytes = body.getBytes(UTF_8);
+    Upload upload =
+        request.method().equals("GET") ? null : new Upload(Source.of(bytes), 0, bytes.length);
+    try (HttpExchange exchange = exchange(request, upload, limits, () -> {})) {
+      return exchange.readAll(exchange.send());
     } catch (IOException e) {
       throw new AssertionError("only a source or sink throws this", e);
     }
   }
 
-  HttpExchange exchange(Limits limits) throws RequestFailure {
-    pause(0);
-    return new HttpExchange(client, proxies, names, limits, largeTransfers);
+  HttpExchange exchange(
+      Request request, @Nullable Upload upload, Limits limits, Watchdog.Probe probe)
+      throws RequestFailure {
+    HttpExchange exchange = new HttpExchange(this, request, upload, limits, probe);
+    // Before the check, so that a concurrent close cannot miss it.
+    inFlight.add(exchange);
+    try {
+      pause(0);
+    } catch (RequestFailure e) {
+      exchange.close();
+      throw e;
+    }
+    return exchange;
+  }
+
+  void onEnd(HttpExchange exchange) {
+    inFlight.remove(exchange);
+    if (closed.getCount() == 0) {
+      connections.closeIdle();
+    }
   }
 
   /** Waits before a retry, and fails at once when the transport is closed. */
   void pause(long nanos) throws RequestFailure {
     try {
       if (closed.await(nanos, TimeUnit.NANOSECONDS)) {
-        throw RequestFailure.aborted("the client is closed");
+        throw closedFailure();
       }
     } catch (InterruptedException e) {
       throw RequestFailure.interrupted();
@@ -97,16 +132,36 @@ public final class HttpTransport implements AutoCloseable {
   @Override
   public void close() {
     closed.countDown();
-    client.shutdownNow();
+    inFlight.forEach(exchange -> exchange.abort(closedFailure()));
+    connections.closeIdle();
   }
 
-  private static SSLContext trusting(String variable, Path bundle) {
+  private static RequestFailure closedFailure() {
+    return RequestFailure.aborted("the client is closed");
+  }
+
+  private static Connections openConnections(
+      Proxies proxies, String variable, Optional<Path> bundle) {
     try {
-      SSLContext tls = SSLContext.getInstance("TLS");
-      tls.init(null, Pem.read(bundle, TextInput::open).trust().getTrustManagers(), null);
-      return tls;
+      SSLContext tls;
+      TrustManagerFactory trust;
+      if (bundle.isPresent()) {
+        trust = Pem.read(bundle.get(), TextInput::open).trust();
+        tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+      } else {
+        trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init((KeyStore) null);
+        tls = SSLContext.getDefault();
+      }
+      return new Connections(
+          proxies,
+          tls,
+          (X509TrustManager) trust.getTrustManagers()[0],
+          Dns.SYSTEM,
+          System::nanoTime);
     } catch (IOException | GeneralSecurityException e) {
-      throw Environment.unreadable(variable, e);
+      throw Environment.unreadable(bundle.isPresent() ? variable : "Java's trust store", e);
     }
   }
 }

@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The time limits of one call, with all its attempts. They allow for a link of 64 KiB/s that all
- * large transfers share. Used by the calling thread only.
+ * large transfers share. Used by the calling thread, and during an exchange by its {@link
+ * Watchdog}.
  */
 final class Limits {
   private static final int SLOWEST_BYTES_PER_SECOND = 64 << 10;

@@ -2,13 +2,11 @@ package io.minikafka.bucket.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
-import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Base64;
@@ -20,7 +18,7 @@ import java.util.Optional;
  * Chooses a request's proxy from {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY}. As
  * in curl, a lower-case name wins. Thread-safe.
  */
-public final class Proxies extends ProxySelector {
+public final class Proxies {
   private final Environment settings;
   private final List<String> exceptions;
   private volatile String metadataService = "";
@@ -57,20 +55,18 @@ public final class Proxies extends ProxySelector {
         .map(user -> "Basic " + Base64.getEncoder().encodeToString(user.getBytes(UTF_8)));
   }
 
-  @Override
-  public List<Proxy> select(URI target) {
+  public Proxy select(URI target) {
     if (isDirect(target)) {
-      return List.of(Proxy.NO_PROXY);
+      return Proxy.NO_PROXY;
     }
     return proxyFor(target)
         .map(proxy -> InetSocketAddress.createUnresolved(proxy.getHost(), port(proxy)))
-        .map(address -> List.of(new Proxy(Proxy.Type.HTTP, address)))
+        .map(address -> new Proxy(Proxy.Type.HTTP, address))
         // Java's https.proxyHost applies if no variable does.
-        .orElseGet(() -> ProxySelector.getDefault().select(target));
+        .or(() -> ProxySelector.getDefault().select(target).stream().findFirst())
+        .filter(proxy -> proxy.type() == Proxy.Type.HTTP)
+        .orElse(Proxy.NO_PROXY);
   }
-
-  @Override
-  public void connectFailed(URI target, SocketAddress proxy, IOException failure) {}
 
   private Optional<URI> proxyFor(URI target) {
     String name = target.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";

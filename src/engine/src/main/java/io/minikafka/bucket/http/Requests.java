@@ -5,17 +5,16 @@ import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.PacedBucket;
 import io.minikafka.bucket.RequestCounters;
 import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.bucket.http.HttpExchange.Head;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.ResponseInfo;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
@@ -50,7 +49,7 @@ final class Requests<C extends Credential> {
 
   /** Reads a response with the status 2xx or 416, or without its body, a failed condition. */
   interface Reader<T> {
-    T read(ResponseInfo response, HttpExchange body) throws IOException, RequestFailure;
+    T read(Head response, HttpExchange body) throws IOException, RequestFailure;
   }
 
   private final RequestCounters counters;
@@ -97,7 +96,7 @@ final class Requests<C extends Credential> {
       try {
         counters.addRequest(call.operation());
         keys = credentials.get(limits);
-        return attempt(call, reader, keys, limits, attempt > 1);
+        return attempt(call, reader, keys, limits, attempt);
       } catch (RequestFailure failure) {
         if (failure.kind != Kind.MISSING) {
           counters.addFailure(call.operation());
@@ -148,23 +147,20 @@ final class Requests<C extends Credential> {
     http.pause(Math.max(minNanos, ThreadLocalRandom.current().nextLong(maxNanos)));
   }
 
-  private <T> T attempt(Call call, Reader<T> reader, C keys, Limits limits, boolean retry)
+  private <T> T attempt(Call call, Reader<T> reader, C keys, Limits limits, int attempt)
       throws IOException, RequestFailure {
     Request unsigned = call.request().get();
     Upload upload = call.upload();
     for (int redirects = 0; ; redirects++) {
-      try (HttpExchange exchange = http.exchange(limits)) {
-        Request signed = api.authorize(unsigned, upload == null ? 0 : upload.length(), keys);
-        HttpRequest.Builder builder =
-            HttpRequest.newBuilder(signed.uri()).header("User-Agent", "minikafka");
-        signed.headers().forEach(builder::header);
-        builder.method(
-            signed.method(),
-            upload == null ? BodyPublishers.noBody() : exchange.publisher(upload, this::probe));
-        // A server that refuses an upload may close the connection before its error can be read.
-        builder.expectContinue(retry && upload != null && upload.length() > 0);
+      Request signed = api.authorize(unsigned, upload == null ? 0 : upload.length(), keys);
+      // A server that refuses an upload may close the connection before its error can be read.
+      // Later attempts do not ask, because some proxies never send 100 Continue.
+      if (attempt == 2 && upload != null && upload.length() > 0) {
+        signed = signed.with(Map.of("Expect", "100-continue"));
+      }
+      try (HttpExchange exchange = http.exchange(signed, upload, limits, this::probe)) {
         long sentMs = monotonicMs();
-        ResponseInfo response = exchange.send(builder);
+        Head response = exchange.send();
         int status = response.statusCode();
         if (status / 100 == 2 || (status == 416 && call.operation() == Operation.GET)) {
           sampleClock(response, sentMs);
@@ -190,7 +186,7 @@ final class Requests<C extends Credential> {
   /**
    * Only for a signed request that the server has accepted, which limits how wrong its clock is.
    */
-  private void sampleClock(ResponseInfo response, long sentMs) {
+  private void sampleClock(Head response, long sentMs) {
     long tookMs = monotonicMs() - sentMs;
     Optional<String> date = response.headers().firstValue("Date");
     if (date.isPresent() && tookMs <= MAX_CLOCK_SAMPLE_MS) {
@@ -221,7 +217,7 @@ final class Requests<C extends Credential> {
     } catch (RequestFailure e) {
       // A refusal is a response too.
       if (e.kind == Kind.UNAVAILABLE) {
-        throw RequestFailure.aborted(String.valueOf(e.getMessage()));
+        throw e;
       }
     }
   }

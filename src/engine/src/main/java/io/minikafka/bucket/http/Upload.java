@@ -39,9 +39,13 @@ public record Upload(Source source, long position, int length) {
     return new Upload(joined, 0, end + tail.length);
   }
 
-  /** A new buffer, because the HTTP client does not say when it has finished with one. */
-  ByteBuffer block(int offset) throws IOException {
-    return read(ByteBuffer.allocate(Math.min(BLOCK_BYTES, length - offset)), offset);
+  ByteBuffer newBlock() {
+    return ByteBuffer.allocate(Math.min(BLOCK_BYTES, length));
+  }
+
+  /** Replaces the block's content with the bytes from {@code offset}. */
+  ByteBuffer fill(ByteBuffer block, int offset) throws IOException {
+    return read(block.clear().limit(Math.min(BLOCK_BYTES, length - offset)), offset);
   }
 
   /** The value of the Content-MD5 header. */
@@ -52,9 +56,9 @@ public record Upload(Source source, long position, int length) {
     } catch (NoSuchAlgorithmException e) {
       throw new IOException("this Java has no MD5, which uploads to a bucket need", e);
     }
-    ByteBuffer block = ByteBuffer.allocate(Math.min(BLOCK_BYTES, length));
+    ByteBuffer block = newBlock();
     for (int offset = 0; offset < length; offset += block.limit()) {
-      digest.update(read(block.clear().limit(Math.min(BLOCK_BYTES, length - offset)), offset));
+      digest.update(fill(block, offset));
     }
     return Base64.getEncoder().encodeToString(digest.digest());
   }

@@ -2,11 +2,11 @@ package io.minikafka.bucket.s3;
 
 import io.minikafka.bucket.http.Environment;
 import io.minikafka.bucket.http.HttpTransport;
+import io.minikafka.bucket.http.Request;
 import io.minikafka.bucket.http.RequestFailure;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.http.HttpRequest;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,7 @@ final class ContainerRole {
   Keys load() throws RequestFailure {
     try {
       return client.parseKeys(
-          client.send(HttpRequest.newBuilder(endpoint), "Authorization", readToken()),
+          client.send(new Request("GET", endpoint), "Authorization", readToken()),
           "the container's role");
     } catch (RequestFailure e) {
       throw e.withMessage(

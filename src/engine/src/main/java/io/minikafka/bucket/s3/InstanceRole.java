@@ -1,12 +1,13 @@
 package io.minikafka.bucket.s3;
 
 import io.minikafka.bucket.http.HttpTransport;
+import io.minikafka.bucket.http.Request;
 import io.minikafka.bucket.http.RequestFailure;
 import io.minikafka.text.Printable;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.time.InstantSource;
 import java.util.Locale;
+import java.util.Map;
 
 /** The keys of an EC2 instance's role, through IMDSv2. */
 final class InstanceRole {
@@ -39,22 +40,21 @@ final class InstanceRole {
   Keys load() throws RequestFailure {
     String token = sessionToken();
     try {
-      String role = client.send(request(ROLES), TOKEN_HEADER, token);
+      String role = client.send(request("GET", ROLES), TOKEN_HEADER, token);
       if (!role.matches("[\\w+=,.@-]+")) {
         throw RequestFailure.refused("the response names no role");
       }
       return client.parseKeys(
-          client.send(request(ROLES + role), TOKEN_HEADER, token), "the instance role " + role);
+          client.send(request("GET", ROLES + role), TOKEN_HEADER, token),
+          "the instance role " + role);
     } catch (RequestFailure e) {
       throw explain(e, "attach a role to the instance");
     }
   }
 
   private String sessionToken() throws RequestFailure {
-    HttpRequest.Builder request =
-        request("api/token")
-            .header(TOKEN_HEADER + "-ttl-seconds", "300")
-            .PUT(HttpRequest.BodyPublishers.noBody());
+    Request request =
+        request("PUT", "api/token").with(Map.of(TOKEN_HEADER + "-ttl-seconds", "300"));
     try {
       return client.send(request, TOKEN_HEADER, "");
     } catch (RequestFailure e) {
@@ -62,8 +62,8 @@ final class InstanceRole {
     }
   }
 
-  private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create(endpoint + "/latest/" + path));
+  private Request request(String method, String path) {
+    return new Request(method, URI.create(endpoint + "/latest/" + path));
   }
 
   /** This is the last source, so the usual cause is that the keys were forgotten. */

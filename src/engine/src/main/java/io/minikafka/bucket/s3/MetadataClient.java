@@ -4,10 +4,10 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.minikafka.bucket.http.HttpTransport;
+import io.minikafka.bucket.http.Request;
 import io.minikafka.bucket.http.RequestFailure;
 import io.minikafka.bucket.http.Response;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;
@@ -18,15 +18,13 @@ import java.util.Map;
 /** Requests to the service that gives an instance or a container the keys of its role. */
 record MetadataClient(HttpTransport http, InstantSource clock) {
   /** Returns the response's body. The token goes in the named header, unless it is empty. */
-  String send(HttpRequest.Builder request, String header, String token) throws RequestFailure {
-    // The HTTP client would reject other characters with a message that quotes the header.
+  String send(Request request, String header, String token) throws RequestFailure {
     if (!token.matches("[ -~]*")) {
       throw RequestFailure.refused("the token contains a line break or a character outside ASCII");
     }
-    if (!token.isEmpty()) {
-      request.header(header, token);
-    }
-    Response response = http.sendToMetadataService(request);
+    Response response =
+        http.sendToMetadataService(
+            token.isEmpty() ? request : request.with(Map.of(header, token)), "");
     int status = response.status();
     String body = response.text().strip();
     if (status == 200) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.bucket.http.Environment;
 import io.minikafka.bucket.http.HttpTransport;
+import io.minikafka.bucket.http.Request;
 import io.minikafka.bucket.http.RequestFailure;
 import io.minikafka.bucket.http.Response;
 import io.minikafka.bucket.http.Xml;
@@ -11,13 +12,12 @@ import io.minikafka.text.BearerToken;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.Map;
 
 /** Exchanges a Kubernetes service account token for temporary keys, with an unsigned STS call. */
 final class WebIdentity {
@@ -61,11 +61,12 @@ final class WebIdentity {
     String form =
         "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=%s&RoleSessionName=%s&WebIdentityToken=%s"
             .formatted(encode(role), encode(session), encode(token));
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(endpoint + "/"))
-            .header("Content-Type", "application/x-www-form-urlencoded")
-            .POST(BodyPublishers.ofString(form));
-    Response response = http.send(request);
+    Request request =
+        new Request(
+            "POST",
+            URI.create(endpoint + "/"),
+            Map.of("Content-Type", "application/x-www-form-urlencoded"));
+    Response response = http.send(request, form);
     Xml body = Xml.parse(response.body());
     if (response.status() != 200) {
       throw failure(response.status(), body, token);

@@ -197,8 +197,7 @@ class AwsSettingsTest {
   })
   void appliesNoProxy(String exceptions, String host, boolean proxied) {
     var proxies = new Proxies(settings("HTTPS_PROXY=proxy.example:3128 NO_PROXY=" + exceptions));
-    assertEquals(
-        proxied, proxies.select(URI.create("https://" + host)).getFirst().address() != null);
+    assertEquals(proxied, proxies.select(URI.create("https://" + host)).address() != null);
   }
 
   private static AwsSettings settings(String assignments) {
