@@ -42,6 +42,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Base64;
@@ -271,9 +272,9 @@ public final class AdminOption {
 
   private <T> T at(String server, Optional<String> serverName, Function<Channel, T> call) {
     if (kept != null) {
-      return call.apply(kept.computeIfAbsent(server, _ -> channel("dns:///" + server, serverName)));
+      return call.apply(kept.computeIfAbsent(server, _ -> channel(server, serverName)));
     }
-    ManagedChannel channel = channel("dns:///" + server, serverName);
+    ManagedChannel channel = channel(server, serverName);
     try {
       return call.apply(channel);
     } finally {
@@ -281,7 +282,9 @@ public final class AdminOption {
     }
   }
 
-  private ManagedChannel channel(String target, Optional<String> serverName) {
+  private ManagedChannel channel(String server, Optional<String> serverName) {
+    // The address is the path of a URI, which cannot hold the brackets of an IPv6 address.
+    String target = "dns:///" + URLEncoder.encode(server, UTF_8);
     Optional<Tls> secure = tls.get();
     ManagedChannelBuilder<?> builder =
         secure.isPresent()

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +50,9 @@ public record Operator(String adminAddress) {
 
   private <T> T call(Function<ManagedChannel, T> request) {
     ManagedChannel channel =
-        ManagedChannelBuilder.forTarget("dns:///" + adminAddress).usePlaintext().build();
+        ManagedChannelBuilder.forTarget("dns:///" + URLEncoder.encode(adminAddress, UTF_8))
+            .usePlaintext()
+            .build();
     try {
       return request.apply(channel);
     } finally {
