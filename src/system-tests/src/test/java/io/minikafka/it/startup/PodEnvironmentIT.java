@@ -83,6 +83,17 @@ class PodEnvironmentIT {
     }
   }
 
+  @Test
+  void theBrokerAndItsConsoleNeedNoTemporaryDirectory() throws Exception {
+    // Not even root can create a directory below a file.
+    Path tmp = Files.createFile(dir.resolve("file")).resolve("tmp");
+    var prefix = List.of("env", "JDK_JAVA_OPTIONS=\"-Djava.io.tmpdir=" + tmp + "\"");
+    try (var broker = BrokerProcess.startBy(prefix, dir.resolve("data"))) {
+      assertEquals(200, broker.status("/ui/topics"));
+      assertEquals(143, broker.terminate(), broker.output());
+    }
+  }
+
   private Launcher.Result listTopics(BrokerProcess broker, TestCertificate mounted)
       throws Exception {
     return Launcher.runCommand(
