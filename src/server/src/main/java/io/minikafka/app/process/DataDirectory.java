@@ -5,6 +5,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectoryInUse;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -56,21 +57,39 @@ public final class DataDirectory {
               .formatted(directory, existing),
           e);
     }
+    if (isReadOnlyMount(existing)) {
+      return new StartRefused(
+          ("the data directory %s is on a read-only file system; mount a writable volume there, or"
+                  + " under systemd add it to the unit's ReadWritePaths=")
+              .formatted(directory),
+          e);
+    }
     Optional<Path> denied = deniedInside(directory, e);
     if (denied.isPresent()) {
       Path file = denied.get();
       return new StartRefused(
           ("%s in the data directory cannot be opened by %s: it has mode %s; let that user read and"
-                  + " write it (chown, chmod), or choose another directory with --data-dir")
-              .formatted(file, user(System.getProperty("user.name")), mode(file)),
+                  + " write it (chown -R %s %s, or chmod), or choose another directory with --data-dir")
+              .formatted(
+                  file,
+                  user(System.getProperty("user.name")),
+                  mode(file),
+                  chownUser(),
+                  quoted(directory)),
           e);
     }
     if (e instanceof AccessDeniedException || !Files.isWritable(existing)) {
       return new StartRefused(
           ("the data directory %s cannot be written by %s: %s has mode %s; give that user the"
-                  + " directory (chown), or choose another with --data-dir")
+                  + " directory (%schown %s %s), or choose another with --data-dir")
               .formatted(
-                  directory, user(System.getProperty("user.name")), existing, mode(existing)),
+                  directory,
+                  user(System.getProperty("user.name")),
+                  existing,
+                  mode(existing),
+                  Files.exists(directory) ? "" : "mkdir -p " + quoted(directory) + " && ",
+                  chownUser(),
+                  quoted(directory)),
           e);
     }
     if (Files.exists(directory.resolve(LedgerReplica.CACHE_DIRECTORY))) {
@@ -117,10 +136,33 @@ public final class DataDirectory {
     if (!name.equals("?")) {
       return "user " + name;
     }
+    return uid().map(uid -> "the user with uid " + uid).orElse("a user without a name");
+  }
+
+  /** The number where possible, because a container's host does not know the name. */
+  private static String chownUser() {
+    return uid().orElse(System.getProperty("user.name"));
+  }
+
+  private static Optional<String> uid() {
     try {
-      return "the user with uid " + Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+      return Optional.of(Files.getAttribute(Path.of("/proc/self"), "unix:uid").toString());
     } catch (IOException | UnsupportedOperationException e) {
-      return "a user without a name";
+      return Optional.empty();
+    }
+  }
+
+  private static String quoted(Path path) {
+    return "'" + path.toString().replace("'", "'\\''") + "'";
+  }
+
+  private static boolean isReadOnlyMount(Path path) {
+    try {
+      // Not FileStore.isReadOnly: of several mounts at one path, it describes the hidden one.
+      path.getFileSystem().provider().checkAccess(path, AccessMode.WRITE);
+      return false;
+    } catch (IOException e) {
+      return reason(e).equals("Read-only file system");
     }
   }
 

@@ -49,7 +49,18 @@ class DataDirectoryTest {
             "the data directory %s/a/b cannot be written by user %s: %s has mode rwx"
                 .formatted(dir, user, dir)),
         message);
-    assertTrue(message.endsWith("(chown), or choose another with --data-dir"), message);
+    assertTrue(message.endsWith("/a/b'), or choose another with --data-dir"), message);
+  }
+
+  @Test
+  void theHintIsACommandWithTheUid() throws Exception {
+    assumeTrue(Files.exists(Path.of("/proc/self")), "no /proc here");
+    Path data = dir.resolve("kim's events/data");
+    String message = "" + DataDirectory.refused(data, new AccessDeniedException("x")).getMessage();
+    String hint = message.substring(message.lastIndexOf('(') + 1, message.lastIndexOf(')'));
+    assertTrue(hint.contains("chown " + Files.getAttribute(dir, "unix:uid") + " "), message);
+    assertEquals(0, new ProcessBuilder("sh", "-c", hint).start().waitFor(), hint);
+    assertTrue(Files.isDirectory(data));
   }
 
   @Test
@@ -66,10 +77,9 @@ class DataDirectoryTest {
             "%s in the data directory cannot be opened by user %s: it has mode -w------- (owner "
                 .formatted(file, user)),
         message);
+    assertTrue(message.contains("; let that user read and write it (chown -R "), message);
     assertTrue(
-        message.endsWith(
-            "; let that user read and write it (chown, chmod), or choose another directory with"
-                + " --data-dir"),
+        message.endsWith(dir + "', or chmod), or choose another directory with --data-dir"),
         message);
   }
 

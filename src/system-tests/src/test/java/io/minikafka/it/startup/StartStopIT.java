@@ -189,7 +189,7 @@ class StartStopIT {
             "minikafka serve: the data directory %s cannot be written by user ".formatted(data)),
         line);
     assertTrue(line.contains(": %s has mode r-xr-xr-x (owner ".formatted(readOnly)), line);
-    assertTrue(line.endsWith("(chown), or choose another with --data-dir\n"), line);
+    assertTrue(line.endsWith(data + "'), or choose another with --data-dir\n"), line);
     assertEquals(1, line.lines().count(), line);
   }
 
