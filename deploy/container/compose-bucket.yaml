@@ -1,5 +1,5 @@
 # A broker with a bucket, for trying a restore; see docs/operate/bucket.md. The keys are not secret, and the
-# bucket is on the same machine. For real data, remove the other services and name your own bucket.
+# bucket is on the same machine. For real data, remove s3 and depends_on, and name your own bucket.
 services:
   broker:
     image: minikafka:1.0.0-SNAPSHOT
@@ -14,6 +14,11 @@ services:
       AWS_ENDPOINT_URL: http://s3:8333
       AWS_ACCESS_KEY_ID: demo
       AWS_SECRET_ACCESS_KEY: demo-secret
+    volumes:
+      - broker-data:/var/lib/minikafka
+    # The broker sizes its heap from this limit.
+    mem_limit: 512m
+    restart: unless-stopped
     # Time for the last recovery point.
     stop_grace_period: 1m
     healthcheck:
@@ -40,6 +45,7 @@ services:
       AWS_SECRET_ACCESS_KEY: demo-secret
     volumes:
       - bucket-data:/data
+    restart: unless-stopped
     # It also creates the bucket.
     healthcheck:
       test:
@@ -49,4 +55,5 @@ services:
       start_period: 1m
 
 volumes:
+  broker-data:
   bucket-data:

@@ -12,6 +12,7 @@ services:
       MINIKAFKA_TOPICS: orders:3
     volumes:
       - kafka-data:/var/lib/kafka/data
+    restart: unless-stopped
     healthcheck:
       test: [CMD, minikafka-ready]
       interval: 1s

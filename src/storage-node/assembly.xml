@@ -15,6 +15,11 @@
       <destName>libexec/minikafka</destName>
       <fileMode>0755</fileMode>
     </file>
+    <file>
+      <source>${root.directory}/deploy/systemd/minikafka-storage.service</source>
+      <outputDirectory>deploy/systemd</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

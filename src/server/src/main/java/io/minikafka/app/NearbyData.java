@@ -1,6 +1,8 @@
 package io.minikafka.app;
 
+import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.app.settings.reader.SettingNormalizer;
+import io.smallrye.config.ConfigValue;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.File;
 import java.nio.file.Path;
@@ -16,18 +18,28 @@ import java.util.Optional;
  *
  * @param directory the data directory; all paths are absolute
  * @param isDefault whether no setting names it
- * @param imageDefault the container image's default data directory, if this is a container
+ * @param replacesDefault whether the environment or the settings file names it, for a single
+ *     broker. The unit of 0.7.0 and the image of 0.2.0 ignored both, and used their own directory.
+ * @param imageDefault the default data directory of the container image or the systemd unit
  */
 public record NearbyData(
-    Path directory, boolean isDefault, Optional<Path> imageDefault, Path workDir, Path home) {
+    Path directory,
+    boolean isDefault,
+    boolean replacesDefault,
+    Optional<Path> imageDefault,
+    Path workDir,
+    Path home) {
   private static final String DEFAULT_NAME = "minikafka-data";
   private static final List<String> USUAL_NAMES = List.of("data", DEFAULT_NAME);
   private static final long NEVER = -1;
 
   public static NearbyData of(Path directory, SmallRyeConfig config) {
+    ConfigValue setting = config.getConfigValue(SettingNormalizer.DATA_DIR);
     return new NearbyData(
         directory.toAbsolutePath().normalize(),
-        SettingNormalizer.isDefault(config.getConfigValue(SettingNormalizer.DATA_DIR)),
+        SettingNormalizer.isDefault(setting),
+        SettingNormalizer.isFromEnvironmentOrFile(setting)
+            && config.getOptionalValue(ClusterMode.PEERS, String.class).isEmpty(),
         config.getOptionalValue(SettingNormalizer.IMAGE_DATA_DIR, String.class).map(Path::of),
         Path.of("").toAbsolutePath(),
         Path.of(System.getProperty("user.home")).toAbsolutePath());
@@ -40,7 +52,8 @@ public record NearbyData(
       return candidates().stream()
           .filter(other -> lastUsedMs(other) != NEVER)
           .findFirst()
-          .map(other -> hasNoData(other) + "; set --data-dir to that directory, or move it away");
+          .map(other -> hasNoData(other) + "; set --data-dir to that directory, or move it away")
+          .or(() -> dataLeftInDefault(usedMs));
     }
     // The image of 0.2.0 switched to this directory when serve was given any flag.
     Path former = workDir.resolve(DEFAULT_NAME);
@@ -50,10 +63,26 @@ public record NearbyData(
                   + " --data-dir or MINIKAFKA_DATA_DIR")
               .formatted(former, directory));
     }
-    return Optional.empty();
+    return dataLeftInDefault(usedMs);
   }
 
-  /** The image of 0.2.0 ignored MINIKAFKA_DATA_DIR and kept the data in its default directory. */
+  private Optional<String> dataLeftInDefault(long usedMs) {
+    // A copy made with tar keeps only whole seconds.
+    return imageDefault
+        .filter(other -> replacesDefault && lastUsedMs(other) >= usedMs + 1_000)
+        .map(
+            other ->
+                "%s; remove the setting (MINIKAFKA_DATA_DIR) to serve %s, or move that directory"
+                    .formatted(
+                        usedMs == NEVER
+                            ? hasNoData(other)
+                            : other
+                                + " was used more recently than the data directory "
+                                + directory,
+                        other));
+  }
+
+  /** A flag can name an empty directory on purpose, as in a restore drill. */
   Optional<String> warning() {
     return imageDefault
         .filter(other -> lastUsedMs(directory) == NEVER && lastUsedMs(other) != NEVER)

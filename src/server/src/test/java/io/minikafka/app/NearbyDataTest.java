@@ -3,10 +3,13 @@ package io.minikafka.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.smallrye.config.PropertiesConfigSource;
+import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,10 +63,47 @@ class NearbyDataTest {
     assertEquals(Optional.empty(), nearby("other", false).warning());
   }
 
+  /** The ordinals are those of Kafka's variables, the settings file, the environment and a flag. */
+  @ParameterizedTest
+  @CsvSource({
+    "255, '', false",
+    "260, '', true",
+    "300, '', true",
+    "400, '', false",
+    "300, s1, false"
+  })
+  void onlyAFormerlyIgnoredSettingMustNotLeaveTheDefaultsData(
+      int ordinal, String peers, boolean refused) throws IOException {
+    assertEquals(Optional.empty(), setToOther(ordinal, peers).error());
+    data("volume/data", 5_000);
+    assertEquals(refused, setToOther(ordinal, peers).error().isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4000, true", "5000, false", "5999, false", "9000, false"})
+  void aCopyOfTheDefaultsDataIsServedUnlessItIsStale(long copyUsedMs, boolean refused)
+      throws IOException {
+    data("volume/data", 5_999);
+    data("other", copyUsedMs);
+    assertEquals(refused, setToOther(300, "").error().isPresent());
+  }
+
+  private NearbyData setToOther(int ordinal, String peers) {
+    var values =
+        Map.of(
+            "minikafka.data-dir", dir.resolve("other").toString(),
+            "minikafka.cluster.peers", peers,
+            "MINIKAFKA_DEFAULT_DATA_DIR", dir.resolve("volume/data").toString());
+    var source = new PropertiesConfigSource(values, "test", ordinal);
+    return NearbyData.of(
+        dir.resolve("other"), new SmallRyeConfigBuilder().withSources(source).build());
+  }
+
   private NearbyData nearby(String directory, boolean isDefault) {
     return new NearbyData(
         dir.resolve(directory),
         isDefault,
+        false,
         Optional.of(dir.resolve("volume/data")),
         dir.resolve("volume"),
         dir.resolve("home"));

@@ -8,6 +8,7 @@ import io.minikafka.text.UserPath;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
 import io.smallrye.config.ConfigValue;
+import io.smallrye.config.EnvConfigSource;
 import java.io.File;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class SettingNormalizer implements ConfigSourceInterceptor {
   public static final String DATA_DIR = "minikafka.data-dir";
 
-  /** Set by the container image. Unlike MINIKAFKA_DATA_DIR, it does not override the file. */
+  /**
+   * Set by the images and the systemd unit. Unlike MINIKAFKA_DATA_DIR, it does not override the
+   * file.
+   */
   public static final String IMAGE_DATA_DIR = "MINIKAFKA_DEFAULT_DATA_DIR";
 
   static final String PREFIX = "minikafka.";
@@ -96,6 +100,12 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
   /** Whether no flag, variable or file gave the value. */
   public static boolean isDefault(ConfigValue value) {
     return value.getSourceOrdinal() < 0;
+  }
+
+  /** False for a default, a flag and a value that was derived from Kafka's variables. */
+  public static boolean isFromEnvironmentOrFile(ConfigValue value) {
+    return value.getSourceOrdinal() > DerivedSettings.ORDINAL
+        && value.getSourceOrdinal() <= EnvConfigSource.ORDINAL;
   }
 
   private Map<String, String> spellings(ConfigSourceInterceptorContext context) {
