@@ -11,7 +11,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs further loopback addresses")
 class SocketsTest {
   private static final InetAddress STANDBY = InetAddress.ofLiteral("127.0.0.2");
   private static final InetAddress LEADER = InetAddress.ofLiteral("127.0.0.1");

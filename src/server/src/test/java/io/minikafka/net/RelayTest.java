@@ -34,11 +34,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Standbys in front of leaders that echo every byte. */
 @Timeout(120)
 @ExtendWith(BufferLeaks.class)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs further loopback addresses")
 class RelayTest {
   private static final InetAddress CLIENT = InetAddress.ofLiteral("127.0.0.9");
   private static final int MAX_CONNECTIONS = 4;

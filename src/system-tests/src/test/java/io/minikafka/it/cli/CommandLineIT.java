@@ -26,6 +26,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +115,7 @@ public class CommandLineIT {
 
   @Test
   @Scaled
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /dev/full")
   void outputThatCannotBeWrittenIsAFailure() throws Exception {
     rig.ok("topic", "create", "t");
     Path line = Files.writeString(dir.resolve("line"), "a\n");

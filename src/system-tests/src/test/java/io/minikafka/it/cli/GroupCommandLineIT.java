@@ -20,6 +20,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +69,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /dev/full")
   void deletedOffsetsAreToldOnStandardErrorIfTheOutputIsFull() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 3);

@@ -37,10 +37,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Strangers hold connections of the HTTP port: that costs them, and nobody else. */
 @Timeout(180)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
 class HttpFloodIT {
   private static final int DESCRIPTORS = 1200;
   private static final TopicPartition FIRST = new TopicPartition("t", 0);
