@@ -50,6 +50,9 @@
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m
       -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
+    <!-- Tests set LANG and drop these. Without a UTF-8 locale, Java garbles file names and the arguments of the
+         programs that it starts. Tests also compare the system's error messages. -->
+    <locale.variables>LANGUAGE,LC_ALL,LC_CTYPE,LC_COLLATE,LC_MESSAGES,LC_NUMERIC,LC_TIME,LC_MONETARY,LC_ADDRESS,LC_IDENTIFICATION,LC_MEASUREMENT,LC_NAME,LC_PAPER,LC_TELEPHONE</locale.variables>
     <!-- A module's own options for its test JVMs. -->
     <test.flags/>
     <!-- More than two processors need: tests also wait, for timeouts and for the disk. -->
@@ -64,6 +67,18 @@
 
     <!-- Those that boot Quarkus, and those whose threads race. -->
     <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HttpWindows|Race|Races|Stress))Test.class]</tests.apart>
+    <!-- The unit tests that a plain verify leaves to -Pextended: simulations, races, the tests of ports and front
+         ends, and those that run Helm or a shell. -->
+    <unit.extended>${tests.apart},
+      %regex[.*(Simulation|Crash|Fuzz|Properties|NegativeControls|Cost)Test.class],
+      %regex[io/minikafka/(sim|frontend|net|undo|deploy|it|log/recoverypoint|cli/importer)/.*Test.class],
+      io/minikafka/app/*Test</unit.extended>
+    <unit.included>*Test</unit.included>
+    <unit.excluded>${unit.extended}</unit.excluded>
+    <!-- The process tests of a plain verify. -->
+    <it.quick>FileSurvivesKillIT,GroupResetIT,KafkaClientIT</it.quick>
+    <it.included>${it.quick}</it.included>
+    <it.excluded>none</it.excluded>
 
     <!-- To upgrade Quarkus:
          1. Remove netty.version and its BOM once the Quarkus BOM has Netty 4.1.138 or later. Do the same for
@@ -155,8 +170,9 @@
     <skipTests>false</skipTests>
     <maven.test.skip>${skipTests}</maven.test.skip>
     <unit.skip>${maven.test.skip}</unit.skip>
-    <!-- The all-tests profile turns Error Prone on, so -Dtest=... runs without it. -->
+    <!-- The profiles "extended" and "all" turn Error Prone and the format check on. -->
     <lint.skip>true</lint.skip>
+    <spotless.check.skip>true</spotless.check.skip>
 
     <!-- true: no AOT caches; everything starts as plain Java does. -->
     <train.skip>false</train.skip>
@@ -263,7 +279,9 @@
               <NO_GCE_CHECK>true</NO_GCE_CHECK>
               <GOOGLE_APPLICATION_CREDENTIALS/>
               <CLOUDSDK_CONFIG>/dev/null</CLOUDSDK_CONFIG>
+              <LANG>C.UTF-8</LANG>
             </environmentVariables>
+            <excludedEnvironmentVariables>${locale.variables}</excludedEnvironmentVariables>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <!-- Finds the same leaks, without a stack trace of every read and write. -->
@@ -303,7 +321,15 @@
               <NO_GCE_CHECK>true</NO_GCE_CHECK>
               <GOOGLE_APPLICATION_CREDENTIALS/>
               <CLOUDSDK_CONFIG>/dev/null</CLOUDSDK_CONFIG>
+              <LANG>C.UTF-8</LANG>
             </environmentVariables>
+            <excludedEnvironmentVariables>${locale.variables}</excludedEnvironmentVariables>
+            <includes>
+              <include>${it.included}</include>
+            </includes>
+            <excludes>
+              <exclude>${it.excluded}</exclude>
+            </excludes>
             <!-- The long ones do not come last, so that all forks end together. -->
             <forkCount>${it.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
@@ -393,19 +419,16 @@
         </plugins>
       </build>
     </profile>
-    <!-- All unit tests. Those that need Quarkus stay together in one process: it
+    <!-- The unit tests. Those that need Quarkus stay together in one process: it
          is booted once for all that have the same profile. So do those whose threads race, for the sake of
          C2, whose code leaves them more ways to meet. With -Dtest=… one process runs them all. -->
     <profile>
-      <id>all-tests</id>
+      <id>unit-tests</id>
       <activation>
         <property>
           <name>!test</name>
         </property>
       </activation>
-      <properties>
-        <lint.skip>${maven.test.skip}</lint.skip>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -418,8 +441,12 @@
                   <forkCount>${unit.forks}</forkCount>
                   <runOrder>${unit.order}</runOrder>
                   <argLine>@{argLine} ${jvm.flags} ${test.flags} ${test.jvm} ${test.jit}</argLine>
+                  <includes>
+                    <include>${unit.included}</include>
+                  </includes>
                   <excludes>
                     <exclude>${tests.apart}</exclude>
+                    <exclude>${unit.excluded}</exclude>
                   </excludes>
                 </configuration>
               </execution>
@@ -433,6 +460,9 @@
                   <includes>
                     <include>${tests.apart}</include>
                   </includes>
+                  <excludes>
+                    <exclude>${unit.excluded}</exclude>
+                  </excludes>
                 </configuration>
               </execution>
             </executions>
@@ -440,7 +470,29 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dmodule=NAME runs the unit tests of that module only. -->
+    <!-- The format check, Error Prone, and exactly the default tests that a plain verify leaves out. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <unit.included>${unit.extended}</unit.included>
+        <unit.excluded>none</unit.excluded>
+        <it.included>*IT</it.included>
+        <it.excluded>${it.quick}</it.excluded>
+        <lint.skip>false</lint.skip>
+        <spotless.check.skip>false</spotless.check.skip>
+      </properties>
+    </profile>
+    <!-- A plain verify and -Pextended in one run. -->
+    <profile>
+      <id>all</id>
+      <properties>
+        <unit.excluded>none</unit.excluded>
+        <it.included>*IT</it.included>
+        <lint.skip>false</lint.skip>
+        <spotless.check.skip>false</spotless.check.skip>
+      </properties>
+    </profile>
+    <!-- -Dmodule=NAME runs all unit tests of that module only. -->
     <profile>
       <id>one-module</id>
       <activation>
@@ -450,6 +502,8 @@
       </activation>
       <properties>
         <unit.skip>${is.other.module}</unit.skip>
+        <unit.excluded>none</unit.excluded>
+        <it.included>*IT</it.included>
         <lint.skip>true</lint.skip>
       </properties>
       <build>
@@ -502,6 +556,8 @@
       <id>long</id>
       <properties>
         <long>true</long>
+        <unit.excluded>none</unit.excluded>
+        <it.included>*IT</it.included>
         <test.jit/>
       </properties>
     </profile>
@@ -510,6 +566,8 @@
       <id>interop</id>
       <properties>
         <interop>true</interop>
+        <unit.excluded>none</unit.excluded>
+        <it.included>*IT</it.included>
         <it.forks>2</it.forks>
         <!-- TlsBackPressureIT checks for leaked buffers. -->
         <it.leak.detection>paranoid</it.leak.detection>
@@ -520,6 +578,8 @@
       <id>chaos</id>
       <properties>
         <chaos>true</chaos>
+        <unit.excluded>none</unit.excluded>
+        <it.included>*IT</it.included>
         <it.forks>1</it.forks>
         <test.jit/>
       </properties>

@@ -207,7 +207,7 @@ public final class Lint {
     } else if (errors > 0 || !added.isEmpty()) {
       throw new IllegalStateException(
           ("Error Prone errors: %d, new warnings: %d. Fix them. If old code was only renamed or"
-                  + " reformatted, run ./mvnw process-test-classes -Dlint.update")
+                  + " reformatted, run ./mvnw process-test-classes -Pall -Dlint.update")
               .formatted(errors, added.size()));
     }
   }
