@@ -131,6 +131,8 @@ final class CompareWithKafka implements Callable<Integer> {
 
   private record Load(String row, int partitions, Payload payload) {}
 
+  private record Turn(String column, Callable<Map<Figure, Double>> round) {}
+
   private interface Workload {
     Map<Figure, Double> run(EverydayTraffic traffic, Duration time) throws Exception;
   }
@@ -155,14 +157,17 @@ final class CompareWithKafka implements Callable<Integer> {
     Files.createDirectories(out);
     try {
       if (rows.contains(Rows.SERVICES)) {
-        int count = EverydayTraffic.SERVICES * EverydayTraffic.PARTITIONS;
-        alternate(EverydayTraffic::services, count, servicesWarmUpMs, servicesMs);
+        List<Turn> turns = warmUp(EverydayTraffic::services, servicesWarmUpMs, servicesMs);
+        int seconds = (int) Math.ceilDiv(servicesMs, 1000);
+        turns.add(new Turn("disk", () -> GroupCommitBaseline.measure(out, seconds)));
+        alternate(turns, EverydayTraffic.SERVICES * EverydayTraffic.PARTITIONS);
       }
       if (rows.contains(Rows.SMALL)) {
-        alternate(EverydayTraffic::smallBatches, EverydayTraffic.PARTITIONS, warmUpMs, smallMs);
+        alternate(
+            warmUp(EverydayTraffic::smallBatches, warmUpMs, smallMs), EverydayTraffic.PARTITIONS);
       }
       if (rows.contains(Rows.SERIES)) {
-        alternate(EverydayTraffic::series, 1, warmUpMs, smallMs);
+        alternate(warmUp(EverydayTraffic::series, warmUpMs, smallMs), 1);
       }
       if (rows.contains(Rows.CLIENTS)) {
         measureClients(start(Optional.empty()));
@@ -237,20 +242,25 @@ final class CompareWithKafka implements Callable<Integer> {
     }
   }
 
-  private void alternate(Workload workload, int partitionCount, long untimedMs, long roundMs)
-      throws Exception {
-    List<Side> order = new ArrayList<>(start(Optional.of(Broker.LIMITED)));
-    if (untimedMs > 0) {
-      for (Side side : order) {
-        workload.run(new EverydayTraffic(side, python), Duration.ofMillis(untimedMs));
+  private List<Turn> warmUp(Workload workload, long untimedMs, long roundMs) throws Exception {
+    List<Turn> turns = new ArrayList<>();
+    for (Side side : start(Optional.of(Broker.LIMITED))) {
+      var traffic = new EverydayTraffic(side, python);
+      if (untimedMs > 0) {
+        workload.run(traffic, Duration.ofMillis(untimedMs));
       }
+      turns.add(new Turn(side.system(), () -> workload.run(traffic, Duration.ofMillis(roundMs))));
     }
+    return turns;
+  }
+
+  private void alternate(List<Turn> order, int partitionCount) throws Exception {
     for (int rep = 0; rep < reps; rep++) {
-      for (Side side : order) {
-        var figures = workload.run(new EverydayTraffic(side, python), Duration.ofMillis(roundMs));
+      for (Turn turn : order) {
+        var figures = turn.round.call();
         figures.forEach(
-            (figure, value) -> results.add(figure, row(partitionCount), side.system(), value));
-        System.err.printf("%s: %s%n", side.system(), new EnumMap<>(figures));
+            (figure, value) -> results.add(figure, row(partitionCount), turn.column, value));
+        System.err.printf("%s: %s%n", turn.column, new EnumMap<>(figures));
       }
       Collections.rotate(order, -1);
     }

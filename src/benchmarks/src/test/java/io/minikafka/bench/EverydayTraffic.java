@@ -22,7 +22,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 record EverydayTraffic(Side side, String python) {
   static final int SERVICES = 20;
   static final int PARTITIONS = 12;
-  private static final int RECORDS_PER_SECOND = 500;
+  static final int RECORDS_PER_SECOND = 500;
 
   private interface Workload {
     Map<Figure, Double> run(List<String> topics) throws Exception;

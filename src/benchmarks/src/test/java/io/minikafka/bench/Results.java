@@ -27,7 +27,8 @@ final class Results {
     SERIES_RECORDS("In series, records/s", 0),
     SERIES_COMMITS("In series, commits/s", 0),
     SERIES_TRANSACTIONS("In series, transactions/s", 0),
-    PRODUCE("Produce, MB/s", 0),
+    PRODUCE("Produce until on disk, MB/s", 0),
+    ACKNOWLEDGED("Produce until acknowledged, MB/s", 0),
     PRODUCE_CPU("Produce, broker CPU seconds per GB", 2),
     DISK("Produce, disk bytes per byte", 2),
     FETCH("Fetch, MB/s", 0),
@@ -60,6 +61,7 @@ final class Results {
 
   void add(String row, String column, Saturation.Result result) {
     add(Figure.PRODUCE, row, column, result.produce().mbPerSecond());
+    add(Figure.ACKNOWLEDGED, row, column, result.produce().acknowledgedMbPerSecond());
     add(Figure.PRODUCE_CPU, row, column, result.produce().cpuSecondsPerGb());
     add(Figure.DISK, row, column, result.diskBytesPerByte());
     if (result.fetch().isPresent()) {

@@ -42,9 +42,10 @@ record Saturation(
 
   /**
    * A rate in MB/s, with the broker's CPU seconds per GB. Both count the bytes of batches. A
-   * produce phase lasts until its bytes are on disk.
+   * produce phase lasts until its bytes are on disk; its acknowledged rate omits that final sync.
    */
-  record Phase(double mbPerSecond, double cpuSecondsPerGb, long bytes) {}
+  record Phase(
+      double mbPerSecond, double acknowledgedMbPerSecond, double cpuSecondsPerGb, long bytes) {}
 
   record Result(
       Phase produce,
@@ -154,11 +155,12 @@ record Saturation(
     var before = side.usage();
     long began = System.nanoTime();
     long bytes = crew.run(limit).wireBytes();
+    long acknowledgedNanos = System.nanoTime() - began;
     finish.run();
     long nanos = System.nanoTime() - began;
     side.awaitBackgroundWork();
     double cpuNanos = side.usage().since(before).cpuNanos().orElse(Double.NaN);
-    return new Phase(bytes * 1e3 / nanos, cpuNanos / bytes, bytes);
+    return new Phase(bytes * 1e3 / nanos, bytes * 1e3 / acknowledgedNanos, cpuNanos / bytes, bytes);
   }
 
   private double diskBytesAfterSync() throws IOException {
