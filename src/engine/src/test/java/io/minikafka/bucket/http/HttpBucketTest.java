@@ -125,7 +125,11 @@ class HttpBucketTest {
     List<Socket> pooled = fillPool();
     breakOnUse(pooled, Received::skipBody);
     var stalled = threads.submit(() -> bucket.create("key", CONTENT));
-    Poll.await(() -> pooled.stream().filter(Socket::isClosed).count() == POOLED - 1);
+    // After 30 s, idle connections are closed anyway.
+    new Poll(25, 5)
+        .until(
+            () -> "the idle connections to close",
+            () -> pooled.stream().filter(Socket::isClosed).count() == POOLED - 1);
     assertTrue(bucket.create("key", CONTENT).isPresent());
     assertFalse(stalled.isDone());
     stalled.cancel(true);
