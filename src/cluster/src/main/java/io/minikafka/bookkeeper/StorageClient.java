@@ -1,6 +1,7 @@
 package io.minikafka.bookkeeper;
 
 import io.minikafka.TransferLimits;
+import io.minikafka.bookkeeper.peer.LocalizedLedgers;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
@@ -57,6 +58,7 @@ public final class StorageClient implements Closeable {
     ZooKeeper zk = connectZooKeeper(options);
     try {
       requireEnoughNodes(zk, options);
+      new LocalizedLedgers(zk, options.ledgersPath()).renameAll();
       createPath(zk, options.shardPath());
       return new StorageClient(options, zk, new BookKeeper(configuration(options), zk));
     } catch (IOException | KeeperException | BKException | InterruptedException e) {

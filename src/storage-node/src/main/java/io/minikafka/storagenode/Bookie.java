@@ -1,5 +1,6 @@
 package io.minikafka.storagenode;
 
+import io.minikafka.bookkeeper.peer.LocalizedLedgers;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.membership.node.StorageRoles;
@@ -99,7 +100,12 @@ final class Bookie {
     ByteBufAllocatorWithOomHandler allocator = BookieResources.createAllocator(conf);
     storage =
         BookieResources.createLedgerStorage(
-            conf, ledgers, dirs, indexDirs, NullStatsLogger.INSTANCE, allocator);
+            conf,
+            new LocalizedLedgers(zk, ClusterMetadata.LEDGERS).protect(ledgers),
+            dirs,
+            indexDirs,
+            NullStatsLogger.INSTANCE,
+            allocator);
     WriteCacheLock.install(storage);
 
     BookieId id = BookieImpl.getBookieId(conf);
