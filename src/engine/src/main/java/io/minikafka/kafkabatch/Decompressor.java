@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import net.jpountz.lz4.LZ4Exception;
 import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.SnappyError;
@@ -20,17 +23,20 @@ import org.xerial.snappy.SnappyError;
 @SuppressWarnings("MustBeClosedChecker") // The arenas are closed by close().
 abstract class Decompressor implements AutoCloseable {
   static final int CHUNK_BYTES = 32 << 10;
+  private static final Set<Compression> WARNED = ConcurrentHashMap.newKeySet();
 
   /** The compressed bytes: direct, and big-endian at first. */
   final ByteBuffer in;
 
+  private final Compression compression;
   private final ScratchMemory scratch = ScratchMemory.open();
   private final Arena inputMemory = Arena.ofConfined();
   private Arena outputMemory = Arena.ofConfined();
   private @Nullable ByteBuffer output;
   private long totalBytes;
 
-  Decompressor(ByteBuffer records) {
+  Decompressor(Compression compression, ByteBuffer records) {
+    this.compression = compression;
     in =
         records.isDirect()
             ? records
@@ -58,9 +64,27 @@ abstract class Decompressor implements AutoCloseable {
     } catch (IOException | ZstdException | LZ4Exception e) {
       throw new InvalidBatchException("Cannot decompress the batch: " + e.getMessage());
     } catch (LinkageError | SnappyError e) {
+      warnOnce(compression, "its batches are refused", e);
       throw new InvalidBatchException(
           Reason.UNSUPPORTED_COMPRESSION_TYPE,
           "The broker cannot load the compression library: " + e);
+    }
+  }
+
+  /** Reports that a codec's native library cannot be loaded. */
+  static void warnOnce(Compression codec, String effect, Error error) {
+    if (WARNED.add(codec)) {
+      Throwable cause = error;
+      while (cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      System.getLogger(Decompressor.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "Cannot load the native library of {0}, so {1}: {2}",
+              codec.name().toLowerCase(Locale.ROOT),
+              effect,
+              cause);
     }
   }
 

@@ -15,7 +15,7 @@ final class GzipDecompressor extends Decompressor {
   private @Nullable GZIPInputStream stream;
 
   GzipDecompressor(ByteBuffer records) {
-    super(records);
+    super(Compression.GZIP, records);
   }
 
   @Override

@@ -26,7 +26,7 @@ final class Lz4Decompressor extends Decompressor {
   private boolean ended;
 
   Lz4Decompressor(ByteBuffer records) {
-    super(records);
+    super(Compression.LZ4, records);
     in.order(ByteOrder.LITTLE_ENDIAN);
   }
 
@@ -76,6 +76,7 @@ final class Lz4Decompressor extends Decompressor {
     try {
       return LZ4Factory.nativeInstance();
     } catch (LinkageError | AssertionError unavailable) {
+      warnOnce(Compression.LZ4, "slower Java code is used", unavailable);
       return LZ4Factory.safeInstance();
     }
   }

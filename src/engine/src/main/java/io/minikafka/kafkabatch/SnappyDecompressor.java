@@ -18,7 +18,7 @@ final class SnappyDecompressor extends Decompressor {
   private final boolean framed;
 
   SnappyDecompressor(ByteBuffer records) {
-    super(records);
+    super(Compression.SNAPPY, records);
     framed = atHeader();
   }
 

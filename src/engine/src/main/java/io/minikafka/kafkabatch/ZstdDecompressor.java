@@ -26,7 +26,7 @@ final class ZstdDecompressor extends Decompressor {
   private boolean frameEnded;
 
   ZstdDecompressor(ByteBuffer records) {
-    super(records);
+    super(Compression.ZSTD, records);
   }
 
   @Override
