@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -160,8 +161,12 @@ public final class Bench {
     Row.Builder row = LatencyRun.measure(point, effort, target.orElseThrow(), samples);
     floorOf(point).ifPresent(floor -> floor.compareLatency(row, samples.scheduled()));
     String tag =
-        "%d-per-s-batch-%d-%s"
-            .formatted(point.recordsPerSecond(), point.shape().batchRecords(), point.policy());
+        String.format(
+            Locale.ROOT,
+            "%d-per-s-batch-%d-%s",
+            point.recordsPerSecond(),
+            point.shape().batchRecords(),
+            point.policy());
     output.samples(tag + "-scheduled", samples.scheduled());
     output.samples(tag + "-sent", samples.sent());
     output.samples(tag + "-ack", samples.acknowledged());

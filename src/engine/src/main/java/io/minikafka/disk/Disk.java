@@ -44,6 +44,11 @@ public interface Disk {
    */
   List<String> list(Path directory) throws IOException;
 
+  /** Like {@link #list}, but also reaches names that the locale's charset cannot represent. */
+  default List<Path> entries(Path directory) throws IOException {
+    return list(directory).stream().map(name -> Utf8Paths.resolve(directory, name)).toList();
+  }
+
   boolean isDirectory(Path path) throws IOException;
 
   /**
@@ -89,8 +94,8 @@ public interface Disk {
   /** Deletes a file, or a directory with all that it contains. */
   static void deleteTree(Disk disk, Path path) throws IOException {
     if (disk.isDirectory(path)) {
-      for (String name : disk.list(path)) {
-        deleteTree(disk, path.resolve(name));
+      for (Path entry : disk.entries(path)) {
+        deleteTree(disk, entry);
       }
     }
     disk.delete(path);

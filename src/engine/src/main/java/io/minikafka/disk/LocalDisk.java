@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,8 +102,13 @@ public final class LocalDisk implements Disk {
 
   @Override
   public List<String> list(Path directory) throws IOException {
+    return list(directory, path -> path.getFileName().toString());
+  }
+
+  private static <T extends Comparable<T>> List<T> list(Path directory, Function<Path, T> mapper)
+      throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
-      return entries.map(path -> path.getFileName().toString()).sorted().toList();
+      return entries.map(mapper).sorted().toList();
     } catch (NotDirectoryException e) {
       throw new NoSuchFileException(directory.toString(), null, "not a directory");
     } catch (UncheckedIOException e) {
@@ -110,6 +116,11 @@ public final class LocalDisk implements Disk {
     } catch (IOException e) {
       throw classify(directory, e);
     }
+  }
+
+  @Override
+  public List<Path> entries(Path directory) throws IOException {
+    return list(directory, Function.identity());
   }
 
   @Override

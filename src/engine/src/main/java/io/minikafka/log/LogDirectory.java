@@ -36,6 +36,7 @@ import io.minikafka.log.journal.Journal;
 import io.minikafka.log.journal.JournalReplay;
 import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.log.read.ProducerReplay;
+import io.minikafka.log.recovery.LocalizedFiles;
 import io.minikafka.log.recovery.LogRecovery;
 import io.minikafka.log.recovery.RecoveredLog;
 import io.minikafka.log.remote.RemoteLog;
@@ -128,6 +129,9 @@ public final class LogDirectory implements PartitionStores {
   /** Partitions whose journal entries could not be replayed, with the cause. */
   private final Map<PartitionId, String> unreplayed;
 
+  /** Partitions that must not be recovered, with the reason. Filled by the constructor. */
+  private final Map<PartitionId, String> offline;
+
   private final ConcurrentHashMap<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
 
   // Guarded by this.
@@ -184,10 +188,12 @@ public final class LogDirectory implements PartitionStores {
       for (String problem : loaded.problems()) {
         around.observer().onStranger(data.toString(), problem);
       }
-      LogDirectory directory = new LogDirectory(data, settings, around, bucket, lock, file, loaded);
+      LocalizedFiles.Result renamed = new LocalizedFiles(disk, data).renameAll(file, loaded);
+      LogDirectory directory =
+          new LogDirectory(data, settings, around, bucket, lock, file, renamed);
       directory.context.producers().load();
       directory.meta.adoptFormat(metaFormat, file.formatVersion());
-      directory.checkpointer.begin(loaded.clean());
+      directory.checkpointer.begin(renamed.checkpoint().clean());
       directory.housekeeper.start();
       directory.activeLimit.ifPresent(ActiveSegmentLimit::start);
       opened = true;
@@ -227,8 +233,10 @@ public final class LogDirectory implements PartitionStores {
       Optional<BucketSetup> setup,
       Disk.DiskLock lock,
       CheckpointFile checkpointFile,
-      CheckpointFile.Loaded loaded)
+      LocalizedFiles.Result renamed)
       throws IOException {
+    CheckpointFile.Loaded loaded = renamed.checkpoint();
+    this.offline = new HashMap<>(renamed.offline());
     this.data = data;
     this.disk = around.disk();
     this.lock = lock;
@@ -332,13 +340,20 @@ public final class LogDirectory implements PartitionStores {
     this.housekeeper = new Housekeeper(context, logs::values);
     this.retention = new RetentionMonitor(context, meta, logs.values(), housekeeper::soon);
     this.unreplayed = replayJournal();
+    unreplayed.forEach(
+        (id, cause) ->
+            offline.putIfAbsent(
+                id,
+                "journal replay failed (%s); fix the cause and restart the broker, which runs without the journal until then"
+                    .formatted(cause)));
     checkpointFile.setJournalInUse(!unreplayed.isEmpty());
     this.flushing = Flushing.of(context, around.forcers(), checkpointer, unreplayed.isEmpty());
     this.activeLimit = ActiveSegmentLimit.ifNeeded(context, logs::values);
   }
 
   private Map<PartitionId, String> replayJournal() throws IOException {
-    JournalReplay.Result result = new JournalReplay(disk, data, reserve, around.worker()).run();
+    JournalReplay.Result result =
+        new JournalReplay(disk, data, reserve, around.worker(), offline).run();
     result.durable().forEach(checkpointer::raiseDurable);
     for (String problem : result.corruption()) {
       around
@@ -382,12 +397,8 @@ public final class LogDirectory implements PartitionStores {
     try {
       Optional<CheckpointEntry> known = checkpointer.entry(id);
       RecoveredLog recovered =
-          unreplayed.containsKey(id)
-              ? recoverer.offline(
-                  id,
-                  known,
-                  "journal replay failed (%s); fix the cause and restart the broker, which runs without the journal until then"
-                      .formatted(unreplayed.get(id)))
+          offline.containsKey(id)
+              ? recoverer.offline(id, known, offline.get(id))
               : recoverer.recover(
                   id, known, cleanEnd.holdsFor(id), storeSettings.indexIntervalBytes());
       if (offloader.isEmpty() && !recovered.remote().isEmpty()) {

@@ -14,6 +14,7 @@ import io.minikafka.log.file.PartitionListing;
 import io.minikafka.log.file.UnrecognizedFiles;
 import io.minikafka.log.journal.JournalReader;
 import io.minikafka.log.recovery.Leftovers;
+import io.minikafka.log.recovery.LocalizedFiles;
 import io.minikafka.log.remote.RemoteManifest;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.segment.EntryCursor;
@@ -140,7 +141,11 @@ public final class OfflineLog {
           new Step.Remote(segment.baseOffset(), segment.bytes(), segment.nextOffset(), prefix));
     }
     try (Window window = new Window()) {
-      TreeMap<Long, Path> local = segments(disk, data, directory, window, rules);
+      LocalizedFiles localized = new LocalizedFiles(disk, data);
+      TreeMap<Long, Path> local =
+          localized.existIn(id)
+              ? localized.segments(id)
+              : segments(disk, data, directory, window, rules);
       // An interrupted offload leaves these, and recovery deletes them.
       local.headMap(remote.end()).clear();
       long end = remote.end();

@@ -26,6 +26,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public List<Path> entries(Path directory) throws IOException {
+    return disk.entries(directory);
+  }
+
+  @Override
   public void createDirectory(Path directory) throws IOException {
     disk.createDirectory(directory);
   }

@@ -1,5 +1,6 @@
 package io.minikafka.sim;
 
+import io.minikafka.disk.Utf8Paths;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ final class Tree {
 
   @Nullable Node find(Path path) {
     // Paths are looked up all the time, and to have their names as paths costs more than the rest.
-    String names = absolute(path).toString();
+    String names = Utf8Paths.text(absolute(path));
     Node at = root;
     for (int from = 1; from < names.length(); ) {
       if (!(at instanceof DirectoryImage directory)) {
@@ -62,7 +63,7 @@ final class Tree {
   }
 
   static String nameOf(Path path) {
-    return absolute(path).getFileName().toString();
+    return Utf8Paths.name(absolute(path));
   }
 
   List<DirectoryImage> directories() {
@@ -110,7 +111,8 @@ final class Tree {
         (name, node) -> {
           switch (node) {
             case DirectoryImage directory -> collect(at.resolve(name), directory, nameEnd, found);
-            case FileImage file when name.endsWith(nameEnd) -> found.add(at.resolve(name));
+            case FileImage file when name.endsWith(nameEnd) ->
+                found.add(Utf8Paths.resolve(at, name));
             case FileImage file -> {}
           }
         });

@@ -17,8 +17,16 @@ record StartLine(
     Status groups) {
   @Override
   public String toString() {
-    return "minikafka %s serves: data port %d, HTTP port %d, data directory %s, flush policy %s; %s; %s"
-        .formatted(version, port, httpPort, dataDir, flushPolicy, recovered(), groupsRead());
+    return String.format(
+        Locale.ROOT,
+        "minikafka %s serves: data port %d, HTTP port %d, data directory %s, flush policy %s; %s; %s",
+        version,
+        port,
+        httpPort,
+        dataDir,
+        flushPolicy,
+        recovered(),
+        groupsRead());
   }
 
   private String recovered() {

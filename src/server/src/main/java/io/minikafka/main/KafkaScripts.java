@@ -3,6 +3,7 @@ package io.minikafka.main;
 import static java.util.stream.Collectors.joining;
 
 import io.minikafka.text.Printable;
+import io.minikafka.text.ProcessLocale;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -44,6 +45,7 @@ public final class KafkaScripts {
   private KafkaScripts() {}
 
   public static void main(String[] args) {
+    ProcessLocale.install();
     System.exit(commandLine().execute(args));
   }
 

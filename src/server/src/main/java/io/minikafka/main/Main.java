@@ -1,6 +1,7 @@
 package io.minikafka.main;
 
 import io.minikafka.cli.output.StandardOutput;
+import io.minikafka.text.ProcessLocale;
 import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
@@ -17,6 +18,7 @@ public final class Main {
   Main() {}
 
   public static void main(String[] args) {
+    ProcessLocale.install();
     // By default, Java drops the password of HTTPS_PROXY. Its first HTTP client reads this
     // property.
     System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");

@@ -2,6 +2,7 @@ package io.minikafka.storagenode;
 
 import io.minikafka.cli.storage.StorageCommand;
 import io.minikafka.text.Printable;
+import io.minikafka.text.ProcessLocale;
 import io.minikafka.text.UserPath;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ public final class StorageMain {
 
   /** The first argument is the word {@code storage}. */
   public static void main(String[] args) {
+    ProcessLocale.install();
     StorageCommand flags = new StorageCommand();
     CommandLine command = new CommandLine(flags).setCommandName("minikafka storage");
     // A shell does not expand the tilde in --data-dir=~/data.

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Properties;
@@ -88,7 +89,8 @@ final class ZooKeeperPeer extends QuorumPeerMain {
       Peer voter = config.voters().get(i);
       settings.put(
           "server." + (i + 1),
-          "%s:%d:%d".formatted(voter.host(), voter.quorumPort(), voter.electionPort()));
+          String.format(
+              Locale.ROOT, "%s:%d:%d", voter.host(), voter.quorumPort(), voter.electionPort()));
     }
     String port = config.tls().isPresent() ? "secureClientPort" : "clientPort";
     settings.put(port, String.valueOf(config.self().port()));

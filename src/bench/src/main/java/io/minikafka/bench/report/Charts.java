@@ -4,6 +4,7 @@ import io.minikafka.bench.model.Column;
 import io.minikafka.bench.model.Row;
 import io.minikafka.bench.output.Curves;
 import io.minikafka.bench.output.RowFile;
+import io.minikafka.text.ProcessLocale;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class Charts {
    * @param args the directory of the rows, and the run
    */
   public static void main(String[] args) throws IOException {
+    ProcessLocale.install();
     System.setProperty("java.awt.headless", "true");
     Path directory = Path.of(args[0]);
     List<Row> rows =

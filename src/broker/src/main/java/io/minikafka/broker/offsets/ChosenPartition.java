@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -44,7 +45,7 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
     Gathering gathering = new Gathering(topics);
     for (int i = 0; i < selections.size(); i++) {
       PartitionSelection selection = selections.get(i);
-      String field = "partitions[%d]".formatted(i);
+      String field = String.format(Locale.ROOT, "partitions[%d]", i);
       Optional<Topic> topic = gathering.topic(selection.topic(), field + ".topic");
       if (topic.isEmpty()) {
         continue;
@@ -59,7 +60,7 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
             topic.get(),
             selection.partitions().get(j),
             OptionalLong.empty(),
-            field + ".partitions[%d]".formatted(j));
+            field + String.format(Locale.ROOT, ".partitions[%d]", j));
       }
     }
     return gathering.result();
@@ -70,7 +71,7 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
     Gathering gathering = new Gathering(topics);
     for (int i = 0; i < offsets.size(); i++) {
       PartitionOffset one = offsets.get(i);
-      String field = "offsets.offsets[%d]".formatted(i);
+      String field = String.format(Locale.ROOT, "offsets.offsets[%d]", i);
       if (one.offset() < 0) {
         gathering.invalid(field + ".offset", "offset %d is below 0".formatted(one.offset()));
       }

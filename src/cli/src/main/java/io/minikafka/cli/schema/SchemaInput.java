@@ -88,7 +88,11 @@ public final class SchemaInput {
 
   /** The inverse of {@link #reference}. */
   public static String text(SchemaReference reference) {
-    return "%s=%s@%d"
-        .formatted(reference.getName(), reference.getSubject(), reference.getVersion());
+    return String.format(
+        Locale.ROOT,
+        "%s=%s@%d",
+        reference.getName(),
+        reference.getSubject(),
+        reference.getVersion());
   }
 }

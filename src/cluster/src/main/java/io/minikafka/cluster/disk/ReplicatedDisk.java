@@ -9,6 +9,7 @@ import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.Replication;
+import io.minikafka.disk.Utf8Paths;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -362,7 +363,7 @@ public final class ReplicatedDisk implements Disk, Replication {
     if (!absolute.startsWith(mount)) {
       throw new IOException("%s is outside the cluster's data directory %s".formatted(path, mount));
     }
-    String name = mount.relativize(absolute).toString();
+    String name = Utf8Paths.text(mount.relativize(absolute));
     if (name.getBytes(StandardCharsets.UTF_8).length > Operation.MAX_PATH_BYTES) {
       throw new IOException(path + ": the name is too long");
     }

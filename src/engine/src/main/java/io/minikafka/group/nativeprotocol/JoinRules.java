@@ -10,6 +10,7 @@ import io.minikafka.group.result.MemberState;
 import io.minikafka.result.BrokerError;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -264,7 +265,7 @@ final class JoinRules {
   private String newId(NativeGroup group) {
     String id;
     do {
-      id = "v0-%d-%d".formatted(turn.table.opening, turn.table.nextId());
+      id = String.format(Locale.ROOT, "v0-%d-%d", turn.table.opening, turn.table.nextId());
     } while (group.members.containsKey(id) || group.joining.containsKey(id));
     return id;
   }

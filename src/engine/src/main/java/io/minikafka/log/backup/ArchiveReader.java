@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.directory.Backup;
+import io.minikafka.log.file.LogFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -107,7 +108,7 @@ public final class ArchiveReader {
   }
 
   private String path(ByteBuffer body) throws IOException {
-    String path = Codecs.STR.readAll(body);
+    String path = LogFiles.withAsciiDigits(Codecs.STR.readAll(body));
     if (!ArchiveFormat.isValidPath(path)) {
       throw corrupt("invalid path '%.200s'".formatted(path));
     }

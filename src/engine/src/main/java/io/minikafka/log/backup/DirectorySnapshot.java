@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.Disk;
+import io.minikafka.disk.Utf8Paths;
 import io.minikafka.log.backup.FileOrigin.Kind;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.CheckpointEntry;
@@ -289,12 +290,12 @@ public final class DirectorySnapshot {
     var origin = new FileOrigin(owner, Kind.UNVERIFIED, null);
     long from = omitOldest(owner, state);
     try {
-      for (String name : disk.list(directory)) {
+      for (Path file : disk.entries(directory)) {
+        String name = Utf8Paths.name(file);
         if (LogFiles.isSegmentOrIndex(name)
             && LogFiles.baseOffset(name, LogFiles.LOG).orElse(-1) < from) {
           continue;
         }
-        Path file = directory.resolve(name);
         try {
           if (file.equals(LogFiles.remote(directory))) {
             files.addRemote(owner, state);

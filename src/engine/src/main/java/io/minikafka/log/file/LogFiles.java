@@ -2,8 +2,10 @@ package io.minikafka.log.file;
 
 import io.minikafka.PartitionId;
 import io.minikafka.disk.Disk;
+import io.minikafka.disk.Utf8Paths;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -112,13 +114,14 @@ public final class LogFiles {
   static Path quarantined(Path data, PartitionId id, long base, int position, int ordinal) {
     return quarantine(data)
         .resolve(
-            "%s-%s-%s-%d-%d.cut"
-                .formatted(
-                    id.topicId(),
-                    Integer.toUnsignedString(id.partition()),
-                    segmentName(base),
-                    position,
-                    ordinal));
+            String.format(
+                Locale.ROOT,
+                "%s-%s-%s-%d-%d.cut",
+                id.topicId(),
+                Integer.toUnsignedString(id.partition()),
+                segmentName(base),
+                position,
+                ordinal));
   }
 
   public static Path topic(Path data, UUID topicId) {
@@ -274,6 +277,25 @@ public final class LogFiles {
             .anyMatch(suffix -> baseOffset(whole, suffix).isPresent());
   }
 
+  /**
+   * The current spelling of the name or path of a partition's file; any other is returned as it is.
+   * Releases up to 0.7.0 wrote offsets with the digits of their locale.
+   */
+  public static String withAsciiDigits(String path) {
+    if (Utf8Paths.isAscii(path)) {
+      return path;
+    }
+    StringBuilder ascii = new StringBuilder(path);
+    int nameStart = path.lastIndexOf('/') + 1;
+    for (int i = nameStart; i < path.length(); i++) {
+      int digit = Character.digit(path.charAt(i), 10);
+      if (digit >= 0) {
+        ascii.setCharAt(i, Character.forDigit(digit, 10));
+      }
+    }
+    return belongsInPartition(ascii.substring(nameStart)) ? ascii.toString() : path;
+  }
+
   /** The empty file that marks a log with Kafka batches. */
   public static Path kafkaBatches(Path partition) {
     return partition.resolve(KAFKA_BATCHES);
@@ -295,6 +317,6 @@ public final class LogFiles {
     if (baseOffset < 0) {
       throw new IllegalArgumentException("negative base offset " + baseOffset);
     }
-    return "%020d".formatted(baseOffset);
+    return String.format(Locale.ROOT, "%020d", baseOffset);
   }
 }

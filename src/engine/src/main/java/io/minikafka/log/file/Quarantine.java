@@ -5,6 +5,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.Utf8Paths;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -109,10 +110,11 @@ public final class Quarantine {
   public synchronized void deleteOfDeletedTopics(Disk logs) throws IOException {
     Path directory = LogFiles.quarantine(data);
     if (disk.isDirectory(directory)) {
-      for (String name : disk.list(directory)) {
-        Optional<UUID> topic = LogFiles.topicId(name.replaceFirst("(-\\d+){4}\\.cut$", ""));
+      for (Path copy : disk.entries(directory)) {
+        Optional<UUID> topic =
+            LogFiles.topicId(Utf8Paths.name(copy).replaceFirst("(-\\p{Nd}+){4}\\.cut$", ""));
         if (topic.isPresent() && !logs.exists(LogFiles.topic(data, topic.get()))) {
-          disk.delete(directory.resolve(name));
+          disk.delete(copy);
         }
       }
     }
@@ -128,9 +130,9 @@ public final class Quarantine {
 
   private long usedBytes() throws IOException {
     long bytes = 0;
-    for (String name : disk.list(LogFiles.quarantine(data))) {
+    for (Path copy : disk.entries(LogFiles.quarantine(data))) {
       try {
-        bytes += disk.size(LogFiles.quarantine(data).resolve(name));
+        bytes += disk.size(copy);
       } catch (NoSuchFileException e) {
         // An operator is clearing up.
         bytes += 0;

@@ -40,6 +40,7 @@ public final class JournalReplay {
   private final Path data;
   private final Reserve reserve;
   private final Executor executor;
+  private final Map<PartitionId, String> offline;
   private final Map<Segment, Optional<DiskFile>> open = new LinkedHashMap<>();
   private final Map<PartitionId, Long> durable = new HashMap<>();
   private final Map<PartitionId, String> failures = new ConcurrentHashMap<>();
@@ -56,7 +57,12 @@ public final class JournalReplay {
   public record Result(
       Map<PartitionId, Long> durable, Map<PartitionId, String> failures, List<String> corruption) {}
 
-  public JournalReplay(Disk disk, Path data, Reserve reserve, Executor executor) {
+  /**
+   * @param offline partitions whose files must not be written, with the reason
+   */
+  public JournalReplay(
+      Disk disk, Path data, Reserve reserve, Executor executor, Map<PartitionId, String> offline) {
+    this.offline = offline;
     this.disk = disk;
     this.data = data;
     this.reserve = reserve;
@@ -88,7 +94,7 @@ public final class JournalReplay {
   }
 
   private void apply(JournalEntry entry, ByteBuffer bytes) {
-    if (failures.containsKey(entry.id())) {
+    if (failures.computeIfAbsent(entry.id(), offline::get) != null) {
       return;
     }
     try {

@@ -6,6 +6,7 @@ import io.minikafka.StoredCopies;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.disk.Utf8Paths;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CompactionFile;
 import io.minikafka.log.file.DamageFile;
@@ -394,7 +395,7 @@ public final class LogRecovery {
         strangers.setAside(inTheWay, "has a log file name but is not a regular file");
       }
       for (String name : listing.strange()) {
-        strangers.leave(directory.resolve(name), "is not a recognized log file");
+        strangers.leave(Utf8Paths.resolve(directory, name), "is not a recognized log file");
       }
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.NewerVersionException;
+import io.minikafka.log.PersianNames;
 import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.sim.SimDisk;
@@ -54,6 +55,15 @@ class RestoreTest {
     }
     assertRefused(archive(1, List.of("meta/topics")), "no checkpoint");
     assertRefused(archive(FormatVersion.LATEST + 1, PATHS), "newer minikafka");
+  }
+
+  @Test
+  void restoresNamesWithOtherDigitsInAscii() throws IOException {
+    String segment = LogFiles.logName(0);
+    String persian = PATHS.getFirst().replace(segment, PersianNames.of(segment));
+    SimDisk disk = volume(1);
+    restore(disk, archive(1, List.of(persian, "checkpoint")));
+    assertArrayEquals(persian.getBytes(UTF_8), disk.bytes(DATA.resolve(PATHS.getFirst())));
   }
 
   @Test

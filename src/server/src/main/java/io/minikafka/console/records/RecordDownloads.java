@@ -15,6 +15,7 @@ import io.minikafka.console.ui.Response;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Streams whole records as files. */
@@ -84,7 +85,13 @@ final class RecordDownloads {
             .setOffset(at.offset())
             .setSkipDecoding(true);
     return new Response.Download(
-        "%s-%d-%d.%s".formatted(at.topic(), at.partition(), at.offset(), key ? "key" : "value"),
+        String.format(
+            Locale.ROOT,
+            "%s-%d-%d.%s",
+            at.topic(),
+            at.partition(),
+            at.offset(),
+            key ? "key" : "value"),
         file -> {
           var responses = RecordServiceGrpc.newBlockingStub(request.admin()).read(read.build());
           while (responses.hasNext()) {

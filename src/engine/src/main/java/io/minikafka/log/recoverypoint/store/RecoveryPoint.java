@@ -7,9 +7,11 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
 import io.minikafka.directory.Backup;
 import io.minikafka.log.backup.ArchiveFormat;
+import io.minikafka.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,8 +91,10 @@ public record RecoveryPoint(
                 one.length,
                 one.checksum));
       }
-      files.add(new File(file.path, List.copyOf(extents)));
+      files.add(new File(LogFiles.withAsciiDigits(file.path), List.copyOf(extents)));
     }
+    // Other digits sort after the letters.
+    files.sort(Comparator.comparing(File::path));
     return new RecoveryPoint(manifest, problems, files);
   }
 

@@ -1,0 +1,213 @@
+package io.minikafka.log.recovery;
+
+import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.Utf8Paths;
+import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.log.file.CheckpointFile;
+import io.minikafka.log.file.DamageFile;
+import io.minikafka.log.file.DamageRanges;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.segment.LogRules;
+import io.minikafka.log.segment.SegmentScan;
+import io.minikafka.log.segment.Window;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Renames the files that releases up to 0.7.0 named with the digits of their locale. It runs before
+ * the journal's replay, which would take such a segment for deleted.
+ *
+ * <ol>
+ *   <li>Look for conflicts. A partition that has one is not touched, and stays offline.
+ *   <li>Undo what such a release recorded when it restarted and did not recognize its own files.
+ *   <li>Rename the files, and fsync their directory.
+ * </ol>
+ *
+ * <p>Step 2 is durable before step 3 and can be repeated, so a start after a crash continues with
+ * any mix of names. One thread; blocks.
+ */
+public final class LocalizedFiles {
+  private final Disk disk;
+  private final Path data;
+
+  /**
+   * @param checkpoint replaces the one that was loaded
+   * @param offline the partitions that must not be opened, with the reason
+   */
+  public record Result(CheckpointFile.Loaded checkpoint, Map<PartitionId, String> offline) {}
+
+  public LocalizedFiles(Disk disk, Path data) {
+    this.disk = disk;
+    this.data = data;
+  }
+
+  public Result renameAll(CheckpointFile file, CheckpointFile.Loaded loaded) throws IOException {
+    List<PartitionId> partitions = affectedPartitions();
+    Map<PartitionId, String> offline = new HashMap<>();
+    Map<PartitionId, CheckpointEntry> entries = new HashMap<>(loaded.entries());
+    boolean outdated = false;
+    for (PartitionId id : partitions) {
+      try {
+        Map.Entry<Long, Path> last = segments(id).lastEntry();
+        if (last != null && isLocalized(last.getValue())) {
+          SegmentScan scan = scan(id, last);
+          if (scan.nextOffset() > loaded.entry(id).map(CheckpointEntry::end).orElse(0L)) {
+            // A clean shutdown that overlooked batches says nothing about a torn tail after them.
+            outdated = true;
+            entries.computeIfPresent(id, (_, entry) -> withOverlookedBatches(entry, scan));
+          }
+        }
+      } catch (IOException e) {
+        offline.put(id, reason(e));
+      }
+    }
+    CheckpointFile.Loaded checkpoint = loaded;
+    if (outdated) {
+      file.setJournalInUse(disk.exists(LogFiles.journalManifest(data)));
+      file.write(entries.values(), /* clean= */ false);
+      checkpoint = new CheckpointFile.Loaded(entries, false, loaded.newest(), loaded.problems());
+    }
+    partitions.removeAll(offline.keySet());
+    for (PartitionId id : partitions) {
+      try {
+        rename(LogFiles.partition(data, id));
+      } catch (IOException e) {
+        offline.put(id, reason(e));
+      }
+    }
+    return new Result(checkpoint, offline);
+  }
+
+  /**
+   * A partition's segment files by base offset, in whatever digits. Changes nothing.
+   *
+   * @throws IOException if two files have the same number, or overlap and differ in their digits
+   */
+  public TreeMap<Long, Path> segments(PartitionId id) throws IOException {
+    Map<String, Path> files = new HashMap<>();
+    TreeMap<Long, Path> segments = new TreeMap<>();
+    List<String> conflicts = new ArrayList<>();
+    for (Path file : disk.entries(LogFiles.partition(data, id))) {
+      String name = LogFiles.withAsciiDigits(Utf8Paths.name(file));
+      Path other = files.put(name, file);
+      if (other != null) {
+        conflicts.add(pair(other, file));
+      } else if (disk.isRegularFile(file)) {
+        LogFiles.baseOffset(name, LogFiles.LOG).ifPresent(base -> segments.put(base, file));
+      }
+    }
+    for (Map.Entry<Long, Path> segment : segments.entrySet()) {
+      Map.Entry<Long, Path> next = segments.higherEntry(segment.getKey());
+      if (next != null
+          && zeroDigit(segment.getValue()) != zeroDigit(next.getValue())
+          && scan(id, segment).nextOffset() > next.getKey()) {
+        conflicts.add(pair(segment.getValue(), next.getValue()));
+      }
+    }
+    if (!conflicts.isEmpty()) {
+      throw new IOException(
+          "%s has two files for the same offsets: %s; nothing was changed. Stop the broker, and move the unwanted segments and their indexes out of the data directory"
+              .formatted(LogFiles.partition(data, id), String.join(", ", conflicts)));
+    }
+    return segments;
+  }
+
+  /** Whether a partition has a file with other digits. */
+  public boolean existIn(PartitionId id) {
+    return entriesOrNone(LogFiles.partition(data, id)).stream()
+        .anyMatch(LocalizedFiles::isLocalized);
+  }
+
+  private List<PartitionId> affectedPartitions() {
+    List<PartitionId> found = new ArrayList<>();
+    for (Path topic : entriesOrNone(data)) {
+      Optional<UUID> topicId = LogFiles.topicId(Utf8Paths.name(topic));
+      if (topicId.isPresent()) {
+        entriesOrNone(topic).stream()
+            .map(Utf8Paths::name)
+            .filter(LogFiles::isPartition)
+            .map(name -> new PartitionId(topicId.get(), Integer.parseInt(name)))
+            .filter(this::existIn)
+            .forEach(found::add);
+      }
+    }
+    return found;
+  }
+
+  private List<Path> entriesOrNone(Path directory) {
+    try {
+      return disk.entries(directory);
+    } catch (IOException e) {
+      // Recovery reports it, and the other partitions must still open.
+      return List.of();
+    }
+  }
+
+  /** A restart began an epoch below the real log end, so later batches would count as stale. */
+  private static CheckpointEntry withOverlookedBatches(CheckpointEntry entry, SegmentScan last) {
+    if (last.lastEpoch() >= entry.logEpoch()) {
+      return entry;
+    }
+    return new CheckpointEntry(
+        entry.id(),
+        entry.logEpoch(),
+        entry.start(),
+        entry.durable(),
+        /* openOffset= */ last.nextOffset(),
+        /* end= */ last.nextOffset(),
+        entry.endPosition(),
+        entry.lastMarkerCrc());
+  }
+
+  private void rename(Path directory) throws IOException {
+    // A restart recorded the segments as missing, after which a torn tail would count as corrupt.
+    if (DamageFile.load(disk, directory).filter(DamageRanges::endRefused).isPresent()) {
+      DamageFile.save(disk, directory, DamageRanges.NONE);
+    }
+    for (Path file : disk.entries(directory)) {
+      if (isLocalized(file)) {
+        disk.rename(file, directory.resolve(LogFiles.withAsciiDigits(Utf8Paths.name(file))));
+      }
+    }
+    if (!disk.omitsOrderingFsyncs()) {
+      Disk.forceNames(disk, directory);
+    }
+    System.getLogger(LocalizedFiles.class.getName())
+        .log(System.Logger.Level.INFO, "Renamed the files in {0} to ASCII digits", directory);
+  }
+
+  private SegmentScan scan(PartitionId id, Map.Entry<Long, Path> segment) throws IOException {
+    try (Window window = new Window();
+        DiskFile file = disk.open(segment.getValue(), Disk.Mode.READ)) {
+      window.open(file, (int) Math.min(file.size(), Integer.MAX_VALUE));
+      return new SegmentScan(window, LogRules.of(id, 0, 0), segment.getKey(), Long.MAX_VALUE).run();
+    }
+  }
+
+  private static boolean isLocalized(Path file) {
+    String name = Utf8Paths.name(file);
+    return !LogFiles.withAsciiDigits(name).equals(name);
+  }
+
+  /** An offset has at most 19 digits, so the name begins with a zero. */
+  private static char zeroDigit(Path segment) {
+    return Utf8Paths.name(segment).charAt(0);
+  }
+
+  private static String pair(Path one, Path other) {
+    return Utf8Paths.name(one) + " and " + Utf8Paths.name(other);
+  }
+
+  private static String reason(IOException e) {
+    return "cannot rename its files to ASCII digits: " + e.getMessage();
+  }
+}
