@@ -35,6 +35,12 @@ public final class ResumeOffsets {
   public static final String PATH = "meta/" + NAME;
   public static final int DEFAULT_GAP = 1_000_000;
 
+  /**
+   * Stands for the restore of a volume snapshot or a copy, which starts no epoch. Nothing tells two
+   * of them apart, so an interrupted first start adds the gap again.
+   */
+  public static final int NO_EPOCH = 0;
+
   private static final System.Logger LOG = System.getLogger(ResumeOffsets.class.getName());
 
   private static final Codec<Map.Entry<PartitionId, Long>> ROW =
@@ -104,7 +110,7 @@ public final class ResumeOffsets {
     gap = size;
     isConsumed = consumed;
     int epoch = restoreEpoch.orElse(state.restoreEpoch);
-    int pending = epoch == state.restoreEpoch ? state.pendingGap : gap;
+    int pending = epoch != NO_EPOCH && epoch == state.restoreEpoch ? state.pendingGap : gap;
     int added = restoreEpoch.isPresent() && gap > 0 ? pending : 0;
     State next = new State(epoch, 0, Map.of()).raised(after(ends, added));
     if (!next.equals(state)) {

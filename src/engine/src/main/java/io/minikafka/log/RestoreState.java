@@ -2,6 +2,7 @@ package io.minikafka.log;
 
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.directory.ResumeOffsets;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
@@ -20,18 +21,20 @@ public final class RestoreState {
   private final Optional<LeaderEpochs> leaderEpochs;
   private final boolean newLeaderEpoch;
   private final boolean everRestored;
-  private final boolean hadFlag;
+  private final boolean flaggedByOperator;
   private volatile StartKind kind;
 
   RestoreState(Disk disk, Path data, MetaStore meta, Collection<CheckpointEntry> checkpoint)
       throws IOException {
     this.disk = disk;
     this.data = data;
-    this.hadFlag = disk.exists(LogFiles.restored(data));
+    boolean hadFlag = disk.exists(LogFiles.restored(data));
     this.kind = StartKind.of(hadFlag, false, false);
     this.leaderEpochs = LeaderEpochs.load(meta);
-    this.everRestored =
-        hadFlag || leaderEpochs.isPresent() || disk.exists(LogFiles.restoredEarlier(data));
+    boolean restoredEarlier = disk.exists(LogFiles.restoredEarlier(data));
+    this.everRestored = hadFlag || leaderEpochs.isPresent() || restoredEarlier;
+    // A restore command stores an epoch, and never copies the flag of an earlier restore.
+    this.flaggedByOperator = hadFlag && (leaderEpochs.isEmpty() || restoredEarlier);
     this.newLeaderEpoch =
         hadFlag && checkpoint.stream().allMatch(entry -> entry.logEpoch() < minEpoch());
   }
@@ -66,12 +69,18 @@ public final class RestoreState {
 
   /** The epoch of a restore that may have lost records, until a start has completed it. */
   OptionalInt lossyEpoch() {
-    return followsLossyRestore() ? OptionalInt.of(minEpoch()) : OptionalInt.empty();
+    return followsLossyRestore()
+        ? OptionalInt.of(flaggedByOperator ? ResumeOffsets.NO_EPOCH : minEpoch())
+        : OptionalInt.empty();
+  }
+
+  private boolean hadFlag() {
+    return followsLossyRestore() || isLossless();
   }
 
   /** Adds what the bucket knows; see {@link StartKind#of}. Call before any log opens. */
   public void decideKind(boolean lossless, boolean stopPublished) {
-    kind = StartKind.of(hadFlag, lossless, stopPublished);
+    kind = StartKind.of(hadFlag(), lossless, stopPublished);
   }
 
   /** A broker that was lost may have used the log epochs below this. */
@@ -81,7 +90,7 @@ public final class RestoreState {
 
   /** Call once the group members and producers from before a restore are durably fenced. */
   public void clearRestoredFlag() throws IOException {
-    if (hadFlag && disk.exists(LogFiles.restored(data))) {
+    if (hadFlag() && disk.exists(LogFiles.restored(data))) {
       disk.rename(LogFiles.restored(data), LogFiles.restoredEarlier(data));
       disk.forceDirectory(LogFiles.meta(data));
     }
