@@ -25,6 +25,10 @@ public final class GapBatch {
     return write(ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN), 0, span);
   }
 
+  public static boolean isGap(BatchMarker header) {
+    return header.flags() == SPARSE && header.bytes() == ENTRY_BYTES;
+  }
+
   static CheckedBatch write(ByteBuffer out, int markerAt, int span) {
     int at = markerAt + BatchMarker.BYTES;
     out.putInt(at + Entry.LENGTH, ENTRY_BYTES - Entry.HEADER_BYTES)

@@ -155,6 +155,12 @@ public final class Partition {
     return Math.max(store.snapshot().end(), store.resumeOffset());
   }
 
+  /** The offset after the gap of the latest loss; 0 unless this process has written that gap. */
+  public long writtenGapEnd() {
+    long resume = store.resumeOffset();
+    return resume <= store.snapshot().end() ? resume : 0;
+  }
+
   public PartitionTransactions transactions() {
     return transactions;
   }

@@ -26,8 +26,13 @@ public interface TransactionIndex {
 
   Optional<OpenTransaction> open(long producerId);
 
-  /** From this offset on there are only control batches and aborted or open records. */
+  /** From this offset on there are only gaps, control batches and aborted or open records. */
   long committedRecordsEnd();
+
+  /** No committed record lay between this offset and the log start, which it does not exceed. */
+  default long deletedRecordsEnd(long logStart) {
+    return logStart;
+  }
 
   /** Whether aborted records may lie at or after the offset. */
   boolean hasAbortedFrom(long offset);

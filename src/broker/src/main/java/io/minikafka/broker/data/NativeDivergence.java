@@ -32,7 +32,9 @@ final class NativeDivergence {
   }
 
   private static boolean hasOnlyGaps(Partition partition, long from, long to) {
-    return to <= partition.lastStableOffset()
+    // The gap of a loss covers the positions of those who have read the lost records.
+    return to > partition.writtenGapEnd()
+        && to <= partition.lastStableOffset()
         && partition.transactionIndex().committedRecordsEnd() <= from;
   }
 }

@@ -144,7 +144,7 @@ final class LagLookup {
           highWatermark,
           unread.records,
           unread.ms,
-          reading.commit.map(commit -> deletedUnread(commit, now.start())).orElse(0L),
+          reading.commit.map(commit -> deletedUnread(commit, partition, now.start())).orElse(0L),
           unread.deletionInMs,
           unread.outlook.afterBytes(),
           now.offline(),
@@ -202,8 +202,9 @@ final class LagLookup {
     }
   }
 
-  private static long deletedUnread(CommittedOffset commit, long logStart) {
-    return Math.max(0, logStart - commit.offset()) - commit.finishedBetween(0, logStart);
+  private static long deletedUnread(CommittedOffset commit, Partition partition, long logStart) {
+    long end = partition.transactionIndex().deletedRecordsEnd(logStart);
+    return Math.max(0, end - commit.offset()) - commit.finishedBetween(0, end);
   }
 
   private static DeletionOutlook outlook(Partition partition, long offset) {

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * @param lagMs since the oldest unread record was appended, by the broker's wall clock and without
  *     planned retry delays; 0 if nothing is unread. Empty if {@code lagRecords} is, or if nobody
  *     can tell
- * @param deletedUnread offsets from what is committed to the log start, less the finished ones
+ * @param deletedUnread offsets from the commit to the last deleted record, less the finished ones
  * @param deletionInMs until retention by time may delete the oldest unread record; 0 if that is due
  * @param deletionInBytes that may be appended until retention by size may; 0 if that is due
  * @param offline empty, or why the partition serves nothing

@@ -1,5 +1,6 @@
 package io.minikafka.log.producer;
 
+import io.minikafka.kafkabatch.GapBatch;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.file.TransactionFiles.Aborted;
 import io.minikafka.log.file.TransactionFiles.Chunk;
@@ -42,6 +43,8 @@ public final class TransactionTracker {
   private long durable;
   private long savedEnd;
   private long committedRecordsEnd;
+  private long seenLogStart;
+  private long deletedRecordsEnd;
 
   // Since the last attempt to save.
   private int batches;
@@ -83,7 +86,7 @@ public final class TransactionTracker {
     long id = header.producerId();
     int flags = TransactionFlags.of(header);
     if (flags == 0) {
-      committedRecordsEnd = end;
+      committedRecordsEnd = GapBatch.isGap(header) ? committedRecordsEnd : end;
     } else if (flags == TransactionFlags.DATA) {
       OpenTransaction known = open.get(id);
       open.put(
@@ -161,6 +164,19 @@ public final class TransactionTracker {
 
   public synchronized long committedRecordsEnd() {
     return committedRecordsEnd;
+  }
+
+  /** Call it before new batches are applied, which hide where the deleted records ended. */
+  public synchronized void onLogStart(long start) {
+    if (start > seenLogStart) {
+      seenLogStart = start;
+      deletedRecordsEnd = Math.min(start, committedRecordsEnd);
+    }
+  }
+
+  public synchronized long deletedRecordsEnd(long start) {
+    onLogStart(start);
+    return Math.min(start, deletedRecordsEnd);
   }
 
   public synchronized List<OpenTransaction> open() {

@@ -102,6 +102,7 @@ public final class LogTransactions implements TransactionIndex {
       }
       files().markKafkaFlag();
       var recovered = new TransactionTracker(saved.orElse(Snapshot.empty(now.start())));
+      recovered.onLogStart(now.start());
       replay.run(
           recovered,
           () -> {
@@ -149,6 +150,7 @@ public final class LogTransactions implements TransactionIndex {
   public void apply(List<StampedBatch> batches) {
     TransactionTracker now = state;
     if (now != null) {
+      now.onLogStart(log.state().start());
       batches.forEach(batch -> now.apply(BatchMarker.read(batch.buffer(), batch.markerAt())));
     }
   }
@@ -372,6 +374,12 @@ public final class LogTransactions implements TransactionIndex {
   public long committedRecordsEnd() {
     TransactionTracker now = state;
     return now == null ? Long.MAX_VALUE : now.committedRecordsEnd();
+  }
+
+  @Override
+  public long deletedRecordsEnd(long logStart) {
+    TransactionTracker now = state;
+    return now == null ? logStart : now.deletedRecordsEnd(logStart);
   }
 
   @Override

@@ -133,6 +133,10 @@ public final class LogTrimmer {
     if (start > seen.start() && log.producers().hasUnsavedBelow(start)) {
       log.context().producers().saveIfPossible();
     }
+    if (start > seen.start() && log.transactions().committedRecordsEnd() < start) {
+      // Recovery could no longer find the last record, and groups would seem to have missed some.
+      log.transactions().save();
+    }
     try (var _ = log.locks().changeSegments()) {
       if (log.state().epoch().number() != seen.epoch().number()) {
         return false;
