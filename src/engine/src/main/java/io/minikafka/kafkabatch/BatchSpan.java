@@ -27,4 +27,22 @@ public record BatchSpan(long first, long end, int bytes, boolean hasRecords) {
     }
     return spans;
   }
+
+  /** The records of such batches in a range of offsets. Unlike {@link #of}, it builds no list. */
+  public static long countRecords(ByteBuffer batches, long from, long to) {
+    ByteBuffer in = batches.slice();
+    long records = 0;
+    for (int at = 0;
+        at < in.limit();
+        at += KafkaBatch.LEADER_EPOCH + in.getInt(at + KafkaBatch.LENGTH)) {
+      if ((in.getShort(at + KafkaBatch.ATTRIBUTES) & KafkaBatch.CONTROL) == 0) {
+        long first = in.getLong(at + KafkaBatch.BASE_OFFSET);
+        long end = first + in.getInt(at + KafkaBatch.LAST_OFFSET_DELTA) + 1;
+        records +=
+            Math.clamp(
+                Math.min(end, to) - Math.max(first, from), 0, in.getInt(at + KafkaBatch.COUNT));
+      }
+    }
+    return records;
+  }
 }

@@ -76,7 +76,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       int minBytes,
       int maxBytes,
       long overheadBytes,
-      Sharing sharing,
+      Api api,
       boolean expandKafkaBatches,
       Isolation isolation) {
     long waitNanos(DataPlane data) {
@@ -85,14 +85,20 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     }
   }
 
-  /** How the partitions of a fetch share its bytes. */
-  public enum Sharing {
+  /** The request, which decides the records' format and how its partitions share its bytes. */
+  public enum Api {
     /** Each fetch starts at another partition. */
-    ROTATING,
+    NATIVE,
     /** The same, and every partition may exceed its limit by one entry, not only the first. */
-    FIRST_ENTRY_OF_EACH,
+    NATIVE_V0,
     /** In request order, as Kafka specifies. Rotates when the broker grants less than requested. */
-    IN_ORDER
+    KAFKA_FETCH,
+    /** The same, at offsets that the coordinator has chosen. */
+    KAFKA_SHARE_FETCH;
+
+    private boolean isKafka() {
+      return this == KAFKA_FETCH || this == KAFKA_SHARE_FETCH;
+    }
   }
 
   /**
@@ -123,6 +129,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     private long wantedEnd = Long.MAX_VALUE;
     private long seenEnd;
     private long availableBytes;
+    private long records;
     private boolean awaitsBucket;
     private int seenDownloads;
 
@@ -151,10 +158,6 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     /** If the last read had to wait for the bucket, {@link Partition#downloads} before it. */
     OptionalInt awaitedDownloads() {
       return awaitsBucket ? OptionalInt.of(seenDownloads) : OptionalInt.empty();
-    }
-
-    private long recordsBefore(long next) {
-      return Math.max(0, Math.min(next, wantedEnd) - offset);
     }
 
     private int maxBytes(int limit) {
@@ -232,7 +235,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     this.positions = positions;
     this.encoder = encoder;
     this.converts = encoder.converts();
-    this.firstEntryOfEach = limits.sharing == Sharing.FIRST_ENTRY_OF_EACH;
+    this.firstEntryOfEach = limits.api == Api.NATIVE_V0;
     this.limits = limits;
     this.rotation = rotation;
     long asked = Math.min(Integer.toUnsignedLong(limits.maxBytes), data.limits().maxFetchBytes());
@@ -330,7 +333,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     complete = false;
     records = 0;
     bytes = 0;
-    long first = limits.sharing == Sharing.IN_ORDER && left >= limits.maxBytes ? 0 : rotation;
+    long first = limits.api.isKafka() && left >= limits.maxBytes ? 0 : rotation;
     full = omitsRecords;
     boolean awaitsBucket = false;
     // While the fetch was parked, the ACLs or the connection's token may have changed.
@@ -385,16 +388,12 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       return result(
           partition, BrokerError.LOG_TRUNCATED, at.lastEpoch, lost.getAsLong(), Bytes.EMPTY);
     }
-    boolean isKafkaFetch = limits.sharing == Sharing.IN_ORDER && at.wantedEnd == Long.MAX_VALUE;
-    if (isKafkaFetch && partition.areFetchesPaused()) {
-      return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
-    }
-    if (at.offset == now.end() && !now.isOffline()) {
-      // A client without a fetch session names all of its partitions, and most have nothing new.
-      return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
-    }
-    if (full && now.readable() && at.offset >= now.start() && at.offset < at.seenEnd) {
-      // Saves an index lookup and a file read for each of the remaining partitions.
+    boolean paused = limits.api == Api.KAFKA_FETCH && partition.areFetchesPaused();
+    // A client without a fetch session names all of its partitions, and most have nothing new.
+    boolean atEnd = at.offset == now.end() && !now.isOffline();
+    // Saves an index lookup and a file read for each of the remaining partitions.
+    boolean deferred = full && now.readable() && at.offset >= now.start() && at.offset < at.seenEnd;
+    if (paused || atEnd || deferred) {
       return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
     }
     try (ScratchMemory scratch = ScratchMemory.open()) {
@@ -433,11 +432,12 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       CommittedRead read = readLog(partition, at.offset, maxBytes, scratch);
       switch (read.result()) {
         case ReadResult.Entries(Blob stored, long next) -> {
-          boolean copies = encoder.converts(partition) || cold || stored instanceof ExpandedRecords;
+          boolean inMemory = encoder.converts(partition) || stored instanceof ExpandedRecords;
+          // Entries with a gap are copied, so that their records can be counted.
+          boolean sparse = FetchedRecords.isSparse(stored, next - at.offset);
+          boolean copies = inMemory || cold || sparse;
           boolean spills = copies && !data.pool().hasSpaceFor(stored.length());
-          if (!onWorker
-              && (spills
-                  || (encoder.converts(partition) && bytes + stored.length() > MANY_BYTES))) {
+          if (!onWorker && (spills || (copies && bytes + stored.length() > MANY_BYTES))) {
             stored.release();
             needsWorker = true;
             return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
@@ -448,16 +448,22 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
           // Before the copy, so that it does not count against itself.
           boolean exhausted = spills && data.pool().isExhausted();
           Blob out = stored;
+          at.records = 0;
           if (stored.length() > 0) {
             // Cold data is copied here, or sendfile would block the event loop on the disk.
             out =
-                cold
+                cold || (sparse && !inMemory)
                     ? data.pool().copy(stored, ByteBuffer::limit)
                     : encoder.encode(stored, partition, at.offset, read.aborted());
             if (out.length() == 0) {
               out.release();
               at.offset = next;
               continue;
+            }
+            if (limits.api.isKafka()) {
+              at.records = FetchedRecords.inKafkaBatches(out, at.offset, at.wantedEnd);
+            } else {
+              at.records = sparse ? FetchedRecords.inEntries(out, at.offset) : next - at.offset;
             }
             out = spills ? spill(out, exhausted) : pooled(out);
             if (out.length() == 0) {
@@ -466,12 +472,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
           }
           // What does not fit now will not fit later: no reason to wait.
           complete |= next < at.seenEnd;
-          full |=
-              limits.sharing == Sharing.IN_ORDER
-                  && out.length() > 0
-                  && next < at.seenEnd
-                  && maxBytes == left;
-          records += at.recordsBefore(next);
+          full |= limits.api.isKafka() && out.length() > 0 && next < at.seenEnd && maxBytes == left;
+          records += at.records;
           return result(partition, BrokerError.NONE, 0, next, out);
         }
         case ReadResult.Damaged(long from, long to) -> {
@@ -491,9 +493,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   /** Kafka consumers keep one fetch in flight, so they get a double share while memory is free. */
   private int room() {
     long room = data.pool().room();
-    return (int)
-        Math.min(
-            budget, limits.sharing == Sharing.IN_ORDER && room > AMPLE_BYTES ? 2 * room : room);
+    return (int) Math.min(budget, limits.api.isKafka() && room > AMPLE_BYTES ? 2 * room : room);
   }
 
   /**
@@ -502,11 +502,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
    * again.
    */
   private Blob spill(Blob copy, boolean exhausted) throws IOException {
-    ByteBuffer content =
-        copy instanceof ExpandedRecords expanded
-            ? expanded.content()
-            : ((BufferPool.Loan) copy).buffer().limit(copy.length());
-    Optional<Blob> file = data.pool().spill(content);
+    Optional<Blob> file = data.pool().spill(FetchedRecords.content(copy));
     if (file.isEmpty() && !exhausted) {
       return pooled(copy);
     }
@@ -601,9 +597,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       Position at = positions.get(i);
       PartitionData read = response.get(i);
       if (at.partition != null && read.records.length() > 0) {
-        data.observer()
-            .onPartitionFetched(
-                at.partition.id(), at.recordsBefore(read.to), read.records.length());
+        data.observer().onPartitionFetched(at.partition.id(), at.records, read.records.length());
       }
     }
   }

@@ -271,7 +271,7 @@ public final class ShareFetch {
         connection,
         positions,
         new Fetcher.Limits(
-            0, 0, request.maxBytes, overhead, Fetcher.Sharing.IN_ORDER, false, isolation),
+            0, 0, request.maxBytes, overhead, Fetcher.Api.KAFKA_SHARE_FETCH, false, isolation),
         (entries, partition, fromOffset, aborted) -> {
           int storedBytes = entries.length();
           Blob records = encoder.encode(entries, partition, fromOffset, aborted);

@@ -123,7 +123,7 @@ final class FetchHandler {
         request.minBytes(),
         request.maxBytes(),
         overheadBytes,
-        Fetcher.Sharing.ROTATING,
+        Fetcher.Api.NATIVE,
         (request.kinds() & (1 << Entry.KIND_KAFKA_BATCH)) == 0,
         Isolation.NATIVE);
   }
@@ -158,7 +158,7 @@ final class FetchHandler {
             1,
             Integer.MAX_VALUE,
             overhead,
-            Fetcher.Sharing.FIRST_ENTRY_OF_EACH,
+            Fetcher.Api.NATIVE_V0,
             true,
             Isolation.NATIVE_V0),
         (entries, log, from, _) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),

@@ -161,7 +161,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         Math.max(0, request.minBytes()),
         Math.max(0, request.maxBytes()),
         overheadBytes,
-        Fetcher.Sharing.IN_ORDER,
+        Fetcher.Api.KAFKA_FETCH,
         false,
         Isolation.ofKafka(request.isolationLevel()));
   }
