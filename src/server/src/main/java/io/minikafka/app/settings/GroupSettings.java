@@ -24,7 +24,7 @@ public interface GroupSettings {
   @KafkaProperty({"group.max.size", "group.consumer.max.size"})
   int maxMembers();
 
-  /** Subscribed topics per member. */
+  /** Subscribed topics per native member. Kafka clients have no such limit. */
   @Local
   @WithDefault("1000")
   @Range(min = 1, max = 1_000_000)
@@ -48,14 +48,17 @@ public interface GroupSettings {
   @KafkaProperty("offset.metadata.max.bytes")
   int maxMetadataBytes();
 
-  /** Shortest session or rebalance timeout. Must not exceed the maximum. */
+  /**
+   * Shortest session timeout, and rebalance timeout of a native member. Must not exceed the
+   * maximum.
+   */
   @Local
   @WithDefault("100")
   @Range(min = 10, max = DAY_MS)
   @KafkaProperty("group.min.session.timeout.ms")
   int minSessionMs();
 
-  /** Longest session or rebalance timeout. */
+  /** Longest session timeout, and rebalance timeout of a native member. */
   @Local
   @WithDefault("1800000")
   @Range(min = 10, max = DAY_MS)
