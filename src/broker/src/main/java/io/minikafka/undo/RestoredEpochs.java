@@ -29,7 +29,7 @@ record RestoredEpochs(BucketTopicHistory.Engine engine, SavedTopic point, List<S
       return false;
     }
     EpochStore store = engine.logs().epochs();
-    Optional<Topic> successor = live.filter(topic -> !topic.id().equals(point.id()));
+    Optional<Topic> successor = successor(live);
     boolean hadDeletedSuccessor = hadDeletedSuccessor(successor.map(Topic::id).orElse(point.id()));
     Map<PartitionId, EpochStore.Loss> losses = new HashMap<>();
     boolean anyUnrelated = false;
@@ -54,6 +54,11 @@ record RestoredEpochs(BucketTopicHistory.Engine engine, SavedTopic point, List<S
     }
     store.startWithLoss(losses, () -> {});
     return anyUnrelated;
+  }
+
+  /** The live topic, unless it is the one that the point has saved. */
+  Optional<Topic> successor(Optional<Topic> live) {
+    return live.filter(topic -> !topic.id().equals(point.id()));
   }
 
   private boolean hadDeletedSuccessor(UUID liveId) {

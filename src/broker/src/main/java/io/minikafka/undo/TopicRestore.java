@@ -24,6 +24,7 @@ import io.minikafka.result.Result;
 import io.minikafka.security.TopicOrigin;
 import io.minikafka.security.TopicOrigins;
 import io.minikafka.text.Listing;
+import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.SavedCatalog;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
@@ -184,11 +185,6 @@ final class TopicRestore {
       var entry = new TopicEntry(request.target(), ready.entry().id(), saved.partitions(), own);
       live = choice.replaced(request, point);
       var epochs = new RestoredEpochs(engine, point, points);
-      if (live.filter(topic -> !topic.id().equals(point.id())).isPresent() && hasSubscribers()) {
-        // Until a heartbeat removes them, members would read it at their offsets in the other
-        // topic.
-        ready.partitions().forEach(one -> one.pauseFetches(true));
-      }
       Result<List<Topic>> result = publish(staging, entry, origin, ready, epochs, live);
       if (live.isEmpty()
           && result instanceof Result.Refused<?>(Refusal why)
@@ -198,11 +194,17 @@ final class TopicRestore {
       }
       orThrow(result);
       List<Partition> restored = ready.partitions();
-      var _ =
-          engine
-              .timers()
-              .after(REJOIN_NANOS, () -> restored.forEach(one -> one.pauseFetches(false)));
+      if (restored.getFirst().areFetchesPaused()) {
+        var _ =
+            engine
+                .timers()
+                .after(REJOIN_NANOS, () -> restored.forEach(one -> one.pauseFetches(false)));
+      }
       addOffsetNotes(notes);
+      // A copy under a new name has no applications yet.
+      if (live.isPresent() || targetWasInUse || request.target().equals(point.name())) {
+        notes.addAll(LossAdvice.LINES);
+      }
       return new Outcome(
           entry,
           choice.describe(point),
@@ -296,6 +298,10 @@ final class TopicRestore {
     List<TopicEntry> entries = new ArrayList<>(List.of(entry));
     List<TopicOrigin> newOrigins = new ArrayList<>(List.of(origin.withId(entry.id())));
     List<RestoreOffsets.Saved> offsets = new ArrayList<>(ready.groups());
+    if (epochs.successor(live).isPresent() && hasSubscribers()) {
+      // Until a heartbeat removes them, members would read it at their offsets in the other topic.
+      ready.partitions().forEach(one -> one.pauseFetches(true));
+    }
     live.ifPresent(topic -> topic.pauseAppends().join());
     try {
       if (live.isPresent() && live.get().endOffsets() > 0) {

@@ -8,6 +8,7 @@ import io.minikafka.directory.ResumeOffsets;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.recovery.RecoveredLog;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.text.LossAdvice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -128,7 +129,8 @@ public final class CrashLosses {
       int gap = resumeOffsets.addGap(ends);
       LOG.log(
           System.Logger.Level.WARNING,
-          "{0} may have lost records in a power failure; the next record of each follows a gap of {1}",
+          "{0} may have lost records in a power failure; the next record of each follows a gap of {1}. "
+              + LossAdvice.TEXT,
           Counted.of(suspected.size(), "partition"),
           Counted.grouped(gap, "offset"));
       fenceGroups.accept(Set.copyOf(suspected.keySet()));

@@ -7,6 +7,7 @@ import io.minikafka.log.LogDirectory;
 import io.minikafka.log.RestoreState;
 import io.minikafka.log.StartKind;
 import io.minikafka.log.recoverypoint.CleanStop;
+import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
@@ -40,6 +41,9 @@ record LossRecovery(LogDirectory logs, @Nullable BucketRuntime bucket) {
 
   void afterLogsRecovered(Topics topics, int offsetGap, boolean isCluster) {
     logs.startGaps(offsetGap, id -> topics.topic(id).map(Topic::isConsumable).orElse(true));
+    if (logs.restoreState().followsLossyRestore()) {
+      LOG.log(Level.INFO, "The restore may have lost records. " + LossAdvice.TEXT);
+    }
     logs.crashLosses().startEpoch(isCluster ? Optional.empty() : BootId.read());
   }
 

@@ -39,7 +39,7 @@ class KeyPartitionsTest extends UndoRig {
     awaitOwner();
     assertEquals(6, autoCreate());
     send(custom);
-    assertLinesMatch(List.of(".* rewind its consumers .*"), restore(UNDELETE).notes());
+    assertLinesMatch(List.of(".* rewind its consumers .*", ">> 3 >>"), restore(UNDELETE).notes());
     resend();
     assertEachKeyInOnePartition(2);
   }

@@ -147,6 +147,18 @@ abstract class LossRig extends UndoRig {
     broker.restart();
   }
 
+  /** Follows docs/operate/backup.md. */
+  void restoreCopyAfterMoreRecords() throws Exception {
+    refuseRecoveryPoints();
+    broker.stopWithoutRecoveryPoint();
+    Path copy = copyData();
+    broker.restart();
+    readAll(produce("t", "lost", 4));
+    stopAndReplaceData(copy);
+    Files.createFile(LogFiles.restored(data));
+    broker.restart();
+  }
+
   void restoreBroker() throws Exception {
     broker.stopWithoutRecoveryPoint();
     Disk.deleteTree(new LocalDisk(), data);

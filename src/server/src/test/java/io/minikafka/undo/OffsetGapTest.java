@@ -1,6 +1,7 @@
 package io.minikafka.undo;
 
 import static io.minikafka.app.EngineBench.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,11 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.LogLines;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.client.CommittedOffset;
 import io.minikafka.client.Consumer;
 import io.minikafka.client.MinikafkaException;
+import io.minikafka.client.Producer;
+import io.minikafka.client.ProducerRecord;
+import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.RebalanceListener;
+import io.minikafka.client.ServerAddress;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.frontend.kafka.DataRequests;
@@ -24,6 +30,7 @@ import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.segment.GapEntry;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.suite.Slow;
+import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.Topic;
 import java.io.ByteArrayInputStream;
 import java.io.RandomAccessFile;
@@ -93,6 +100,93 @@ class OffsetGapTest extends LossRig {
     assertEquals(3, nextOffset());
     restoreArchive(broker.archive(), OptionalInt.empty());
     assertEquals(RESUME + 1, nextOffset());
+  }
+
+  @Test
+  void eachRestoredCopyLeavesOneGap() throws Exception {
+    consumers.addUnvalidating();
+    restoreCopyAfterMoreRecords();
+    broker.stopWithoutRecoveryPoint();
+    broker.restart();
+    assertEquals(RESUME, nextOffset());
+    readAll(List.of("next"));
+    restoreCopyAfterMoreRecords();
+    assertEquals(2_000_004, nextOffset());
+  }
+
+  @Test
+  void aCopyOfMovedDataLeavesAGap() throws Exception {
+    restoreArchive(broker.archive(), OptionalInt.of(0));
+    restoreCopyAfterMoreRecords();
+    assertEquals(RESUME, nextOffset());
+  }
+
+  @Test
+  void anAbortedFirstWriteCausesNoLagAndHidesNoTruncation() throws Exception {
+    consumers.addNative("native").assign(List.of(new io.minikafka.TopicPartition("t", 0)));
+    lose(Event.ARCHIVE);
+    commit("g", 3);
+    try (var aborting = broker.producer("transactional.id", "aborting")) {
+      aborting.initTransactions();
+      aborting.beginTransaction();
+      aborting.send(record("t", "aborted")).get();
+      aborting.abortTransaction();
+    }
+    try (var consumer = broker.consumer("isolation.level", "read_committed")) {
+      await(() -> consumer.endOffsets(List.of(T0)).get(T0) == RESUME + 2);
+    }
+    var report = RefusedException.orThrow(broker.controls().groups().describe("g").join());
+    assertEquals(0, report.lag().partitions().getFirst().lagRecords().orElseThrow());
+    readAll(List.of("truncated"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"t,true", "t,false", "plain,false"})
+  void fetchedRecordsExcludeTheGap(String topic, boolean kafka) throws Exception {
+    // Without Kafka batches, a native fetch sends the file's bytes as they are.
+    broker.createTopic("plain", 1);
+    lose(Event.ARCHIVE);
+    try (var writer =
+        Producer.open(ProducerSettings.of(new ServerAddress("127.0.0.1", broker.port())))) {
+      writer.send(ProducerRecord.of(topic, "next".getBytes(UTF_8))).get();
+    }
+    broker.stopWithoutRecoveryPoint();
+    broker.restart();
+    if (kafka) {
+      assertEquals(concat(kept, List.of("next")), read(topic));
+    } else {
+      consumers.addNative("native").assign(List.of(new io.minikafka.TopicPartition(topic, 0)));
+      readAll(List.of("next"));
+    }
+    int records = topic.equals("t") ? 4 : 1;
+    assertEquals(records, broker.metrics().get("minikafka.fetched.records").counter().count());
+    assertEquals(
+        records,
+        broker
+            .metrics()
+            .get("minikafka.topic.fetched.records")
+            .tag("topic", topic)
+            .counter()
+            .count());
+  }
+
+  @Test
+  void aTopicRestoreGivesTheStepsForApplicationsUnlessItIsACopy() throws Exception {
+    delete("t");
+    assertEquals(LossAdvice.LINES, restore(UNDELETE).notes());
+    assertEquals(List.of(), restore(as("copy", false)).notes());
+    assertTrue(restore(as("t", true)).notes().containsAll(LossAdvice.LINES));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"POWER_LOSS,io.minikafka.log.CrashLosses", "RESTORE,io.minikafka.app.Engine"})
+  void onlyTheStartAfterALossLogsTheStepsForApplications(Event event, String logger)
+      throws Exception {
+    try (var log = new LogLines(logger)) {
+      lose(event);
+      broker.restart();
+      assertEquals(1, log.lines().stream().filter(line -> line.contains(LossAdvice.TEXT)).count());
+    }
   }
 
   @Test

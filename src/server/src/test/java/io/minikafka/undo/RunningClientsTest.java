@@ -2,6 +2,7 @@ package io.minikafka.undo;
 
 import static io.minikafka.app.EngineBench.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -11,6 +12,8 @@ import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.frontend.kafka.DataRequests;
+import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.suite.Interop;
 import io.minikafka.suite.Slow;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +47,36 @@ class RunningClientsTest extends UndoRig {
   @Slow
   void aConsumerGroupResumesAtItsRestoredOffset() throws Exception {
     checkGroup("consumer");
+  }
+
+  @Test
+  void fetchesAlsoPauseIfTheTopicIsCreatedDuringTheRestore() throws Exception {
+    produce("t", "old", 5);
+    delete("t");
+    var member = broker.consumer("group.id", "g", "allow.auto.create.topics", "false");
+    clients.push(() -> member.close(CloseOptions.timeout(Duration.ZERO)));
+    broker.createTopic("other", 1);
+    member.subscribe(List.of("t", "other"));
+    await(() -> member.poll(POLL).isEmpty() && !member.assignment().isEmpty());
+    var creation = new Thread(() -> broker.createTopic("t", 1));
+    // The restore opens this file after it has found the name free, and before it publishes.
+    broker.noSpaceFor(
+        file -> {
+          if (file.endsWith("truncations.tmp") && creation.getState() == Thread.State.NEW) {
+            creation.start();
+            assertDoesNotThrow(
+                () ->
+                    await(
+                        () -> creation.getState() == Thread.State.WAITING || !creation.isAlive()));
+          }
+          return false;
+        });
+    try (var wire = new KafkaWire(broker.port())) {
+      restore(UNDELETE);
+      FetchResponseData response = wire.call(LossRig.TOPIC.fetch(0), 11);
+      assertEquals(5, DataRequests.fetched(response, 0).highWatermark());
+      assertEquals(List.of(), DataRequests.records(response, 0));
+    }
   }
 
   private void checkGroup(String protocol) throws Exception {

@@ -13,6 +13,7 @@ import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore.IncompletePointException;
 import io.minikafka.log.recoverypoint.restore.RestoreSource;
+import io.minikafka.text.LossAdvice;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -50,7 +51,6 @@ final class BackupRestoreCommand extends BaseCommand {
       """
       Before you start the applications:
         Repeat every later change of users, passwords and ACLs. Until then, revoked access works again.
-        Delete the local state of Kafka Streams applications.
         Restart the producers that use transactions or the schema registry.
         Check the result with 'minikafka topic list' and 'minikafka doctor'.\
       """;
@@ -167,7 +167,7 @@ final class BackupRestoreCommand extends BaseCommand {
       target.restore(source, report);
       report.printSummary("Restored", name);
       report.onWarning(describeGap(source));
-      report.onWarning(NEXT_STEPS);
+      report.onWarning(NEXT_STEPS + "\n  " + String.join("\n  ", LossAdvice.LINES));
       if (at != null) {
         report.onWarning("Retention is paused until you run 'minikafka broker resume-retention'.");
       } else if (file != null && report.hasProblems()) {
@@ -204,7 +204,7 @@ final class BackupRestoreCommand extends BaseCommand {
     return """
         The next record of each partition follows a gap of %s%s%s.
           Record counts, lag and "the last N records" include the gap.
-          sarama cannot start inside it until a record arrives. Run Spark once without maxOffsetsPerTrigger.\
+          sarama cannot start inside it until a record arrives.\
         """
         .formatted(
             at == null ? "" : "at least ",

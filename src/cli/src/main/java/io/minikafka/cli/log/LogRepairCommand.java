@@ -9,6 +9,7 @@ import io.minikafka.cli.option.PartitionParameters;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
+import io.minikafka.text.LossAdvice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,11 @@ final class LogRepairCommand extends ChangeCommand {
     if (!consent.isGiven(spec, "Apply this repair?")) {
       return 1;
     }
-    print(ask(false), false);
+    LogServiceRepairPartitionResponse repair = ask(false);
+    print(repair, false);
+    if (way.cut != null && repair.getLost().getToOffset() > repair.getLost().getFromOffset()) {
+      output.forPeople(spec, true).ifPresent(to -> LossAdvice.LINES.forEach(to::println));
+    }
     return 0;
   }
 

@@ -23,6 +23,7 @@ import io.minikafka.log.recoverypoint.store.PointIndex;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.recoverypoint.store.StoredPoints;
 import io.minikafka.partition.Partition;
+import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -135,8 +136,9 @@ final class PrefixGuard {
     if (lacksRecords && logs.resumeOffsets().addGap(ends) > 0) {
       LOG.log(
           Level.WARNING,
-          "This data lacks records that {0} has; the next record of each partition follows a gap in the offsets",
-          bucket);
+          "This data lacks records that {0} has; the next record of each partition follows a gap in the offsets. {1}",
+          bucket,
+          LossAdvice.TEXT);
     }
   }
 

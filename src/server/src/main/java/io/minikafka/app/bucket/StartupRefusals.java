@@ -42,7 +42,7 @@ record StartupRefusals(BrokerSettings settings, Bucket bucket, Supplier<List<Top
       }
       case REFUSE_CLUSTER -> belongsToCluster(facts.has(Fact.CLUSTER_ON_BUCKET));
       case REFUSE_OUTDATED ->
-          "%s has newer data than this broker, whose data is an old snapshot or was replaced by a restore or claim. %sCheck the bucket's URL, and stop the producers and any other broker on it. To keep the bucket's records, %s. To keep this broker's records, %s. The bucket's records then expire with its history"
+          "%s has newer data than this broker, whose data is an old snapshot or was replaced by a restore or claim. %sCheck the bucket's URL, and stop the producers and any other broker on it. To keep the records of both, see docs/recover/bucket.md#save-the-records-of-an-old-volume. To keep the bucket's records, %s. To keep this broker's records, %s. The bucket's records then expire with its history"
               .formatted(bucket, compareRecords(), startEmpty(facts), keepData());
       case REFUSE_MISSING_SEGMENTS ->
           "%s lacks this broker's remote segments. %s. To continue without those records, %s"

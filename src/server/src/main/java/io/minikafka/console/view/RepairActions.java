@@ -17,6 +17,7 @@ import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.text.LossAdvice;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -101,9 +102,12 @@ public final class RepairActions {
           page.send(new Progress(true, null));
           Alert result;
           try {
-            result =
-                new Alert(
-                    Tone.GOOD, "Repaired. Removed " + lost(logs.repairPartition(repair)) + ".");
+            var effect = logs.repairPartition(repair);
+            boolean truncated =
+                repair.getAction() == RepairAction.REPAIR_ACTION_CUT
+                    && effect.getLost().getToOffset() > effect.getLost().getFromOffset();
+            String advice = truncated ? " " + LossAdvice.TEXT : "";
+            result = new Alert(Tone.GOOD, "Repaired. Removed " + lost(effect) + "." + advice);
           } catch (StatusRuntimeException e) {
             result = new Alert(Tone.BAD, Problem.of(e).message());
           }

@@ -17,6 +17,7 @@ import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.suite.Slow;
+import io.minikafka.text.LossAdvice;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -295,6 +296,7 @@ class RepairIT {
     assertEquals(1, rig.run("log", "append", "t", "--value", "x").exitCode());
     String done = rig.ok("log", "repair", "t", "0", "--cut", "36", "--yes");
     assertTrue(done.startsWith("t-0: offsets 35 to 39 (5) were discarded"), done);
+    assertTrue(done.lines().toList().containsAll(LossAdvice.LINES), done);
     append();
     isServedBut(35, RECORDS, RECORDS + BATCH, "");
     assertFalse(rig.ok("topic", "describe", "t").contains("offline"));
