@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.bookkeeper.peer.ReportZnodes;
 import io.minikafka.cluster.member.BrokerRegistry;
+import io.minikafka.cluster.member.OwnRegistration;
 import io.minikafka.cluster.member.Registrations;
 import io.minikafka.cluster.member.RouteStore;
 import io.minikafka.cluster.member.SharedSettingsStore;
@@ -37,6 +38,7 @@ public final class ZooKeeperRegistry implements BrokerRegistry {
   private final Znodes znodes;
   private final String shardPath;
   private final ReportZnodes reports;
+  private final OwnRegistration own = new OwnRegistration();
   private final byte[] token = UUID.randomUUID().toString().getBytes(UTF_8);
 
   ZooKeeperRegistry(ZooKeeper zk, String shardPath) {
@@ -49,17 +51,21 @@ public final class ZooKeeperRegistry implements BrokerRegistry {
   @Override
   public void publish(BrokerStatus self, Map<Use, Instant> certificates) throws IOException {
     try {
-      reports.write(
-          URLEncoder.encode(self.address(), UTF_8),
-          self.reason(),
-          certificates,
-          Registrations.fields(self));
+      String name = URLEncoder.encode(self.address(), UTF_8);
+      reports.read(name).ifPresent(entry -> own.onRead(entry.fields()));
+      reports.write(name, self.reason(), certificates, own.fields(self));
+      own.onStored();
       if (self.role() == Role.LEADER) {
         countTakeover();
       }
     } catch (KeeperException | InterruptedException e) {
       throw Calls.failure(e);
     }
+  }
+
+  @Override
+  public boolean hasSharedAddress() {
+    return own.wasReplaced();
   }
 
   /** ZooKeeper's clock at the last {@link #publish}. Never blocks. */

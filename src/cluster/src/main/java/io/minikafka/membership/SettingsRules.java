@@ -83,7 +83,7 @@ public record SettingsRules(SharedSettings own, String address) {
   public StoredSettings afterJoin(StoredSettings stored) {
     return stored.leader().equals(address) || !own.differentFrom(stored.settings()).isEmpty()
         ? stored
-        : new StoredSettings(stored.settings(), stored.leader(), false, stored.legacy());
+        : stored.withSecondBroker();
   }
 
   /**

@@ -33,6 +33,10 @@ public record StoredSettings(
     return new StoredSettings(settings, address, singleBroker, legacy);
   }
 
+  public StoredSettings withSecondBroker() {
+    return new StoredSettings(settings, leader, false, legacy);
+  }
+
   public byte[] encode() throws IOException {
     Properties current = fields(settings);
     current.setProperty(LEADER, leader);

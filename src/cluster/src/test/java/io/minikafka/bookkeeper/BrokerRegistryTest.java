@@ -2,6 +2,7 @@ package io.minikafka.bookkeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -90,6 +91,19 @@ class BrokerRegistryTest {
         assertThrows(IOException.class, () -> registry.checkRaise(StoredFormat.DIRECTORY, 4)));
     znodes.delete("/brokers/b%3A8080");
     registry.checkRaise(StoredFormat.DIRECTORY, 4);
+  }
+
+  @Test
+  void onlyARunningBrokerSharesAnAddress() throws Exception {
+    var earlier = new ZooKeeperRegistry(zk, "");
+    earlier.publish(NEWER, Map.of());
+    registry.publish(NEWER, Map.of());
+    registry.publish(NEWER, Map.of());
+    assertFalse(registry.hasSharedAddress());
+
+    earlier.publish(NEWER, Map.of());
+    registry.publish(NEWER, Map.of());
+    assertTrue(earlier.hasSharedAddress() && registry.hasSharedAddress());
   }
 
   @Test

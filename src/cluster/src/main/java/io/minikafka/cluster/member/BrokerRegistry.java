@@ -19,6 +19,12 @@ public interface BrokerRegistry {
   /** Call it every two seconds. Later reads see everything that happened before it. */
   void publish(BrokerStatus self, Map<Use, Instant> certificates) throws IOException;
 
+  /**
+   * Whether another broker has run beside this one with the same address. The other methods take
+   * the two for one. Never blocks.
+   */
+  boolean hasSharedAddress();
+
   /** The running brokers, with the leader first. */
   List<BrokerStatus> brokers() throws IOException;
 

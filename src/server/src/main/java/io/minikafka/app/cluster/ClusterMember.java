@@ -335,8 +335,12 @@ public final class ClusterMember {
     @Override
     public void storeAgreedSettings() {
       try {
-        if (disagreement().isPresent() && state.get() instanceof NodeState.Serving) {
-          settingsAgreement.orElseThrow().adopt();
+        if (state.get() instanceof NodeState.Serving) {
+          SettingsAgreement agreement = settingsAgreement.orElseThrow();
+          agreement.recordSharedAddress();
+          if (agreement.disagreement().isPresent()) {
+            agreement.adopt();
+          }
         }
       } catch (IOException e) {
         LOG.log(Level.DEBUG, "Cannot store the settings; the next check tries again", e);

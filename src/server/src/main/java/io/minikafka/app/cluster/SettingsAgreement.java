@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Applies the {@link SettingsRules} to a cluster's registry. Blocks. The standby's thread calls it
@@ -25,6 +26,7 @@ final class SettingsAgreement {
   /** For the leader of an older release, which does not store its address. */
   private String lastElected = "";
 
+  private final AtomicBoolean warnedOfSharedAddress = new AtomicBoolean();
   private String loggedDifferences = "";
   private volatile Optional<String> disagreement = Optional.empty();
 
@@ -50,6 +52,7 @@ final class SettingsAgreement {
 
   /** Returns why this broker's settings keep it from leading, and records it as a standby. */
   Optional<String> check() throws IOException {
+    recordSharedAddress();
     lastElected = otherLeader().orElse(lastElected);
     Optional<StoredSettings> found = registry.settings().read();
     if (found.isEmpty()) {
@@ -70,6 +73,27 @@ final class SettingsAgreement {
     List<BrokerStatus> others = registry.brokersExcept(rules.address());
     disagreement = rules.disagreement(known, others);
     return rules.conflict(known, others).map(Printable::of);
+  }
+
+  /**
+   * A second broker with the leader's address would pass for the restart of a single broker, which
+   * may change the settings alone. The cluster stores that it has two, because either may restart.
+   */
+  void recordSharedAddress() throws IOException {
+    if (!registry.hasSharedAddress()) {
+      return;
+    }
+    Optional<StoredSettings> single =
+        registry.settings().read().filter(StoredSettings::singleBroker);
+    if (single.isPresent()) {
+      var _ = registry.settings().update(now -> now.orElse(single.get()).withSecondBroker());
+    }
+    if (!warnedOfSharedAddress.getAndSet(true)) {
+      LOG.log(
+          Level.WARNING,
+          "Another running broker also has the address %s, so neither can relay to the other. Give each its own minikafka.cluster.admin-address"
+              .formatted(rules.address()));
+    }
   }
 
   /** As of the last check. It need not keep this broker from leading. Any thread; never blocks. */

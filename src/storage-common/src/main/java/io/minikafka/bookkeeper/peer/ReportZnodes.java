@@ -106,17 +106,20 @@ public final class ReportZnodes {
   public SortedMap<String, Entry> read() throws IOException, KeeperException, InterruptedException {
     SortedMap<String, Entry> entries = new TreeMap<>();
     for (String name : names()) {
-      Stat stat = new Stat();
-
-      try {
-        byte[] data = zk.getData(parent + "/" + name, false, stat);
-        Properties fields = PropertiesText.decode(data);
-        entries.put(name, new Entry(NodeReport.decode(fields, stat.getMtime()), fields));
-      } catch (KeeperException.NoNodeException _) {
-        // Its session has just ended.
-      }
+      read(name).ifPresent(entry -> entries.put(name, entry));
     }
     return entries;
+  }
+
+  public Optional<Entry> read(String name)
+      throws IOException, KeeperException, InterruptedException {
+    Stat stat = new Stat();
+    try {
+      Properties fields = PropertiesText.decode(zk.getData(parent + "/" + name, false, stat));
+      return Optional.of(new Entry(NodeReport.decode(fields, stat.getMtime()), fields));
+    } catch (KeeperException.NoNodeException _) {
+      return Optional.empty();
+    }
   }
 
   private List<String> names() throws KeeperException, InterruptedException {

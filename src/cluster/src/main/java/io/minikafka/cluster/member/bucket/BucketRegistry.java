@@ -8,6 +8,7 @@ import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.ConditionalBucket.Tagged;
 import io.minikafka.cluster.member.BrokerRegistry;
+import io.minikafka.cluster.member.OwnRegistration;
 import io.minikafka.cluster.member.Registrations;
 import io.minikafka.cluster.member.RouteStore;
 import io.minikafka.cluster.member.SharedSettingsStore;
@@ -62,6 +63,7 @@ public final class BucketRegistry implements BrokerRegistry {
   private final Supplier<ClockSample> clocks;
   private final CachedRead<Table> table;
   private final SharedSettingsStore settings;
+  private final OwnRegistration own = new OwnRegistration();
   private volatile boolean withdrawn;
 
   /**
@@ -86,21 +88,31 @@ public final class BucketRegistry implements BrokerRegistry {
     update(
         entries -> {
           NodeReport.Entry stored = entries.get(self.address());
+          if (stored != null) {
+            own.onRead(stored.fields());
+          }
           if (withdrawn || (stored != null && isCurrent(stored, self))) {
             return false;
           }
           ClockSample now = clocks.get();
-          Properties fields = Registrations.fields(self);
+          Properties fields = own.fields(self);
           fields.setProperty(WRITTEN, Long.toString(now.serverMs()));
           var report =
               new NodeReport(now.serverMs(), self.reason(), Optional.of(now), certificates);
           entries.put(self.address(), new NodeReport.Entry(report, fields));
           return true;
         });
+    own.onStored();
+  }
+
+  @Override
+  public boolean hasSharedAddress() {
+    return own.wasReplaced();
   }
 
   private boolean isCurrent(NodeReport.Entry stored, BrokerStatus self) {
-    return self.role().name().equals(stored.fields().getProperty("role"))
+    return own.matches(stored.fields())
+        && self.role().name().equals(stored.fields().getProperty("role"))
         && self.reason().equals(stored.report().reason())
         && ageMs(stored) < (self.role() == Role.LEADER ? LEADER_INTERVAL_MS : STANDBY_INTERVAL_MS);
   }

@@ -47,7 +47,7 @@ class BucketMembershipTest {
           new BucketElection(
               bucket,
               "lease",
-              new BucketElection.Candidate(address, address, 8_000),
+              new BucketElection.Candidate(address, address + nowMs, 8_000),
               cluster,
               () -> MILLISECONDS.toNanos(nowMs));
       registry =
@@ -90,6 +90,24 @@ class BucketMembershipTest {
     assertTrue(bucket.requests().requests(Operation.PUT) < 480);
     assertEquals(0, bucket.requests().requests(Operation.LIST));
     assertEquals(List.of("a LEADER", "b STANDBY"), b.sees());
+  }
+
+  @Test
+  void twoRunningBrokersWithOneAddressNoticeEachOther() throws IOException {
+    Broker secondA = new Broker("a");
+    Broker secondB = new Broker("b");
+    run(4, a, b, secondA, secondB);
+    for (Broker broker : List.of(a, b, secondA, secondB)) {
+      assertTrue(broker.registry.hasSharedAddress());
+    }
+  }
+
+  @Test
+  void aRestartedBrokerDoesNotShareItsAddress() throws IOException {
+    Broker restarted = new Broker("a");
+    run(20, restarted);
+    run(4, restarted, b);
+    assertFalse(restarted.registry.hasSharedAddress() || b.registry.hasSharedAddress());
   }
 
   @Test

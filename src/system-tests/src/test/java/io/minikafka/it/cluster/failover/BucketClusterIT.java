@@ -12,6 +12,7 @@ import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.Operator;
 import io.minikafka.suite.Slow;
 import io.minikafka.suite.Upgrade;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,10 +151,7 @@ class BucketClusterIT {
   @Test
   @Slow
   void securityIsTurnedOffOnlyByBothBrokers() throws Exception {
-    Path password = Files.writeString(root.resolve("password"), "correct-horse-battery");
-    String[] secured = {
-      "-Dminikafka.security.enabled=true", "-Dminikafka.security.admin-password-file=" + password
-    };
+    String[] secured = secured();
     install(secured);
     restart(1, WEEK);
     leader().node.kill();
@@ -171,6 +169,38 @@ class BucketClusterIT {
 
     restart(1, WEEK);
     assertServes(WEEK);
+  }
+
+  private String[] secured() throws IOException {
+    Path password = Files.writeString(root.resolve("password"), "correct-horse-battery");
+    return new String[] {
+      "-Dminikafka.security.enabled=true", "-Dminikafka.security.admin-password-file=" + password
+    };
+  }
+
+  @Test
+  @Slow
+  void aStandbyWithTheLeadersAddressCannotTurnSecurityOff() throws Exception {
+    String copied = "-Dminikafka.cluster.admin-address=" + pods.get(0).operator.adminAddress();
+    restart(0, secured());
+    Node standby = pods.get(1).node;
+    standby.start(copied).awaitOutput("Another running broker also has the address");
+    pods.get(0).node.terminate();
+    standby.awaitOutput("cannot take over");
+    standby.kill();
+    assertFalse(standby.output().contains(" serves: "));
+    standby.start(copied).awaitOutput("cannot take over");
+    restart(0, secured());
+    assertEquals(pods.get(0), leader());
+  }
+
+  @Test
+  @Slow
+  void aSingleBrokerChangesItsSettingsAfterACrash() throws Exception {
+    restart(0, WEEK);
+    pods.get(0).node.kill();
+    restart(0, DAY);
+    assertServes(DAY);
   }
 
   @Test
