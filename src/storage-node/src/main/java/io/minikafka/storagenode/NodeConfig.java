@@ -2,6 +2,7 @@ package io.minikafka.storagenode;
 
 import static java.util.stream.Collectors.toMap;
 
+import io.minikafka.bookkeeper.peer.Hosts;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.cli.storage.StorageCommand;
@@ -126,6 +127,9 @@ record NodeConfig(
       return given.get();
     }
     InetAddress own = resolve("this node's address in --peers", self.host());
+    if (own.isLoopbackAddress() && !own.getHostAddress().equals(self.host())) {
+      requireLocalVoters(own);
+    }
     InetAddress listen = given.orElse(own);
     if (!listen.equals(own)) {
       throw new NodeFailure(
@@ -133,6 +137,17 @@ record NodeConfig(
           listen.getHostAddress(), id, self);
     }
     return listen;
+  }
+
+  /** Debian's hosts file maps a machine's own name to 127.0.1.1. */
+  private void requireLocalVoters(InetAddress loopback) {
+    for (Peer voter : otherVoters()) {
+      if (!Hosts.isLocal(voter.host())) {
+        throw new NodeFailure(
+            "this node's name %s resolves to the loopback address %s here, which %s cannot reach; give it this machine's network address in /etc/hosts, or listen on all addresses with --host 0.0.0.0",
+            self.host(), loopback.getHostAddress(), voter.host());
+      }
+    }
   }
 
   private static InetAddress resolve(String what, String name) {

@@ -130,7 +130,7 @@ public final class ClusterMember {
    */
   public Optional<Disk> awaitTakeover(int httpPort, Consumer<String> standsBy) {
     SecuritySetup.check(settings, candidate.kafkaSecurity());
-    adminAddress = ClusterSetup.adminAddress(settings, httpPort);
+    adminAddress = AdminAddress.of(settings, httpPort);
     monitor.start();
     return standby.awaitTakeover(() -> join(standsBy));
   }

@@ -121,7 +121,7 @@ public final class ClusterRouting implements Routing {
       this.registry = registry;
       this.store = registry.route(ClusterRouting.this::wake);
       this.adminAddress = adminAddress;
-      this.http = ClusterSetup.directAddress(adminAddress);
+      this.http = AdminAddress.direct(adminAddress);
     }
 
     void run() {

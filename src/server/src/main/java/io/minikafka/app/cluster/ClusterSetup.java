@@ -1,6 +1,5 @@
 package io.minikafka.app.cluster;
 
-import io.minikafka.app.listener.AdvertisedAddress;
 import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.process.NodeThreads;
@@ -21,11 +20,7 @@ import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.FreeSpace;
-import io.minikafka.net.relay.Route;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -153,44 +148,6 @@ public final class ClusterSetup {
     return LedgerReplica.open(
         settings,
         new Replica.Surroundings(ledgers, rootStore, local, clock, timer, snapshots, onFailure));
-  }
-
-  /** Not the advertised host, which all brokers of a cluster share. */
-  static String adminAddress(BrokerSettings settings, int httpPort) {
-    return settings.cluster().adminAddress().orElseGet(() -> ownHost(settings) + ":" + httpPort);
-  }
-
-  /**
-   * The admin address, with this machine's IP address in place of its own name. After a pod is
-   * replaced, DNS caches give the old address for that name for up to a minute. Blocks.
-   */
-  static InetSocketAddress directAddress(String adminAddress) {
-    InetSocketAddress named = Route.address(adminAddress);
-    try {
-      InetAddress own = InetAddress.getLocalHost();
-      String name = named.getHostString() + ".";
-      boolean isOwnName =
-          !own.isLoopbackAddress()
-              && name.startsWith(own.getHostName() + ".")
-              && (own.getCanonicalHostName() + ".").startsWith(name);
-      return isOwnName
-          ? InetSocketAddress.createUnresolved(own.getHostAddress(), named.getPort())
-          : named;
-    } catch (UnknownHostException _) {
-      return named;
-    }
-  }
-
-  private static String ownHost(BrokerSettings settings) {
-    String host = settings.host();
-    if (AdvertisedAddress.EVERY_ADDRESS.contains(host)) {
-      try {
-        host = InetAddress.getLocalHost().getHostAddress();
-      } catch (UnknownHostException e) {
-        host = InetAddress.getLoopbackAddress().getHostAddress();
-      }
-    }
-    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
   }
 
   /** The free space below which a leader refuses records. */

@@ -4,6 +4,7 @@ import io.minikafka.app.listener.DataPorts;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.ListenerConfig;
+import io.minikafka.bookkeeper.peer.Hosts;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaStatus;
 import io.minikafka.cluster.member.BrokerRegistry;
@@ -17,8 +18,6 @@ import io.minikafka.topic.CatalogFormat;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -153,8 +152,8 @@ public final class TakeoverCheck {
       ListenerConfig listener, List<BrokerStatus> others, Optional<String> elected) {
     Optional<String> leader = elected.filter(address -> !address.equals(adminAddress));
     if (leader.isEmpty()
-        || !isLocal(leader.get().replaceFirst(":\\d+$", ""))
-        || !isLocal(listener.bind().host())) {
+        || !Hosts.isLocal(leader.get().replaceFirst(":\\d+$", ""))
+        || !Hosts.isLocal(listener.bind().host())) {
       return false;
     }
     Set<Integer> ports =
@@ -164,17 +163,6 @@ public final class TakeoverCheck {
             .map(one -> one.profile().dataPorts())
             .orElse(Set.of());
     return ports.isEmpty() || ports.contains(listener.bind().port());
-  }
-
-  private static boolean isLocal(String host) {
-    try {
-      InetAddress address = InetAddress.getByName(host);
-      return address.isLoopbackAddress()
-          || address.isAnyLocalAddress()
-          || NetworkInterface.getByInetAddress(address) != null;
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   /** Without a leader it does take over: it can serve reads and delete. */

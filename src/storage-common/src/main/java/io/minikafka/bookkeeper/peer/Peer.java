@@ -50,7 +50,8 @@ public record Peer(String host, int port) {
     Matcher form = FORM.matcher(text.strip());
     if (!form.matches()) {
       throw new IllegalArgumentException(
-          "has \"%s\", must be HOST[:PORT] with a host name or an IPv4 address".formatted(text));
+          "has \"%s\", must be HOST[:PORT] with a host name or an IPv4 address; for IPv6, use a host name"
+              .formatted(text));
     }
     int port = form.group(2) == null ? DEFAULT_PORT : Integer.parseInt(form.group(2));
     if (port < 1 || port > MAX_PORT) {

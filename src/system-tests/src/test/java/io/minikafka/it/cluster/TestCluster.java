@@ -55,6 +55,7 @@ public final class TestCluster implements AutoCloseable {
   private final List<Volume> volumes = new ArrayList<>();
   private List<String> environment = List.of();
   private boolean asShipped;
+  private boolean usesNames;
   private String launcher = Node.launcher();
 
   /** All brokers share it. On one host, only the leader opens it. */
@@ -91,6 +92,18 @@ public final class TestCluster implements AutoCloseable {
     brokerFlags.add("-Dminikafka.cluster.session-timeout-ms=" + PATIENT_SESSION_MS);
     brokerFlags.add("-Dminikafka.cluster.connect-timeout-ms=" + Node.LIMIT_S * 1000);
     return this;
+  }
+
+  /**
+   * On a {@link PrivateNetwork}, lets nodes listen on all addresses and find each other by name.
+   * Call it before adding nodes.
+   */
+  public TestCluster hostNames() {
+    usesNames = true;
+    for (int id = 1; id <= peers.size(); id++) {
+      peers.set(id - 1, newPeer(id));
+    }
+    return storageFlags("--host=0.0.0.0");
   }
 
   /** Adds flags to every start of a storage node. Call it before adding nodes. */
@@ -185,7 +198,8 @@ public final class TestCluster implements AutoCloseable {
       first = next == last + 1 ? first : next;
       last = next;
     }
-    return new Peer(machines.apply("storage" + id).host(), first);
+    String name = "storage" + id;
+    return new Peer(usesNames ? name : machines.apply(name).host(), first);
   }
 
   /** Creates the cluster's three first nodes, and waits until they serve. */
@@ -222,7 +236,8 @@ public final class TestCluster implements AutoCloseable {
     String host = machines.apply(name).host();
     int httpPort = FreePorts.next();
     List<String> flags = new ArrayList<>(brokerFlags);
-    flags.addAll(List.of("--cluster", location, "--host", host));
+    flags.addAll(List.of("--cluster", location));
+    flags.add((usesNames ? "-Dminikafka.advertised-host=" : "--host=") + host);
     flags.addAll(List.of("--port", "" + dataPort, "--http-port", "" + httpPort));
     flags.addAll(moreFlags);
     brokers.add(
@@ -267,15 +282,22 @@ public final class TestCluster implements AutoCloseable {
     return Optional.empty();
   }
 
+  /** Prints the output of every process of the nodes in this directory. */
+  public static void printLogs(Path root) throws IOException {
+    try (Stream<Path> files = Files.list(root)) {
+      for (Path log : files.filter(file -> file.toString().endsWith(".out")).sorted().toList()) {
+        System.out.printf("--- %s%n%s", log.getFileName(), Files.readString(log));
+      }
+    }
+  }
+
   /** Kills all processes, prints the output of every one there was, and unmounts the volumes. */
   @Override
   public void close() throws IOException {
     brokers.forEach(broker -> broker.node().close());
     storage.forEach(Node::close);
-    try (Stream<Path> files = Files.list(root)) {
-      for (Path log : files.filter(file -> file.toString().endsWith(".out")).sorted().toList()) {
-        System.out.printf("--- %s%n%s", log.getFileName(), Files.readString(log));
-      }
+    try {
+      printLogs(root);
     } finally {
       for (Volume volume : volumes) {
         volume.close();

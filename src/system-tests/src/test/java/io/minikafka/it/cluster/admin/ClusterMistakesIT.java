@@ -29,6 +29,7 @@ class ClusterMistakesIT {
           --id 1 --peers 127.0.0.1:10,127.0.0.1:20              | at least 3 storage nodes
           --id 1 --peers 127.0.0.1:10,127.0.0.1:13,127.0.0.1:30 | ports overlap
           --id 1 --peers 127.0.0.1:10,,127.0.0.1:30             | must be HOST[:PORT]
+          --id 1 --peers [::1]:10,[::1]:20,[::1]:30             | for IPv6, use a host name
           --id 4 --peers PEERS                                  | append its address to --peers
           --id 1 --peers PEERS --tls-cert a.crt                 | must be given together
           """)

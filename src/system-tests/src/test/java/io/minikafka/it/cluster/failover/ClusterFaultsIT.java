@@ -5,22 +5,32 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.client.ServerAddress;
 import io.minikafka.it.cluster.Node;
+import io.minikafka.it.cluster.Operator;
 import io.minikafka.it.cluster.PatchAgent;
 import io.minikafka.it.cluster.TestCluster;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.it.cluster.Traffic;
+import io.minikafka.it.cluster.failover.DocumentedCluster.Backend;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Chaos;
+import io.minikafka.suite.Upgrade;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Faults that {@link ClusterChaosIT} does not make, and mistakes that need a running cluster. */
 @Chaos
@@ -62,6 +72,144 @@ class ClusterFaultsIT {
       socket.getOutputStream().write(ByteBuffer.allocate(24).putInt(20).putInt(header).array());
       assertEquals(
           BookieProtocol.EUA, ByteBuffer.wrap(socket.getInputStream().readNBytes(12)).getInt(8));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theManualsCommandsSurviveAFailover(Backend backend) throws Exception {
+    failOver(backend, false);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theManualsCommandsSurviveAFailoverWithOnlyIpv6(Backend backend) throws Exception {
+    failOver(backend, true);
+  }
+
+  private void failOver(Backend backend, boolean onlyIpv6) throws Exception {
+    try (var cluster = new DocumentedCluster(root)) {
+      cluster.install(backend, onlyIpv6, Node.launcher());
+      Node leader = cluster.brokers.getFirst();
+      Node standby = cluster.brokers.getLast();
+      leader.start().awaitOutput(" serves: ");
+      assertKnownAs(cluster.host(leader), cluster.operator(leader));
+      standby.start().awaitOutput(" stands by: ");
+      cluster.operator(standby).awaitHealthy();
+      writeThrough(cluster, standby);
+      leader.wipe();
+      standby.awaitOutput(" serves: ");
+      assertReadsThrough(cluster, standby);
+    }
+  }
+
+  private static void assertKnownAs(String host, Operator leader) {
+    ServerAddress known = ServerAddress.parse(leader.status().getBrokers(0).getAddress());
+    assertEquals(InetAddress.ofLiteral(host), InetAddress.ofLiteral(known.host()));
+  }
+
+  private static void writeThrough(DocumentedCluster cluster, Node broker) throws Exception {
+    cluster.run(
+        "$0 topic create orders --admin '%1$s:8080'; echo hello | $0 produce orders --broker '%1$s:9092'"
+            .formatted(cluster.host(broker)));
+  }
+
+  private static void assertReadsThrough(DocumentedCluster cluster, Node broker) throws Exception {
+    String output = cluster.run("$0 consume orders --from beginning --broker " + broker + ":9092");
+    assertEquals(1, output.lines().filter("hello"::equals).count(), output);
+  }
+
+  /** In release 0.7.0, both brokers have the address 127.0.1.1. */
+  @ParameterizedTest
+  @EnumSource
+  @Upgrade
+  void theManualsClusterIsUpgradedOneHostAtATime(Backend backend) throws Exception {
+    String previous =
+        Path.of(System.getProperty("it.previous.launcher")).toAbsolutePath().toString();
+    try (var cluster = new DocumentedCluster(root)) {
+      cluster.install(backend, false, previous);
+      Node first = cluster.brokers.getFirst();
+      Node second = cluster.brokers.getLast();
+      first.start().awaitOutput(" serves: ");
+      writeThrough(cluster, first);
+      second.useLauncher(Node.launcher()).start().awaitOutput(" stands by: ");
+      for (Node node : cluster.storage) {
+        cluster.operator(first).awaitHealthy();
+        node.terminate();
+        node.useLauncher(Node.launcher()).start().awaitOutput(" serves: ");
+      }
+      cluster.operator(first).awaitHealthy();
+      first.terminate();
+      second.awaitOutput(" serves: ");
+      first.useLauncher(Node.launcher()).start().awaitOutput(" stands by: ");
+      assertReadsThrough(cluster, first);
+
+      first.terminate();
+      first.useLauncher(previous).start().awaitOutput(" stands by: ");
+      second.terminate();
+      first.awaitOutput(" serves: ");
+      assertReadsThrough(cluster, first);
+    }
+  }
+
+  @Test
+  void aBrokerWithSeveralAddressesChoosesOneThatItsPeersReach() throws Exception {
+    try (var cluster = new DocumentedCluster(root)) {
+      cluster.install(Backend.BUCKET, false, Node.launcher());
+      Node broker = cluster.brokers.getFirst();
+      String own = cluster.host(broker);
+      String floating = own.replaceFirst("\\d+$", "100");
+      cluster.network.configure(
+          "b1",
+          """
+          address add %s/24 dev eth0
+          link add second index 900 type veth peer name other
+          address add 192.0.2.1/24 dev second
+          link set other up
+          link set second up"""
+              .formatted(floating));
+      Map<String, String> byAdvertised = Map.of(floating, own, "192.0.2.2", "192.0.2.1");
+      for (var expected : new TreeMap<>(byAdvertised).entrySet()) {
+        var advertised = InetAddress.ofLiteral(expected.getKey());
+        cluster.network.nameServer().set("brokers.example", List.of(advertised));
+        broker.start().awaitOutput(" serves: ");
+        assertKnownAs(expected.getValue(), cluster.operator(broker));
+        broker.terminate();
+      }
+
+      cluster.network.setHostsEntry("b1", floating + " b1");
+      broker.start().awaitOutput(" serves: ");
+      assertKnownAs(floating, cluster.operator(broker));
+    }
+  }
+
+  @Test
+  void aStorageNodeWhoseNameIsOnLoopbackNamesTheCause() throws Exception {
+    try (var cluster = new DocumentedCluster(root)) {
+      Node node = cluster.node("s1", "storage --id 1 --peers s1,s2,s3 --bootstrap");
+      node.start().assertRefused(1, "s1 resolves to the loopback address 127.0.1.1");
+      cluster.network.setHostsEntry("s1", cluster.host(node) + " s1");
+      node.start().awaitOutput("to start with --bootstrap");
+    }
+  }
+
+  @Test
+  void aClusterOnOneMachineStaysOnLoopback() throws Exception {
+    try (var cluster = new DocumentedCluster(root)) {
+      String peers = "b1:2181,b1:2191,localhost:2201";
+      List<Node> storage = new ArrayList<>();
+      for (int id = 1; id <= 3; id++) {
+        storage.add(
+            cluster
+                .node("b1", "s" + id, "storage --bootstrap --id " + id + " --peers " + peers)
+                .start());
+      }
+      for (Node node : storage) {
+        node.awaitOutput(" serves: ");
+      }
+      Node broker = cluster.node("b1", "serve --cluster " + peers);
+      broker.start().awaitOutput(" serves: ");
+      assertKnownAs("127.0.1.1", cluster.operator(broker));
     }
   }
 
