@@ -1,0 +1,58 @@
+package io.minikafka.net;
+
+import io.netty.bootstrap.ChannelInitializerExtension;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollChannelOption;
+
+/**
+ * Limits the kernel's buffers for every listener of a small broker. Under cgroup v2 they count
+ * against the container's memory, and autotuning grows each to several MiB. Larger brokers keep
+ * autotuning, because a fixed receive buffer limits the rate of a distant producer.
+ *
+ * <p>Netty loads this class from {@code META-INF/services} once {@link
+ * io.minikafka.net.http.HttpBounds#set} has enabled extensions. Vert.x has no other way to
+ * configure a listening socket. Any thread.
+ */
+public final class SocketBuffers extends ChannelInitializerExtension {
+  /** A container of 1 GiB has a heap of 256 MiB, and the JVM reports up to a ninth less. */
+  private static final long MIN_AUTOTUNED_HEAP_BYTES = 224 << 20;
+
+  /**
+   * Linux caps the value at {@code net.core.rmem_max}, and then doubles it. This is the usual cap,
+   * so machines with a higher one behave the same.
+   */
+  private static final int RECEIVE_BUFFER_BYTES = 208 << 10;
+
+  private static final long MAX_UNSENT_BYTES = 256 << 10;
+
+  private final boolean limited;
+
+  public SocketBuffers() {
+    this(Runtime.getRuntime().maxMemory());
+  }
+
+  SocketBuffers(long heapBytes) {
+    this.limited = heapBytes < MIN_AUTOTUNED_HEAP_BYTES;
+  }
+
+  /**
+   * Connections inherit the size. If it were set after the handshake, older kernels would keep the
+   * initial window of 64 KiB.
+   */
+  @Override
+  public void postInitializeServerListenerChannel(ServerChannel listener) {
+    if (limited) {
+      listener.config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
+    }
+  }
+
+  /** Unlike SO_SNDBUF, this does not limit the bytes in flight to a distant consumer. */
+  @Override
+  public void postInitializeServerChildChannel(Channel accepted) {
+    if (limited) {
+      accepted.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, MAX_UNSENT_BYTES);
+    }
+  }
+}
