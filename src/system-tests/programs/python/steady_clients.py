@@ -61,6 +61,7 @@ print(f"duplicates={len(read) - len(set(read))}")
 if waits_ms:
     print(f"median-ms={statistics.median_low(waits_ms)}")
     print(f"longest-ms={max(waits_ms)}")
+    print(f"longest-after-5-s-ms={max(waits_ms[5 * RECORDS_PER_SECOND :], default=0)}")
 sys.stdout.flush()
 # Closing the clients would wait for a broker that has stalled.
 os._exit(0)

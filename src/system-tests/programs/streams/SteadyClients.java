@@ -53,6 +53,8 @@ public final class SteadyClients {
     if (!sorted.isEmpty()) {
       System.out.println("median-ms=" + sorted.get(sorted.size() / 2));
       System.out.println("longest-ms=" + sorted.getLast());
+      long warmMs = waitsMs.stream().skip(5 * RECORDS_PER_SECOND).reduce(0L, Math::max);
+      System.out.println("longest-after-5-s-ms=" + warmMs);
     }
     // Closing the clients would log disconnections.
     System.exit(0);

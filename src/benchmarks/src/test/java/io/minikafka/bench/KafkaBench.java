@@ -20,7 +20,8 @@ import picocli.CommandLine.Command;
       ModelledRates.class,
       ClusterRestart.class,
       BucketClusterCosts.class,
-      SlowBuckets.class
+      SlowBuckets.class,
+      NetworkFaults.class
     })
 final class KafkaBench {
   private KafkaBench() {}

@@ -55,7 +55,7 @@ public final class BucketProxy implements AutoCloseable {
 
   private final ServerSocket listener;
   private final BucketServer target;
-  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Map<Socket, Exchange> sockets = new ConcurrentHashMap<>();
   private final AtomicLong requests = new AtomicLong();
   private final Map<String, Long> requestsByKind = new ConcurrentHashMap<>();
   private final AtomicLong responseBytes = new AtomicLong();
@@ -76,6 +76,7 @@ public final class BucketProxy implements AutoCloseable {
     /** HTTP/1.1 alternates, so the first bytes after a response start a request. */
     final AtomicBoolean responded = new AtomicBoolean(true);
 
+    volatile boolean dropped;
     volatile Speed speed = new Speed(Duration.ZERO, UNLIMITED);
   }
 
@@ -85,9 +86,22 @@ public final class BucketProxy implements AutoCloseable {
 
   /** Listens on the test's own address in a private network, whose nodes cannot reach loopback. */
   public BucketProxy(BucketServer server, InetAddress address) throws IOException {
-    listener = new ServerSocket(0, 128, address);
+    this(server, address, 0);
+  }
+
+  /** The addresses of one name need the same port. */
+  public BucketProxy(BucketServer server, InetAddress address, int port) throws IOException {
+    listener = new ServerSocket(port, 128, address);
     target = server;
     Thread.ofPlatform().daemon().name("bucket-proxy").start(this::accept);
+  }
+
+  public InetAddress address() {
+    return listener.getInetAddress();
+  }
+
+  public int port() {
+    return listener.getLocalPort();
   }
 
   /** The variables that send a client through this proxy. */
@@ -113,7 +127,22 @@ public final class BucketProxy implements AutoCloseable {
   /** Closes every connection, now and as it arrives, as when the server's process has ended. */
   public void stop() {
     state = State.STOPPED;
-    sockets.forEach(this::disconnect);
+    sockets.keySet().forEach(this::disconnect);
+  }
+
+  /** Closes the connections that wait for no response. */
+  public void closeIdleConnections() {
+    sockets.forEach(
+        (socket, exchange) -> {
+          if (exchange.responded.get()) {
+            disconnect(socket);
+          }
+        });
+  }
+
+  /** From now on, discards the bytes of the connections that are open now. */
+  public void dropConnections() {
+    sockets.values().forEach(exchange -> exchange.dropped = true);
   }
 
   /** Keeps connections open and holds their bytes until {@link #resume}, as a frozen server. */
@@ -208,7 +237,7 @@ public final class BucketProxy implements AutoCloseable {
     Socket server = new Socket(InetAddress.getLoopbackAddress(), target.port());
     Exchange exchange = new Exchange();
     for (Socket from : Set.of(client, server)) {
-      sockets.add(from);
+      sockets.put(from, exchange);
       Socket to = from.equals(client) ? server : client;
       Thread.ofPlatform().daemon().start(() -> forward(from, to, from.equals(client), exchange));
     }
@@ -223,6 +252,9 @@ public final class BucketProxy implements AutoCloseable {
       to.setTcpNoDelay(true);
       InputStream in = from.getInputStream();
       for (int count = in.read(block); count >= 0; count = in.read(block)) {
+        if (exchange.dropped) {
+          continue;
+        }
         int headerBytes = 0;
         if (!isRequest) {
           if (!exchange.responded.getAndSet(true)) {

@@ -3,7 +3,6 @@ package io.minikafka.interop.clients;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.FreePorts;
 import io.minikafka.bucket.Bucket;
-import io.minikafka.bucket.BucketProxy;
 import io.minikafka.bucket.BucketServer;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.Operator;
@@ -18,14 +17,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Default brokers and clients on a {@link SlowBucket}, for one measurement. One thread. */
+/**
+ * Default brokers and clients on a {@link SlowBucket} or with a {@link NetworkFault}, for one
+ * measurement. One thread.
+ */
 public final class SlowBucketRun implements AutoCloseable {
   private static final String PREFIX = "slow";
   private static final long POLL_MS = 3_000;
 
   private final SlowBucket scenario;
   private final BucketServer server;
-  private final BucketProxy proxy;
+  private final BucketNetwork network;
   private final String launcher;
   private final Path dir;
   private final int port = FreePorts.next();
@@ -36,12 +38,22 @@ public final class SlowBucketRun implements AutoCloseable {
 
   public SlowBucketRun(SlowBucket scenario, BucketServer server, String launcher, Path dir)
       throws IOException {
+    this(scenario, BucketNetwork.loopback(server), server, launcher, dir);
+  }
+
+  public SlowBucketRun(NetworkFault fault, BucketServer server, String launcher, Path dir)
+      throws IOException {
+    this(SlowBucket.NORMAL, new FaultyNetwork(fault, server), server, launcher, dir);
+  }
+
+  private SlowBucketRun(
+      SlowBucket scenario, BucketNetwork network, BucketServer server, String launcher, Path dir) {
     this.scenario = scenario;
     this.server = server;
-    this.proxy = new BucketProxy(server);
+    this.network = network;
     this.launcher = launcher;
     this.dir = dir;
-    scenario.applyTo(proxy);
+    network.proxies().forEach(scenario::applyTo);
   }
 
   /** Runs a leader and a standby. Returns the figures by name. */
@@ -55,8 +67,9 @@ public final class SlowBucketRun implements AutoCloseable {
     figures.put("lease-expiries", countLines(leader.output(), "lease expired|until the lease"));
     figures.put("unfit", countLines(leader.output(), "unfit to lead"));
     figures.put("transaction-timeouts", countLines(leader.output(), "exceeded its timeout"));
-    figures.put(
-        "log-sent-percent", Math.round(100.0 * proxy.bodyBytes("PUT entries") / storedLogBytes()));
+    long sentBytes =
+        network.proxies().stream().mapToLong(proxy -> proxy.bodyBytes("PUT entries")).sum();
+    figures.put("log-sent-percent", Math.round(100.0 * sentBytes / storedLogBytes()));
     return figures;
   }
 
@@ -68,23 +81,25 @@ public final class SlowBucketRun implements AutoCloseable {
   }
 
   private Node startBroker(String mode, int ownHttpPort) throws IOException {
-    List<String> command = new ArrayList<>(BucketServer.env(proxy.environment()));
+    String name = "broker" + (brokers.size() + 1);
+    List<String> command = new ArrayList<>(network.machine(name).prefix());
+    command.addAll(BucketServer.env(network.environment()));
     command.addAll(
         List.of(
             launcher,
             "serve",
             mode + "=" + server.location(PREFIX),
-            "--host=127.0.0.1",
+            "--host=" + network.machine(name).host(),
             "--port=" + port,
             "--http-port=" + ownHttpPort,
             "-Dminikafka.topics=warm-up,java:6,librdkafka:6"
                 + (scenario == SlowBucket.STREAMS ? ",keys:24,counts:24" : "")));
-    brokers.add(new Node(dir.resolve("broker" + (brokers.size() + 1)), command));
+    brokers.add(new Node(dir.resolve(name), command));
     return brokers.getLast().javaOptions("-XX:MaxRAM=512m").start();
   }
 
   private void runClients(int seconds) throws Exception {
-    List<String> arguments = List.of("127.0.0.1:" + port, "" + seconds);
+    List<String> arguments = List.of(leaderHost() + ":" + port, "" + seconds);
     Path classes = dir.resolve("classes");
     if (scenario == SlowBucket.STREAMS) {
       startClient(
@@ -102,7 +117,7 @@ public final class SlowBucketRun implements AutoCloseable {
 
     long putsBefore = puts();
     long beganNanos = System.nanoTime();
-    watchBroker(beganNanos + seconds * 1_000_000_000L);
+    watchBroker(beganNanos, beganNanos + seconds * 1_000_000_000L);
     figures.put(
         "puts-per-minute",
         Math.round((puts() - putsBefore) * 60e9 / (System.nanoTime() - beganNanos)));
@@ -111,20 +126,33 @@ public final class SlowBucketRun implements AutoCloseable {
     }
   }
 
+  private String leaderHost() {
+    return network.machine(brokers.getFirst().toString()).host();
+  }
+
   private void startClient(String name, Program program) throws IOException {
     clients.put(
         name, new ChildProcess(program, List.of(), Files.createDirectory(dir.resolve(name))));
   }
 
-  private void watchBroker(long endNanos) throws InterruptedException {
-    Operator operator = new Operator("127.0.0.1:" + httpPort);
+  private void watchBroker(long beganNanos, long endNanos)
+      throws IOException, InterruptedException {
+    Operator operator = new Operator(leaderHost() + ":" + httpPort);
     Set<Long> points = new HashSet<>();
     while (System.nanoTime() - endNanos < 0) {
+      boolean faulty = network.applyFaults((System.nanoTime() - beganNanos) / 1_000_000_000);
+      if (faulty
+          && countLines(brokers.getFirst().output(), "is at generation 1:") < clients.size()) {
+        throw new AssertionError("the fault began before the clients; the machine is too busy");
+      }
       Thread.sleep(POLL_MS);
       try {
         var status = operator.bucketStatus();
         if (status.hasRecoveryPointAt()) {
-          points.add(status.getRecoveryPointAt().getSeconds());
+          boolean isNew = points.add(status.getRecoveryPointAt().getSeconds());
+          if (faulty) {
+            figures.merge("recovery-points-in-fault", isNew ? 1L : 0L, Long::sum);
+          }
           figures.merge(
               "oldest-recovery-point-s", status.getRecoveryPointAge().getSeconds(), Math::max);
         }
@@ -137,6 +165,9 @@ public final class SlowBucketRun implements AutoCloseable {
       } catch (StatusRuntimeException e) {
         figures.merge("status: " + e.getStatus().getCode(), 1L, Long::sum);
       }
+    }
+    if (network.hasFaultsLeft()) {
+      figures.put("fault-outlasted-clients", 1L);
     }
     figures.put("recovery-points", (long) points.size());
   }
@@ -154,7 +185,8 @@ public final class SlowBucketRun implements AutoCloseable {
   }
 
   private long puts() {
-    return proxy.requestsByKind().entrySet().stream()
+    return network.proxies().stream()
+        .flatMap(proxy -> proxy.requestsByKind().entrySet().stream())
         .filter(kind -> kind.getKey().startsWith("PUT"))
         .mapToLong(Map.Entry::getValue)
         .sum();
@@ -180,7 +212,7 @@ public final class SlowBucketRun implements AutoCloseable {
   @Override
   public void close() throws IOException {
     brokers.forEach(Node::kill);
-    try (proxy) {
+    try (network) {
       for (ChildProcess client : clients.values()) {
         client.kill();
       }
