@@ -10,6 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.security.JaasContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +30,25 @@ record Endpoint(
     Map<String, Object> security = file == null ? Map.of() : ClientProperties.read(file);
     var source = new Endpoint("source", servers, security, timeoutMs);
     try {
-      var _ = new AdminClientConfig(source.config());
+      checkJaas(new AdminClientConfig(source.config()));
     } catch (KafkaException e) {
       throw new IOException(file + ": " + e.getMessage(), e);
     }
     return source;
+  }
+
+  /** Drops the error of Kafka's parser, which can quote a part of the password. */
+  private static void checkJaas(AdminClientConfig config) {
+    if (config.getPassword(SaslConfigs.SASL_JAAS_CONFIG) == null
+        || !config.getString("security.protocol").matches("(?i)SASL_.*")) {
+      return;
+    }
+    try {
+      var _ = JaasContext.loadClientContext(config.values());
+    } catch (KafkaException | IllegalArgumentException | SecurityException _) {
+      throw new ConfigException(
+          "sasl.jaas.config is invalid; write one login module, with its values in double quotes: MODULE required username=\"NAME\" password=\"PASSWORD\";");
+    }
   }
 
   static Endpoint target(ClientSettings settings, Optional<String> tlsServerName) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.FreePorts;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,6 +85,36 @@ class ClientPropertiesTest {
   void aFileThatAsksForPlaintextIsAccepted() throws IOException {
     assertFalse(
         read("source.security.protocol=PLAINTEXT", "group.id=g").containsKey("security.protocol"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a+hidden;", "12hidden;", "a hidden;", "a;b hidden;", "\"a\"hidden\";"})
+  void aMalformedJaasPasswordIsNotEchoed(String password) throws IOException {
+    Path file =
+        Files.write(
+            dir.resolve("client.properties"),
+            List.of(
+                "security.protocol=SASL_PLAINTEXT",
+                "sasl.mechanism=PLAIN",
+                "sasl.jaas.config=" + JAAS.replace("\"example\";", password)));
+    var servers = List.of(new ServerAddress("127.0.0.1", FreePorts.next()));
+    var error =
+        assertThrows(
+            IOException.class, () -> new Network(Endpoint.source(servers, file, 1)).close());
+    for (Throwable e = error; e != null; e = e.getCause()) {
+      assertFalse(e.toString().contains("hidden"), e.toString());
+    }
+    assertTrue(error.toString().contains("in double quotes"), error.toString());
+  }
+
+  @Test
+  void jaasThatKafkaAcceptsOrIgnoresIsAccepted() throws IOException {
+    String unquoted = JAAS.replace("\"", "");
+    assertEquals(
+        unquoted,
+        read("security.protocol=sasl_ssl", "sasl.jaas.config=" + unquoted).get("sasl.jaas.config"));
+    assertEquals(
+        "SSL", read("security.protocol=SSL", "sasl.jaas.config=").get("security.protocol"));
   }
 
   @ParameterizedTest
