@@ -10,6 +10,7 @@ import io.minikafka.caller.UserGroups;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,14 +42,22 @@ public final class Authorizer {
     this.origins = origins;
     this.users = users;
     this.openWithoutAcls = openWithoutAcls;
-    stored =
-        new StoredValue<>(
-            surroundings.meta(),
-            surroundings.worker(),
-            "acls",
-            AclSet.CODEC,
-            new AclSet(List.of()));
+    stored = load(surroundings);
     audit = new AuditLog(surroundings.timers(), surroundings.audit());
+  }
+
+  private static StoredValue<AclSet> load(Security.Surroundings surroundings) {
+    return new StoredValue<>(
+        surroundings.meta(), surroundings.worker(), "acls", AclSet.CODEC, new AclSet(List.of()));
+  }
+
+  /** Blocks. Unreadable ACLs count, and do not stop a broker that would ignore them. */
+  static boolean hasStoredAcls(Security.Surroundings surroundings) {
+    try {
+      return !load(surroundings).get().all().isEmpty();
+    } catch (UncheckedIOException _) {
+      return true;
+    }
   }
 
   /** All ACLs, sorted by principal and resource. */

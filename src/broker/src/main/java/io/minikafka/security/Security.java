@@ -32,6 +32,7 @@ public final class Security {
 
   private final Options options;
   private final @Nullable Authorizer authorizer;
+  private final boolean ignoresAcls;
   private final TopicOrigins origins;
   private final LetterKeys letterKeys;
   private final Users users;
@@ -98,6 +99,7 @@ public final class Security {
         options.enabled()
             ? new Authorizer(options.aclMode() == AclMode.PERMISSIVE, origins, users, surroundings)
             : null;
+    this.ignoresAcls = !options.enabled() && Authorizer.hasStoredAcls(surroundings);
     this.quotas = new Quotas(surroundings);
     this.authenticator =
         options.enabled()
@@ -108,6 +110,19 @@ public final class Security {
 
   public boolean enabled() {
     return options.enabled();
+  }
+
+  /** Present if security is disabled although the data has users or ACLs. */
+  public Optional<String> unenforcedWarning() {
+    boolean ignoresUsers = !enabled() && !users.list().isEmpty();
+    if (!ignoresUsers && !ignoresAcls) {
+      return Optional.empty();
+    }
+    String stored = !ignoresUsers ? "ACLs" : ignoresAcls ? "users and ACLs" : "users";
+    return Optional.of(
+        "This data has "
+            + stored
+            + ", which are not enforced without minikafka.security.enabled=true");
   }
 
   /** Present if OAuth is configured. */

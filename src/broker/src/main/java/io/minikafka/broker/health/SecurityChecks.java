@@ -23,7 +23,8 @@ record SecurityChecks(Security security, HealthSources sources) {
     if (!security.enabled()) {
       return List.of(
           Check.AUTHENTICATION.risky(
-              "Authentication is disabled: anyone who can connect can read and delete all data.",
+              "Authentication is disabled: anyone who can connect can read and delete all data."
+                  + security.unenforcedWarning().map(text -> " " + text + ".").orElse(""),
               "Set minikafka.security.enabled=true and minikafka.security.admin-password-file."));
     }
     List<Finding> found = new ArrayList<>();

@@ -166,6 +166,7 @@ final class BackupRestoreCommand extends BaseCommand {
     try (ArchiveReport report = new ArchiveReport(out(), err(), output.isJson())) {
       target.restore(source, report);
       report.printSummary("Restored", name);
+      report.warnIfSecured();
       report.onWarning(describeGap(source));
       report.onWarning(NEXT_STEPS + "\n  " + String.join("\n  ", LossAdvice.LINES));
       if (at != null) {

@@ -75,11 +75,12 @@ public final class SecuritySetup {
     }
   }
 
-  /** The warnings about {@code super-users}, to be logged after the ready line. */
+  /** The warnings about who has full access, to be logged after the ready line. */
   public static List<String> superUserWarnings(
       BrokerSettings all, KafkaSecurity kafka, Security security) {
     SecuritySettings settings = all.security();
     List<String> warnings = new ArrayList<>();
+    security.unenforcedWarning().ifPresent(warnings::add);
     if (settings.enabled()
         && superUsers(settings).stream().anyMatch(name -> name.startsWith("Group:"))) {
       warnings.add(

@@ -251,6 +251,22 @@ class DoctorTest {
     assertEquals("[]", forecast(), "the topic has stopped growing");
   }
 
+  @Test
+  void securedDataWithoutSecurity() throws Exception {
+    broker = EmbeddedBroker.start(data);
+    assertFalse(findings(Check.AUTHENTICATION).toString().contains("not enforced"));
+    broker.restart(SECURED);
+    allow(Operation.READ, ResourceType.TOPIC, "orders");
+    assertEquals(List.of(), findings(Check.AUTHENTICATION));
+    broker.restart("security.enabled", "false");
+    assertFinds(RISKY, Check.AUTHENTICATION, "This data has ACLs, which are not enforced");
+
+    broker.stop();
+    Files.writeString(data.resolve("meta/security-acls"), "corrupt");
+    broker.restart();
+    assertFinds(RISKY, Check.AUTHENTICATION, "This data has ACLs, which are not enforced");
+  }
+
   private void setRetention(long ms) {
     value(
         broker
