@@ -4,8 +4,6 @@ import io.minikafka.Counted;
 import io.minikafka.TopicPartition;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.cli.option.OutputOption;
-import io.minikafka.cli.option.StartPoint;
-import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.client.Admin;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.CommittedOffset;
@@ -81,31 +79,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Mixin GroupOption group;
 
-  @Option(
-      names = "--from",
-      paramLabel = "WHERE",
-      defaultValue = "beginning",
-      converter = StartPoint.Converter.class,
-      description = "Start position (default: beginning): " + StartPoint.LEGEND + ".")
-  StartPoint from = new StartPoint.Beginning();
-
-  @Option(
-      names = "--partition",
-      paramLabel = "N",
-      split = ",",
-      converter = WholeNumber.Partition.class,
-      description = "Read only these partitions. Repeatable.")
-  List<Integer> partitions = new ArrayList<>();
-
-  @Option(
-      names = "--max",
-      paramLabel = "N",
-      converter = WholeNumber.Count.class,
-      description = "Stop after N records (at least 1).")
-  @Nullable Long max;
-
-  @Option(names = "--follow", description = "Keep waiting for new records.")
-  boolean follow;
+  @Mixin SelectionOptions selection;
 
   @Option(names = "--skip-damage", description = "Skip corrupt records instead of exiting.")
   boolean skipDamage;
@@ -121,10 +95,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     RecordOutput out = new RecordOutput(new FileOutputStream(FileDescriptor.out));
     RecordPrinter printer =
         new RecordPrinter(
-            format.layout(format.formats(DisplayFormat.TEXT), output, spec), out, max);
+            format.layout(format.formats(DisplayFormat.TEXT), output, spec), out, selection.max);
     Optional<GroupSettings> member = group.settings(spec);
     checkWhatToRead(member.isPresent());
-    ClientSettings client = follow ? broker.patientSettings() : broker.settings();
+    ClientSettings client = selection.follow ? broker.patientSettings() : broker.settings();
     // The consumer holds about three responses, and the heap is small next to a broker.
     int fetchBytes = (int) Math.min(MAX_FETCH_BYTES, Runtime.getRuntime().maxMemory() / 24);
     ConsumerSettings settings =
@@ -162,10 +136,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (pattern != null && !inGroup) {
       throw wrong("--pattern requires --group");
     }
-    if (!partitions.isEmpty() && inGroup) {
+    if (!selection.partitions.isEmpty() && inGroup) {
       throw wrong("--partition cannot be used with --group: the group assigns the partitions");
     }
-    if (!partitions.isEmpty() && topics.size() > 1) {
+    if (!selection.partitions.isEmpty() && topics.size() > 1) {
       throw wrong("--partition requires a single topic");
     }
   }
@@ -192,8 +166,8 @@ public final class ConsumeCommand implements Callable<Integer> {
         new ConsumeLoop(
             consumer,
             member.isPresent(),
-            range.starts(from, matching.isPresent()),
-            follow ? null : range.ends(),
+            range.starts(selection.from, matching.isPresent()),
+            selection.follow ? null : range.ends(),
             new DamagePass(skipDamage, group.group, spec.commandLine().getErr()),
             printer);
     if (member.isEmpty()) {
@@ -232,7 +206,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             .map(TopicDescription::name)
             .filter(name -> regex.matcher(name).matches())
             .toList();
-    if (names.isEmpty() && !follow) {
+    if (names.isEmpty() && !selection.follow) {
       throw new IOException("no topic matches " + pattern);
     }
     return names;
@@ -243,7 +217,9 @@ public final class ConsumeCommand implements Callable<Integer> {
     for (String topic : names) {
       int count = consumer.partitionCount(topic);
       for (int number :
-          partitions.isEmpty() ? IntStream.range(0, count).boxed().toList() : partitions) {
+          selection.partitions.isEmpty()
+              ? IntStream.range(0, count).boxed().toList()
+              : selection.partitions) {
         if (number >= count) {
           throw new IllegalArgumentException(
               "--partition is %d, but %s has partitions 0 to %d"

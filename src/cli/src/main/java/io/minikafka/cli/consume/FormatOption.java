@@ -1,6 +1,7 @@
 package io.minikafka.cli.consume;
 
 import io.minikafka.cli.option.OutputOption;
+import io.minikafka.cli.output.StandardOutput;
 import io.minikafka.text.DisplayFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,11 @@ final class FormatOption {
   }
 
   RecordFormat layout(ShownFormats formats, OutputOption output, CommandSpec spec) {
+    RecordFormat exact = exactLayout(formats, output, spec);
+    return StandardOutput.reachesTerminal() ? exact.forTerminal() : exact;
+  }
+
+  private RecordFormat exactLayout(ShownFormats formats, OutputOption output, CommandSpec spec) {
     if ((raw ? 1 : 0) + (format == null ? 0 : 1) + (output.isJson() ? 1 : 0) > 1) {
       throw new ParameterException(
           spec.commandLine(), "--raw, --format and --output json are mutually exclusive");

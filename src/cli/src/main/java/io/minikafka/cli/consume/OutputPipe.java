@@ -4,19 +4,15 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import java.io.IOException;
+import io.minikafka.cli.output.StandardOutput;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** Detects a reader that has exited. No write fails if all output fitted into the pipe's buffer. */
 final class OutputPipe {
   private static final int STDOUT_FILENO = 1;
-  private static final int S_IFMT = 0xf000;
-  private static final int S_IFIFO = 0x1000;
 
   private OutputPipe() {}
 
@@ -24,7 +20,7 @@ final class OutputPipe {
   @SuppressWarnings("restricted")
   static boolean isBroken() {
     try (Arena arena = Arena.ofConfined()) {
-      if (!isPipe()) {
+      if (!StandardOutput.isPipe()) {
         return false;
       }
       Linker linker = Linker.nativeLinker();
@@ -37,9 +33,5 @@ final class OutputPipe {
     } catch (Throwable _) {
       return false;
     }
-  }
-
-  private static boolean isPipe() throws IOException {
-    return ((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & S_IFMT) == S_IFIFO;
   }
 }

@@ -1,5 +1,6 @@
 package io.minikafka.cli.consume;
 
+import io.minikafka.cli.output.EscapingOutput;
 import io.minikafka.cli.recordjson.FieldSource;
 import io.minikafka.cli.recordjson.RecordJson;
 import io.minikafka.codec.Bytes;
@@ -25,6 +26,13 @@ final class RecordFormat {
 
   private interface Piece {
     void write(PrintedRecord record, OutputStream out) throws IOException;
+  }
+
+  private record Literal(Piece text) implements Piece {
+    @Override
+    public void write(PrintedRecord record, OutputStream out) throws IOException {
+      text.write(record, out);
+    }
   }
 
   private final List<Piece> pieces;
@@ -74,6 +82,17 @@ final class RecordFormat {
     return new RecordFormat(List.copyOf(pieces));
   }
 
+  /** Escapes the control characters of records. Those of the template, such as colors, pass. */
+  RecordFormat forTerminal() {
+    return new RecordFormat(pieces.stream().map(RecordFormat::escaped).toList());
+  }
+
+  private static Piece escaped(Piece piece) {
+    return piece instanceof Literal
+        ? piece
+        : (record, out) -> EscapingOutput.print(out, true, to -> piece.write(record, to));
+  }
+
   void write(PrintedRecord record, OutputStream out) throws IOException {
     for (Piece piece : pieces) {
       piece.write(record, out);
@@ -83,7 +102,7 @@ final class RecordFormat {
   private static void addLiteral(StringBuilder literal, List<Piece> pieces) {
     if (!literal.isEmpty()) {
       byte[] bytes = utf8(literal.toString());
-      pieces.add((record, out) -> out.write(bytes));
+      pieces.add(new Literal((record, out) -> out.write(bytes)));
       literal.setLength(0);
     }
   }

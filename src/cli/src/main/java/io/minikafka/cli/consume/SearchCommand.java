@@ -10,7 +10,7 @@ import io.minikafka.admin.v1.SearchOrder;
 import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.option.DurationConverter;
 import io.minikafka.cli.option.StartPoint;
-import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.cli.output.EscapingOutput;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.StandardOutput;
 import io.minikafka.cli.recordjson.FieldSource;
@@ -74,27 +74,10 @@ public final class SearchCommand extends AdminCommand {
 
   @Mixin SearchConditions conditions;
 
-  @Option(
-      names = "--from",
-      paramLabel = "WHERE",
-      defaultValue = "beginning",
-      converter = StartPoint.Converter.class,
-      description = "Start position (default: beginning): " + StartPoint.LEGEND + ".")
-  StartPoint from = new StartPoint.Beginning();
-
-  @Option(
-      names = "--partition",
-      paramLabel = "N",
-      split = ",",
-      converter = WholeNumber.Partition.class,
-      description = "Search only these partitions. Repeatable.")
-  List<Integer> partitions = new ArrayList<>();
+  @Mixin SelectionOptions selection;
 
   @Option(names = "--newest-first", description = "Search backward, merging partitions by time.")
   boolean newestFirst;
-
-  @Option(names = "--follow", description = "Keep waiting for new records.")
-  boolean follow;
 
   @Option(
       names = "--uncommitted",
@@ -103,13 +86,6 @@ public final class SearchCommand extends AdminCommand {
 
   @Option(names = "--no-decode", description = "Ignore the schema registry.")
   boolean noDecode;
-
-  @Option(
-      names = "--max",
-      paramLabel = "N",
-      converter = WholeNumber.Count.class,
-      description = "Stop after N records (at least 1).")
-  long max;
 
   @Option(
       names = "--max-scan",
@@ -169,7 +145,7 @@ public final class SearchCommand extends AdminCommand {
   }
 
   private RecordServiceSearchRequest request(ShownFormats formats) {
-    if (follow && newestFirst) {
+    if (selection.follow && newestFirst) {
       throw usageError("--follow cannot be combined with --newest-first");
     }
     if (!columns.isEmpty() && (format.raw || format.format != null)) {
@@ -178,7 +154,7 @@ public final class SearchCommand extends AdminCommand {
     RecordServiceSearchRequest.Builder request =
         RecordServiceSearchRequest.newBuilder()
             .setTopic(topic)
-            .setFollow(follow)
+            .setFollow(selection.follow)
             .setOrder(
                 newestFirst
                     ? SearchOrder.SEARCH_ORDER_NEWEST_FIRST
@@ -189,12 +165,12 @@ public final class SearchCommand extends AdminCommand {
             .setKeyFormat(toProto(formats.key()))
             .setValueFormat(toProto(formats.value()))
             .addAllColumns(columns)
-            .setMaxRecords(max)
+            .setMaxRecords(Objects.requireNonNullElse(selection.max, 0L))
             .setMaxScannedBytes(maxScan == null ? 0 : size(maxScan))
             .setMaxPayloadBytes(PAYLOAD_BYTES);
     Optional.ofNullable(maxTime).map(Formats::toProto).ifPresent(request::setMaxDuration);
     conditions.addTo(request, text, spec);
-    switch (from) {
+    switch (selection.from) {
       case StartPoint.Beginning() -> {}
       case StartPoint.End() -> request.setLastOffsets(0);
       case StartPoint.Newest(long count) -> request.setLastOffsets(count);
@@ -203,7 +179,9 @@ public final class SearchCommand extends AdminCommand {
           request.setFromTime(Formats.toProto(Instant.ofEpochMilli(ms)));
     }
     if (resume == null) {
-      partitions.stream().distinct().forEach(n -> request.addRangesBuilder().setPartition(n));
+      selection.partitions.stream()
+          .distinct()
+          .forEach(n -> request.addRangesBuilder().setPartition(n));
       return request.build();
     }
     try {
@@ -233,6 +211,7 @@ public final class SearchCommand extends AdminCommand {
     private final RecordFormat layout;
     private final RecordOutput out;
     private final SearchReport report;
+    private final boolean terminal = StandardOutput.reachesTerminal();
     private @Nullable RecordServiceBlockingStub stub;
 
     Run(
@@ -286,7 +265,8 @@ public final class SearchCommand extends AdminCommand {
     private void printColumns(FoundRecord found) throws IOException {
       report.checkColumns(found);
       if (output.isJson()) {
-        ColumnOutput.writeJson(topic, columns, found, out);
+        EscapingOutput.print(
+            out, terminal, to -> ColumnOutput.writeJson(topic, columns, found, to));
       } else {
         ColumnOutput.writeText(found, out);
       }
@@ -304,7 +284,10 @@ public final class SearchCommand extends AdminCommand {
         report.checkDecoding(found);
       }
       if (output.isJson()) {
-        RecordJson.write(out, RecordJson.Metadata.of(topic, found), fields);
+        EscapingOutput.print(
+            out,
+            terminal,
+            to -> RecordJson.write(to, RecordJson.Metadata.of(topic, found), fields));
       } else {
         layout.write(PrintedRecord.of(topic, found, fields), out);
       }

@@ -9,6 +9,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StandardOutput extends PrintStream {
   private static final int BUFFER_BYTES = 8 << 10;
+  private static final Path DEVICE = Path.of("/dev/stdout");
+  private static final int S_IFMT = 0xf000;
+  private static final int S_IFIFO = 0x1000;
+  private static final int S_IFCHR = 0x2000;
 
   private final Kept kept;
 
@@ -57,6 +63,28 @@ public final class StandardOutput extends PrintStream {
   public static boolean isTerminal() {
     Console console = System.console();
     return console != null && console.isTerminal();
+  }
+
+  /** Unlike {@link #isTerminal}, this is also true if only standard input is redirected. */
+  public static boolean reachesTerminal() {
+    try {
+      return isTerminal()
+          || (fileType() == S_IFCHR && !Files.isSameFile(DEVICE, Path.of("/dev/null")));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  public static boolean isPipe() throws IOException {
+    return fileType() == S_IFIFO;
+  }
+
+  private static int fileType() throws IOException {
+    try {
+      return (int) Files.getAttribute(DEVICE, "unix:mode") & S_IFMT;
+    } catch (UnsupportedOperationException e) {
+      throw new IOException(e);
+    }
   }
 
   /** Whether the reader of a pipe, such as {@code head}, has exited. That is not a failure. */

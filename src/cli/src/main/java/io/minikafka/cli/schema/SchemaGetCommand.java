@@ -18,7 +18,7 @@ final class SchemaGetCommand extends AdminCommand {
   @Override
   public Integer call() throws IOException {
     var schema = given.describe(admin);
-    if (output.isJson() || StandardOutput.isTerminal()) {
+    if (output.isJson() || StandardOutput.reachesTerminal()) {
       printResult(
           SchemaDescribeCommand.json(schema), schema.getText().lines().toArray(String[]::new));
     } else {

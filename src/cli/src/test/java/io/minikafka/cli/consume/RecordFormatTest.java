@@ -60,4 +60,16 @@ class RecordFormatTest {
   void anEscapeThatMeansNothingIsRefused() {
     assertThrows(IllegalArgumentException.class, () -> template("\\q"));
   }
+
+  @Test
+  void aTerminalGetsTheControlsOfTheTemplateButNotOfARecord() throws IOException {
+    var key = Bytes.of("\u001b]0;x\u0007\b\u007f\u009b\r".getBytes(UTF_8));
+    var value = Bytes.of("£ Ü 日本\t\\\r\nb\n".getBytes(UTF_8));
+    var record = new PrintedRecord("t", 0, 0, 0, Optional.of(key), Optional.of(value), List.of());
+    var out = new ByteArrayOutputStream();
+    template("\u001b[1m%k\\0%v").forTerminal().write(record, out);
+    assertEquals(
+        "\u001b[1m\\u001b]0;x\\u0007\\u0008\\u007f\\u009b\\r\0£ Ü 日本\t\\\nb\n",
+        out.toString(UTF_8));
+  }
 }
