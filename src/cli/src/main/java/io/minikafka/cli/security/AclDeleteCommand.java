@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
       "  minikafka acl delete bob --all"
     })
 final class AclDeleteCommand extends AclChangeCommand {
-  @Option(names = "--all", description = "Delete every ACL of the principal.")
+  @Option(names = "--all", description = "Delete every ACL of the principal, including denies.")
   boolean all;
 
   @Mixin PromptOption prompt;
@@ -31,16 +31,30 @@ final class AclDeleteCommand extends AclChangeCommand {
       throw usageError("--all cannot be combined with options that select ACLs");
     }
     List<Acl> chosen = all ? AclListCommand.list(admin, principal) : acls();
-    if (!dryRun && prompt.asks()) {
+    boolean asks = !dryRun && prompt.asks();
+    if (asks) {
       List<Acl> found = delete(chosen, true);
       AclText.table(found).print(out());
       if (!prompt.confirm(
-          spec, List.of(), "Delete %s?".formatted(Counted.of(found.size(), "ACL")))) {
+          spec, warnings(found), "Delete %s?".formatted(Counted.of(found.size(), "ACL")))) {
         return 1;
       }
     }
-    print(delete(chosen, dryRun), dryRun ? "would delete" : "deleted");
+    List<Acl> deleted = delete(chosen, dryRun);
+    print(deleted, dryRun ? "would delete" : "deleted");
+    if (!asks && !output.isJson()) {
+      warnings(deleted).forEach(err()::println);
+    }
     return 0;
+  }
+
+  private static List<String> warnings(List<Acl> deleted) {
+    long denies = deleted.stream().filter(Acl::getDeny).count();
+    return denies == 0
+        ? List.of()
+        : List.of(
+            "warning: deleting %s can widen access, because other allows then apply, such as those for '*' or a group"
+                .formatted(Counted.of(denies, "deny ACL")));
   }
 
   private List<Acl> delete(List<Acl> chosen, boolean validateOnly) throws IOException {

@@ -138,6 +138,9 @@ public final class AclViews {
     }
     var dialog = new Dialog("Delete this ACL?", ACLS).add(table(List.of(acl)).first(1));
     warnings(List.of(acl)).forEach(dialog::add);
+    if (acl.getDeny()) {
+      dialog.add(new Alert(Tone.WARNING, "Deleting a deny can widen access."));
+    }
     return dialog
         .text("The change applies to open connections at once.")
         .command(command)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Destructive commands on a pseudo-terminal, against a broker with authentication. */
+/** Prompts, warnings and output on a pseudo-terminal, against a broker with authentication. */
 class ConfirmationIT {
   private static final String PROMPT = "[y/N]";
 
@@ -140,6 +140,29 @@ class ConfirmationIT {
           run("apply --prune --allow-data-loss -f " + file + admin).err(),
           "may lack the newest records");
     }
+  }
+
+  @Test
+  void deletingADenyWarnsThatAccessCanWiden() throws Exception {
+    script("acl create bob --topic e --operation read");
+    assertEquals("", run(as("admin", "acl delete bob --all --dry-run")).err());
+    script("acl create bob --topic f --operation read --deny");
+    declined("acl delete bob --all", "can widen access");
+    assertShows(run(as("admin", "acl delete bob --all")).err(), "1 deny ACL can widen access");
+  }
+
+  @Test
+  void escapeCodesReachAPipeButNotATerminal() throws Exception {
+    String value = "a\u001b[31mb\u009b0m\n";
+    script("topic create codes --config retention.ms=1d");
+    script("produce codes --file " + Files.writeString(dir.resolve("codes"), value));
+    String consume = "consume codes --broker 127.0.0.1:" + broker.port();
+    String escaped = "a\\u001b[31mb\\u009b0m\n";
+    assertShows(unasked(consume + " </dev/null"), escaped);
+    assertShows(unasked("search codes"), escaped);
+    assertShows(unasked("search codes --output json"), "b\\u009b0m");
+    assertShows(terminal(0, as("admin", consume) + " | cat", () -> ""), value);
+    assertEquals(value, script("search codes"));
   }
 
   private static void create(String topic) throws IOException {
