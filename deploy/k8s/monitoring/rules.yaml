@@ -100,7 +100,11 @@ spec:
             summary: The group coordinator is unavailable.
             runbook: docs/recover/alerts.md#minikafkagroupsunavailable
         - alert: MinikafkaConsumerLag
-          expr: max without (partition) (minikafka_group_lag_seconds) > 300
+          # The summary comes first, because a group can lose its other series, which would restart the wait.
+          # Brokers before 1.0 have no summary.
+          expr: >-
+            minikafka_group_summary_lag_seconds > 300
+            or ignoring (topic) max without (partition) (minikafka_group_lag_seconds) > 300
           for: 10m
           labels:
             severity: warning
@@ -108,7 +112,9 @@ spec:
             summary: A consumer group is more than five minutes behind.
             runbook: docs/recover/alerts.md#minikafkaconsumerlag
         - alert: MinikafkaUnreadRecordsDeleted
-          expr: sum without (partition) (max_over_time(minikafka_group_deleted_unread_records[15m])) > 0
+          expr: >-
+            sum without (partition) (max_over_time(minikafka_group_deleted_unread_records[15m])) > 0
+            or ignoring (topic) max_over_time(minikafka_group_summary_deleted_unread_records[15m]) > 0
           labels:
             severity: warning
           annotations:
@@ -130,12 +136,12 @@ spec:
             summary: Failed records wait because their dead letters cannot be written.
             runbook: docs/recover/alerts.md#minikafkadeadlettersblocked
         - alert: MinikafkaLagUnmeasured
-          expr: minikafka_group_lag_unmeasured > 0
+          expr: minikafka_groups_unmeasured > 0
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: Some group partitions have no lag metrics.
+            summary: Some groups have no lag summary, so their lag alerts may not fire.
             runbook: docs/recover/alerts.md#minikafkalagunmeasured
         - alert: MinikafkaConnectionLimit
           expr: rate(minikafka_connections_refused_total{reason="connection limit"}[5m]) > 0

@@ -108,18 +108,26 @@ tests:
     input_series:
       - {series: 'minikafka_group_lag_seconds{group="g",topic="t",partition="0",instance="healthy"}', values: 20x60}
       - {series: 'minikafka_group_lag_seconds{group="g",topic="t",partition="0",instance="broken"}', values: 0+60x60}
+      - {series: 'minikafka_group_summary_lag_seconds{group="g",instance="healthy"}', values: 20x60}
+      - {series: 'minikafka_group_summary_lag_seconds{group="g",instance="broken"}', values: 0+60x60}
+      - {series: 'minikafka_group_summary_lag_seconds{group="only-summary",instance="broken"}', values: 0+60x60}
+      - {series: 'minikafka_group_lag_seconds{group="no-summary",topic="t",partition="0",instance="broken"}', values: 0+60x60}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaConsumerLag",alertstate="firing"})
         eval_time: 1h
-        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+        exp_samples: [{labels: '{instance="broken"}', value: 3}]
   - interval: 1m
     input_series:
       - {series: 'minikafka_group_deleted_unread_records{group="g",topic="t",partition="0",instance="healthy"}', values: 0x60}
       - {series: 'minikafka_group_deleted_unread_records{group="g",topic="t",partition="0",instance="broken"}', values: 0x54 9 0x4}
+      - {series: 'minikafka_group_summary_deleted_unread_records{group="g",instance="healthy"}', values: 0x60}
+      - {series: 'minikafka_group_summary_deleted_unread_records{group="g",instance="broken"}', values: 0x54 9 0x4}
+      - {series: 'minikafka_group_summary_deleted_unread_records{group="only-summary",instance="broken"}', values: 0x54 9 0x4}
+      - {series: 'minikafka_group_deleted_unread_records{group="no-summary",topic="t",partition="0",instance="broken"}', values: 0x54 9 0x4}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaUnreadRecordsDeleted",alertstate="firing"})
         eval_time: 1h
-        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+        exp_samples: [{labels: '{instance="broken"}', value: 3}]
   - interval: 1m
     input_series:
       - {series: 'minikafka_share_dropped_records_total{reason="exhausted",instance="healthy"}', values: 4x60}
@@ -138,8 +146,9 @@ tests:
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'minikafka_group_lag_unmeasured{instance="healthy"}', values: 0x60}
-      - {series: 'minikafka_group_lag_unmeasured{instance="broken"}', values: 5x60}
+      - {series: 'minikafka_group_lag_unmeasured{instance="healthy"}', values: 13x60}
+      - {series: 'minikafka_groups_unmeasured{instance="healthy"}', values: 0x60}
+      - {series: 'minikafka_groups_unmeasured{instance="broken"}', values: 5x60}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaLagUnmeasured",alertstate="firing"})
         eval_time: 1h

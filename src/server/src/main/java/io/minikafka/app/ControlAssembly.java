@@ -230,7 +230,7 @@ final class ControlAssembly {
             around.clock(),
             threads.worker(),
             budget.adminPartBytes(),
-            budget.bytes(MemoryBudget.Share.LAG_HISTORY));
+            budget.bytes(MemoryBudget.Share.LAG_HISTORY) - budget.lagSummaryBytes());
     var transactions = new TransactionGauges(around.registry(), coordinator, around.clock());
     var groups =
         new GroupGauges(
@@ -238,6 +238,7 @@ final class ControlAssembly {
             coordinator,
             resources.metered(
                 "metrics.max-group-partitions", settings.metrics().maxGroupPartitions()),
+            budget.lagSummaryBytes(),
             around.clock(),
             settings.group().offsetsRetentionMs());
     transactions.sample();

@@ -30,11 +30,13 @@ public final class GroupGauges {
    * Registers the gauges.
    *
    * @param maxPartitions the limit on group partitions with their own series, and also on groups
+   * @param summaryBytes the heap for the lag summaries of groups
    */
   public GroupGauges(
       MeterRegistry registry,
       Coordinator coordinator,
       int maxPartitions,
+      long summaryBytes,
       InstantSource clock,
       long offsetsRetentionMs) {
     this.coordinator = coordinator;
@@ -46,7 +48,7 @@ public final class GroupGauges {
     meters.gauge(MeterNames.COORDINATOR_MAILBOX, coordinator::mailboxDepth);
     meters.gauge(
         MeterNames.GROUPS_SERVED, () -> coordinator.status() instanceof Status.Serving ? 1 : 0);
-    this.lags = new LagMeters(registry, maxPartitions, clock, offsetsRetentionMs);
+    this.lags = new LagMeters(registry, maxPartitions, summaryBytes, clock, offsetsRetentionMs);
   }
 
   /**

@@ -30,13 +30,16 @@ final class LagMeters {
   private final Meters meters;
   private final InstantSource clock;
   private final long offsetsRetentionMs;
+  private final LagSummaries summaries;
   private volatile int unmeasured;
+  private volatile int unmeasuredGroups;
 
   // Guarded by this. The keys are the labels' values.
   private final LagSeries<List<String>, Row> partitions;
   private final LagSeries<List<String>, Row> groups;
   private final LagSeries<List<String>, Row> shareGroups;
   private int leftOut;
+  private int groupsLeftOut;
 
   /** The gauges of one partition or group. */
   private final class Row {
@@ -59,8 +62,14 @@ final class LagMeters {
 
   /**
    * @param max the limit on partitions with their own series, and also on groups
+   * @param summaryBytes the heap for the summaries, which the other limit affects only if it is 0
    */
-  LagMeters(MeterRegistry registry, int max, InstantSource clock, long offsetsRetentionMs) {
+  LagMeters(
+      MeterRegistry registry,
+      int max,
+      long summaryBytes,
+      InstantSource clock,
+      long offsetsRetentionMs) {
     this.meters = new Meters(registry);
     this.clock = clock;
     this.offsetsRetentionMs = offsetsRetentionMs;
@@ -69,10 +78,14 @@ final class LagMeters {
     groups = new LagSeries<>(max, marginMs, Row::remove);
     shareGroups = new LagSeries<>(max, marginMs, Row::remove);
     meters.gauge(MeterNames.GROUP_LAG_UNMEASURED, () -> unmeasured);
+    meters.gauge(MeterNames.GROUPS_UNMEASURED, () -> unmeasuredGroups);
+    summaries = new LagSummaries(max == 0 ? 0 : summaryBytes, marginMs);
+    summaries.exportTo(registry);
   }
 
   synchronized void begin() {
     leftOut = 0;
+    groupsLeftOut = 0;
   }
 
   synchronized void add(GroupLag lag) {
@@ -88,6 +101,9 @@ final class LagMeters {
     }
     // Kafka would have deleted such a group, so its missing series are not worth an alert.
     boolean abandoned = lag.lastUsedMs() < clock.millis() - offsetsRetentionMs;
+    if (!summaries.add(lag) && !abandoned) {
+      groupsLeftOut++;
+    }
     for (PartitionLag partition : lag.partitions()) {
       if (partition.lagRecords().isPresent() && !set(lag, partition) && !abandoned) {
         leftOut++;
@@ -125,12 +141,16 @@ final class LagMeters {
   /** Ends a sample that covered all groups. */
   synchronized void end() {
     List.of(partitions, groups, shareGroups).forEach(LagSeries::endSample);
+    summaries.endSample();
     unmeasured = leftOut;
+    unmeasuredGroups = groupsLeftOut;
   }
 
   /** Removes all series while groups are unavailable: no value is better than a stale one. */
   synchronized void forget() {
     List.of(partitions, groups, shareGroups).forEach(LagSeries::clear);
+    summaries.clear();
     unmeasured = 0;
+    unmeasuredGroups = 0;
   }
 }

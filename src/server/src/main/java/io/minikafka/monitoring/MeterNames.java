@@ -308,6 +308,8 @@ public enum MeterNames {
       "",
       "Partitions of groups in recent use that lack lag series because minikafka.metrics.max-group-partitions"
           + " is reached."),
+  GROUPS_UNMEASURED(
+      "groups.unmeasured", Kind.GAUGE, "", "Groups in recent use that lack a lag summary."),
   COMMITS("committed.partitions", Kind.COUNTER, "", "Offset commits, counted per partition."),
   COMMITS_CLAMPED(
       "commits.clamped",

@@ -27,7 +27,7 @@ class LagMetersTest {
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final LagMeters meters =
-      new LagMeters(registry, 3, () -> Instant.ofEpochMilli(NOW_MS), WEEK_MS);
+      new LagMeters(registry, 3, 1 << 20, () -> Instant.ofEpochMilli(NOW_MS), WEEK_MS);
 
   private void look(GroupLag... groups) {
     meters.begin();

@@ -35,12 +35,13 @@ final class OneOfEach {
     new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
     new GroupMeters(registry);
     EngineGauges.registerRetentionHeld(registry, () -> false);
-    new GroupGauges(registry, StillCoordinator.make(), 10, InstantSource.system(), Long.MAX_VALUE);
+    new GroupGauges(
+        registry, StillCoordinator.make(), 10, 1 << 20, InstantSource.system(), Long.MAX_VALUE);
     BrokerStatus self = new BrokerStatus("a:8080", BrokerStatus.Role.LEADER, 0);
     new ClusterGauges("c", () -> self, Optional::empty, () -> 1, () -> 2, () -> 3, () -> 4)
         .register(registry);
     new BucketMeters(BucketStatuses::healthy).register(registry);
-    LagMeters lags = new LagMeters(registry, 10, InstantSource.system(), Long.MAX_VALUE);
+    LagMeters lags = new LagMeters(registry, 10, 1 << 20, InstantSource.system(), Long.MAX_VALUE);
     lags.begin();
     lags.add(SomeLag.of("g", "t", 1));
     lags.add(SomeLag.shareGroup("s", 1));

@@ -49,6 +49,7 @@ final class LayerRules {
           entry("admin.v1 frontend.grpc", GRPC + " " + CDI + " io.smallrye"),
           entry("frontend.grpc", "grpc.health.v1 io.vertx"),
           entry("monitoring app", CDI + " io.micrometer.core"),
+          entry("monitoring", "io.micrometer.prometheus io.prometheus.client"),
           entry("app", "io.smallrye.config io.vertx.core org.jboss.logmanager com.sun.management"),
           entry("bench", "org.HdrHistogram com.fasterxml.jackson com.sun.management"),
           entry("broker.match", "com.google.re2j com.google.common com.fasterxml.jackson dev.cel"),

@@ -166,14 +166,6 @@ class MonitoringIT {
             static_configs: [{targets: ["127.0.0.1:%d"]}]
         """
             .formatted(broker.httpPort()));
-    return new ProcessBuilder(
-            "prometheus",
-            "--config.file=prometheus.yml",
-            "--storage.tsdb.path=tsdb",
-            "--web.listen-address=127.0.0.1:" + prometheusPort)
-        .directory(dir.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(dir.resolve("prometheus.log").toFile())
-        .start();
+    return Tools.startPrometheus(dir, prometheusPort);
   }
 }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,10 @@ public final class LagSeries<K, V> {
   @Nullable V get(K key) {
     Entry<K, V> entry = byKey.get(key);
     return entry == null ? null : entry.series;
+  }
+
+  public void forEach(BiConsumer<K, V> action) {
+    byKey.forEach((key, entry) -> action.accept(key, entry.series));
   }
 
   /** Removes the series that have not been claimed since the last call. */

@@ -48,7 +48,7 @@ public final class MemoryBudget {
     CONNECTIONS(5),
     /** Per-partition and per-group time series. */
     METRICS(5),
-    /** The recent lag of each group. */
+    /** The recent lag of each group, and its summary in the metrics. */
     LAG_HISTORY(1),
     /** Sealed local segments. A cluster counts them in its file table instead. */
     SEGMENTS(5),
@@ -216,6 +216,11 @@ public final class MemoryBudget {
     return lenders.entrySet().stream()
         .mapToLong(lender -> bytes(lender.getKey()) - lender.getValue().getAsLong())
         .sum();
+  }
+
+  /** The part of {@link Share#LAG_HISTORY} for the summaries. */
+  public long lagSummaryBytes() {
+    return bytes(Share.LAG_HISTORY) / 4;
   }
 
   /** For each of the three users of {@link Share#ADMIN}. */

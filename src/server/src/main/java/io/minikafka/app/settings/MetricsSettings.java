@@ -18,7 +18,7 @@ public interface MetricsSettings {
 
   /**
    * Group-partition pairs with lag series; also limits the groups with their own series. Capped by
-   * memory.
+   * memory. Only 0 affects the lag summaries, and turns them off.
    */
   @Local
   @WithDefault("1000")

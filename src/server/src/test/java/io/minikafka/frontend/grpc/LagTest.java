@@ -249,7 +249,7 @@ class LagTest {
 
   private Map<String, String> measured() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GroupGauges(registry, broker.groups(), 100, InstantSource.system(), Long.MAX_VALUE)
+    new GroupGauges(registry, broker.groups(), 100, 1 << 20, InstantSource.system(), Long.MAX_VALUE)
         .refresh(broker.inspection())
         .join();
     Map<String, String> measured = new TreeMap<>();
@@ -274,7 +274,7 @@ class LagTest {
 
   private double uncommitted() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GroupGauges(registry, broker.groups(), 100, InstantSource.system(), Long.MAX_VALUE)
+    new GroupGauges(registry, broker.groups(), 100, 1 << 20, InstantSource.system(), Long.MAX_VALUE)
         .refresh(broker.inspection())
         .join();
     return registry.get("minikafka.group.uncommitted.partitions").gauge().value();
