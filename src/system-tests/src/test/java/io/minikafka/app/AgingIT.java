@@ -130,7 +130,7 @@ class AgingIT {
     assertTrue(usage < 1.1, "segments use " + usage + " of their share");
     String findings = ask("doctor");
     assertFalse(findings.contains("BROKEN"), findings);
-    assertEquals(usage > 0.9, findings.contains("Segments use"), findings);
+    assertFalse(findings.contains("Segments use"), findings);
     log("checked");
   }
 

@@ -21,6 +21,12 @@ final class BrokerChecks {
   private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);
   private static final double HIGH_USAGE = 0.9;
 
+  /**
+   * Segments level off at their share by design. If all partitions roll at once just below it, they
+   * exceed it by up to 37%.
+   */
+  private static final double HIGH_SEGMENT_USAGE = 1.5;
+
   private BrokerChecks() {}
 
   static List<Finding> serving(BrokerDescription broker, Optional<String> fenced) {
@@ -110,13 +116,13 @@ final class BrokerChecks {
                   "Find their clients with 'minikafka connections', or raise the limit.")
               .see("recover/alerts.md#minikafkaconnectionlimit"));
     }
-    if (readings.segmentUsage() > HIGH_USAGE) {
+    if (readings.segmentUsage() > HIGH_SEGMENT_USAGE) {
       found.add(
           Check.LIMITS
               .risky(
-                  "Segments use %d%% of their share of the memory. From 100%%, they roll by age only to free space."
+                  "Segments use %d%% of their share of the memory."
                       .formatted((long) (100 * readings.segmentUsage())),
-                  "If this keeps rising, raise the memory limit or segment.bytes, shorten retention, or add a bucket.")
+                  "Raise the memory limit or segment.bytes, shorten retention, or add a bucket.")
               .see("operate/doctor.md#many-segments"));
     }
     new TreeMap<>(readings.usage())
