@@ -6,6 +6,7 @@ import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.minikafka.console.sso.OpenIdClient;
 import io.minikafka.console.ui.Block;
 import io.minikafka.text.Printable;
 
@@ -39,14 +40,22 @@ public record Problem(int status, String title, String message, String hint, Str
               "A change may still happen. Reload to check.");
       case DATA_LOSS -> of(500, "Corrupt records", message, "Repair them on the Verify page.");
       case UNAVAILABLE ->
-          info.getReason().equals("NOT_LEADER")
-              ? new Problem(
-                  503,
-                  "This broker is a standby",
-                  message,
-                  "",
-                  info.getMetadataOrDefault("leader", ""))
-              : of(503, "The broker is unavailable", message, "Try again in a few seconds.");
+          switch (info.getReason()) {
+            case "NOT_LEADER" ->
+                new Problem(
+                    503,
+                    "This broker is a standby",
+                    message,
+                    "",
+                    info.getMetadataOrDefault("leader", ""));
+            case OpenIdClient.PROVIDER_UNAVAILABLE ->
+                of(
+                    503,
+                    "The identity provider cannot be used",
+                    message,
+                    "Try again later, or log out and use a password.");
+            default -> of(503, "The broker is unavailable", message, "Try again in a few seconds.");
+          };
       default -> of(500, "Something went wrong", message, "The broker's log has the details.");
     };
   }

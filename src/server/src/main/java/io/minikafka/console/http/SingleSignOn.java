@@ -1,5 +1,7 @@
 package io.minikafka.console.http;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.app.security.SsoConfig;
 import io.minikafka.console.sso.Account;
 import io.minikafka.console.sso.OpenIdClient;
@@ -8,6 +10,7 @@ import io.minikafka.console.sso.PendingLogins;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Url;
+import io.minikafka.time.LogRateLimiter;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -16,6 +19,7 @@ import java.util.function.Supplier;
 
 /** Sends a visitor to the identity provider, and receives the response. Thread-safe. */
 final class SingleSignOn {
+  private static final System.Logger LOG = System.getLogger(SingleSignOn.class.getName());
   private static final String COOKIE = "sso";
 
   /** The cookie holds the address, and ingress-nginx allows 4 KiB for all response headers. */
@@ -36,6 +40,8 @@ final class SingleSignOn {
   private final Limit renewals = new Limit(4, 3_000, BUSY);
 
   private final PendingLogins pending = new PendingLogins(InstantSource.system());
+  private final LogRateLimiter outageLog = new LogRateLimiter(Duration.ofMinutes(1));
+  private final String issuer;
   private final OpenIdClient client;
   private final SiteGuard guard;
 
@@ -47,6 +53,7 @@ final class SingleSignOn {
   }
 
   SingleSignOn(SsoConfig config, SiteGuard guard) {
+    this.issuer = config.issuer();
     this.client = new OpenIdClient(config, TIMEOUT);
     this.guard = guard;
   }
@@ -96,7 +103,22 @@ final class SingleSignOn {
 
   Account renew(Account account, Consumer<Account> keep) {
     try (var _ = renewals.acquire()) {
-      return client.renew(account, keep);
+      return logOutage(() -> client.renew(account, keep));
+    }
+  }
+
+  private <T> T logOutage(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.UNAVAILABLE
+          && outageLog.tryAcquire(System.nanoTime())) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "The identity provider %s cannot be used. %s"
+                .formatted(issuer, Problem.of(e).message()));
+      }
+      throw e;
     }
   }
 
@@ -105,7 +127,7 @@ final class SingleSignOn {
         host,
         () -> {
           try (var _ = calls.acquire()) {
-            return call.get();
+            return logOutage(call);
           }
         });
   }

@@ -67,6 +67,9 @@ import org.jspecify.annotations.Nullable;
  * library's parse errors may quote a token, so their messages are dropped for token responses.
  */
 public final class OpenIdClient {
+  /** The reason in the details of an UNAVAILABLE error from this client. */
+  public static final String PROVIDER_UNAVAILABLE = "PROVIDER_UNAVAILABLE";
+
   private static final Duration METADATA_LIFETIME = Duration.ofMinutes(1);
 
   private final SsoConfig config;

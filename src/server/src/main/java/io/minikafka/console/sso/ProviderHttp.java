@@ -2,10 +2,14 @@ package io.minikafka.console.sso;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.Any;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import io.minikafka.app.security.IssuerHttp;
 import io.minikafka.app.security.SsoConfig;
 import java.io.IOException;
@@ -66,9 +70,14 @@ final class ProviderHttp implements AutoCloseable {
   }
 
   static StatusRuntimeException unavailable(String why) {
-    return Status.UNAVAILABLE
-        .withDescription("Single sign-on is unavailable: " + why)
-        .asRuntimeException();
+    return StatusProto.toStatusRuntimeException(
+        Status.newBuilder()
+            .setCode(Code.UNAVAILABLE_VALUE)
+            .setMessage("Single sign-on is unavailable: " + why)
+            .addDetails(
+                Any.pack(
+                    ErrorInfo.newBuilder().setReason(OpenIdClient.PROVIDER_UNAVAILABLE).build()))
+            .build());
   }
 
   @Override
