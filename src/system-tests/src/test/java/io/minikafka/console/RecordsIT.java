@@ -466,4 +466,17 @@ class RecordsIT {
     assertEquals(value, visitor.get(page + "/bytes?partition=0&offset=0&part=value").body());
     assertFalse(broker.output().contains("ERROR"), broker.output());
   }
+
+  @Test
+  void aLongFilterGivesAResultOrAMessage() {
+    String page = create("long-filter", 1);
+    send("long-filter", 1, 0, 3);
+    String fill = "document.querySelector('[name=filter]').value = arguments[0]";
+    // Each of these characters takes three in the address.
+    String filter = "offset == 1 && '' != '%s'";
+    browser.open(page).script(fill, filter.formatted("&".repeat(4_070)));
+    browser.press("Search").sees("1 match in 3 records");
+    browser.script(fill, filter.formatted("&".repeat(6_000)));
+    browser.press("Search").sees("The search is too long");
+  }
 }

@@ -11,6 +11,9 @@ import jakarta.inject.Singleton;
 /** Gives the calls of the HTTP port their share of the heap, before the port opens. */
 @Singleton
 public class HttpSetup implements HttpServerOptionsCustomizer {
+  /** The console puts a filter of 4 KiB in its address, where a byte can take three characters. */
+  private static final int REQUEST_LINE_BYTES = 14 << 10;
+
   private final CallMemory memory =
       new CallMemory(MemoryBudget.ofThisProcess().bytes(MemoryBudget.Share.HTTP_CALLS));
 
@@ -23,6 +26,8 @@ public class HttpSetup implements HttpServerOptionsCustomizer {
   @Override
   public void customizeHttpServer(HttpServerOptions options) {
     HttpBounds.limitCalls(memory);
+    options.setMaxInitialLineLength(
+        Math.max(options.getMaxInitialLineLength(), REQUEST_LINE_BYTES));
     options.getInitialSettings().setMaxConcurrentStreams(memory.maxCallsPerConnection());
   }
 

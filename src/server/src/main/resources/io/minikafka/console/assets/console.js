@@ -4,6 +4,7 @@
 const REFRESH_MS = 5000;
 const POLL_MS = 400;
 const MAX_SAVED_LISTS = 20;
+const MAX_QUERY_CHARS = 13500;
 const TOO_MANY_REQUESTS = 429;
 const dialog = document.getElementById('dialog');
 const problem = document.getElementById('problem');
@@ -57,6 +58,15 @@ const UNREACHABLE = 'The broker cannot be reached. Check that it is running, the
 document.addEventListener('htmx:sendError', () => {
   dialog.close();
   showProblem(UNREACHABLE);
+});
+
+// The HTTP port refuses a request line of more than 14 KiB with a blank page.
+document.addEventListener('submit', event => {
+  const form = event.target;
+  if (form.matches('[method=get]') && String(new URLSearchParams(new FormData(form))).length > MAX_QUERY_CHARS) {
+    event.preventDefault();
+    showProblem('The search is too long. Shorten it, and try again.');
+  }
 });
 
 // Times
