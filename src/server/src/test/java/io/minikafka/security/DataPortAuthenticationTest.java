@@ -51,11 +51,18 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -373,6 +380,23 @@ class DataPortAuthenticationTest {
               .tag("reason", "authentication timeout")
               .counter()
               .count());
+    }
+  }
+
+  @Test
+  void aDeniedRequestWithANullListGetsAnError() throws IOException {
+    broker.controls().security().users().create(Caller.BROKER, "no-acls", "secret-1", false).join();
+    short denied = Errors.CLUSTER_AUTHORIZATION_FAILED.code();
+    try (var wire = login(broker, "no-acls", "secret-1")) {
+      DescribeUserScramCredentialsResponseData users =
+          wire.call(new DescribeUserScramCredentialsRequestData().setUsers(null), 0);
+      assertEquals(denied, users.errorCode());
+      DescribeLogDirsResponseData directories =
+          wire.call(new DescribeLogDirsRequestData().setTopics(null), 4);
+      assertEquals(denied, directories.errorCode());
+      ListPartitionReassignmentsResponseData reassignments =
+          wire.call(new ListPartitionReassignmentsRequestData().setTopics(null), 0);
+      assertEquals(denied, reassignments.errorCode());
     }
   }
 

@@ -18,6 +18,7 @@ import io.minikafka.topic.Topic;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -168,6 +170,11 @@ public final class KafkaCall {
       var parsed =
           AbstractRequest.parseRequest(
               ApiKeys.forId(api.key()), version(), new ByteBufferAccessor(body.slice()));
+      if (parsed.request.data() instanceof DescribeUserScramCredentialsRequestData describe
+          && describe.users() == null) {
+        // Null and empty both mean all users, but Kafka's error response fails on null.
+        describe.setUsers(List.of());
+      }
       complete(serialize(parsed.request.getErrorResponse(failure.exception()).data()));
     } catch (RuntimeException e) {
       close(CloseReason.FAILED, api.name() + " failed with " + failure);
