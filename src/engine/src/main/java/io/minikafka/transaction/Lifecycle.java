@@ -124,7 +124,7 @@ public final class Lifecycle {
       if (entry.value.state() == ONGOING) {
         abort(
             entry.value.id(),
-            "it exceeded its timeout of %d ms. If its producer is only slow, raise transaction.timeout.ms; for Kafka Streams with a cluster on a bucket, set statestore.cache.max.bytes=0"
+            "it exceeded its timeout of %d ms. If its producer is only slow, raise transaction.timeout.ms; see docs/develop/transactions.md#guarantees"
                 .formatted(entry.value.timeoutMs()));
       } else {
         writeControlBatches(entry);

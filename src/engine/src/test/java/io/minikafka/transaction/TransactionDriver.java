@@ -11,6 +11,7 @@ import io.minikafka.group.TopicsView;
 import io.minikafka.group.codec.GroupRecordCodec;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.GroupRecord;
+import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.Step;
 import java.util.ArrayDeque;
@@ -38,6 +39,7 @@ final class TransactionDriver {
 
   final List<ProducerEpoch> admitted = new ArrayList<>();
   final List<GroupRecord> log = new ArrayList<>();
+  final List<GroupNews> events = new ArrayList<>();
   Groups groups;
   int batches;
   private final Map<Long, CompletableFuture<GroupResult>> waiting = new HashMap<>();
@@ -167,6 +169,7 @@ final class TransactionDriver {
                         GroupRecordCodec.value(one))));
     batches += step.records().isEmpty() ? 0 : 1;
     deadlineMs = step.nextDeadlineMs();
+    events.addAll(step.news());
     for (PartitionTask task : step.tasks()) {
       if (task.action == PartitionTask.Action.ADMIT) {
         admitted.add(task.producer);

@@ -228,6 +228,14 @@ class TransactionsTest {
     assertError(INVALID_PRODUCER_ID_MAPPING, driver.add(producer));
   }
 
+  @Test
+  void theAdviceAfterATimeoutFitsEverySetup() {
+    driver.advance(TIMEOUT_MS);
+    String events = driver.events.toString();
+    assertTrue(events.contains("raise transaction.timeout.ms"), events);
+    assertFalse(events.contains("bucket"), events);
+  }
+
   private void sweepAfter(long ms) {
     driver.advance(ms);
     driver.tell(new GroupEvent.Sweep(_ -> OptionalLong.empty(), _ -> OptionalLong.empty()));
