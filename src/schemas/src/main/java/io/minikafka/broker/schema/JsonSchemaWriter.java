@@ -18,6 +18,7 @@ import com.networknt.schema.resource.InputStreamSource;
 import com.networknt.schema.resource.ResourceLoader;
 import io.minikafka.registry.format.SchemaText;
 import io.minikafka.result.Echo;
+import io.minikafka.text.CountedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Comparator;
@@ -80,46 +81,28 @@ final class JsonSchemaWriter implements PayloadWriter {
   /** Patterns may look ahead, which RE2 cannot, so backtracking needs a limit. */
   private RegularExpression regex(String source) {
     Pattern pattern = Pattern.compile(source);
-    return value -> pattern.matcher(new LimitedText(value, source)).find();
+    return value ->
+        pattern.matcher(new CountedText(value, new ReadLimit(value, source)::onRead)).find();
   }
 
-  private final class LimitedText implements CharSequence {
+  private final class ReadLimit {
     private static final int READS_PER_CHARACTER = 1_000;
 
-    private final String text;
     private final String pattern;
     private long readsLeft;
 
-    LimitedText(String text, String pattern) {
-      this.text = text;
+    ReadLimit(String text, String pattern) {
       this.pattern = pattern;
       this.readsLeft = READS_PER_CHARACTER * (text.length() + 1L);
     }
 
-    @Override
-    public char charAt(int index) {
+    void onRead() {
       if (--readsLeft < 0) {
         throw new SchemaException("the pattern " + Echo.of(pattern) + " takes too long to match");
       }
       if (readsLeft % READS_PER_CHARACTER == 0) {
         deadline.check();
       }
-      return text.charAt(index);
-    }
-
-    @Override
-    public int length() {
-      return text.length();
-    }
-
-    @Override
-    public CharSequence subSequence(int start, int end) {
-      return text.subSequence(start, end);
-    }
-
-    @Override
-    public String toString() {
-      return text;
     }
   }
 

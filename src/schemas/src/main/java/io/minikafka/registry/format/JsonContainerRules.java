@@ -3,6 +3,7 @@ package io.minikafka.registry.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.minikafka.registry.format.Subschema.Kind;
+import io.minikafka.text.CountedText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,7 @@ final class JsonContainerRules {
       comparison.step();
       if (patterns
           .computeIfAbsent(entry.getKey(), Pattern::compile)
-          .matcher(new CountedText(name, comparison))
+          .matcher(new CountedText(name, comparison::step))
           .find()) {
         return object.child(entry.getValue());
       }
@@ -250,29 +251,5 @@ final class JsonContainerRules {
     return array.has("prefixItems") || (array.isRecent() && array.get("items").isBoolean())
         ? "items"
         : "additionalItems";
-  }
-
-  /** Counts a pattern's reads as steps, which limits its backtracking. */
-  private record CountedText(String text, Comparison comparison) implements CharSequence {
-    @Override
-    public char charAt(int index) {
-      comparison.step();
-      return text.charAt(index);
-    }
-
-    @Override
-    public int length() {
-      return text.length();
-    }
-
-    @Override
-    public CharSequence subSequence(int start, int end) {
-      return text.subSequence(start, end);
-    }
-
-    @Override
-    public String toString() {
-      return text;
-    }
   }
 }
