@@ -14,7 +14,9 @@ import io.minikafka.bucket.BucketServer;
 import io.minikafka.bucket.Minio;
 import io.minikafka.it.cluster.CheckedQueue;
 import io.minikafka.it.cluster.CheckedTopic;
+import io.minikafka.it.cluster.NameServer;
 import io.minikafka.it.cluster.Node;
+import io.minikafka.it.cluster.PrivateNetwork;
 import io.minikafka.it.cluster.StreamsTotals;
 import io.minikafka.it.cluster.Workload;
 import io.minikafka.it.cluster.failover.SupervisedBucketCluster.Member;
@@ -30,6 +32,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -48,6 +51,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Seeded faults of a cluster on a bucket, under idempotent, transactional, compacted, queue and
  * Streams traffic. The clients are never restarted, and an error that they cannot retry fails the
  * test. At the end, brokers with empty disks must serve exactly what was acknowledged.
+ *
+ * <p>Each broker has its own host on a {@link PrivateNetwork}, which needs root.
  *
  * <p>The properties {@code seed}, {@code faults} and {@code bucket.stopped-s} change a run, and
  * {@code faults.only=PAUSE,WIPE_BOTH} gives its faults in order. The seed decides the faults, but
@@ -81,6 +86,8 @@ class BucketClusterChaosIT {
     HANDOVER_WITH_LOST_RESPONSES,
     /** The leader's pod is replaced while the bucket is down. */
     REPLACE_IN_OUTAGE,
+    DNS_FAILS,
+    DNS_IS_SILENT,
     /** Once in a run. */
     LONG_OUTAGE
   }
@@ -90,12 +97,14 @@ class BucketClusterChaosIT {
   private final Random random = new Random(SEED);
   private final List<Workload> topics = new ArrayList<>();
   private final List<Workload> workloads = new ArrayList<>();
+  private PrivateNetwork network;
   private BucketServer server;
   private SupervisedBucketCluster cluster;
 
   @AfterEach
   void stop() throws IOException {
-    try (var _ = server;
+    try (var _ = network;
+        var _ = server;
         var _ = cluster) {
       log("%s", workloads);
       workloads.forEach(Workload::close);
@@ -149,8 +158,9 @@ class BucketClusterChaosIT {
 
   private void start() throws Exception {
     CLIENT_LOG.setLevel(Level.SEVERE);
+    network = new PrivateNetwork(List.of("broker1", "broker2"));
     server = Azurite.startIfSelected(root.resolve("bucket"), Minio::start);
-    cluster = new SupervisedBucketCluster(root, server);
+    cluster = new SupervisedBucketCluster(root, server, Optional.of(network));
     cluster.restart();
     awaitRoles();
     Map<String, Object> config = new HashMap<>(Workload.clientConfig(cluster.dataAddresses()));
@@ -190,6 +200,8 @@ class BucketClusterChaosIT {
         awaitAll("progress without the leader", topics, Workload::progress);
       }
       case REPLACE_IN_OUTAGE -> replaceInOutage(leader);
+      case DNS_FAILS -> outlastDnsFault(NameServer::fail, leader);
+      case DNS_IS_SILENT -> outlastDnsFault(NameServer::silence, leader);
       case LONG_OUTAGE -> longOutage(leader);
     }
   }
@@ -226,6 +238,15 @@ class BucketClusterChaosIT {
     assertFalse(cluster.passes(leader, "ready"), "the old leader is ready");
     leader.proxy().resume();
     awaitExit();
+  }
+
+  private void outlastDnsFault(Consumer<NameServer> fault, Member leader) throws Exception {
+    long pid = leader.node().pid();
+    fault.accept(network.nameServer());
+    runFor(2L * SESSION_TIMEOUT_MS);
+    awaitAll("progress without DNS", topics, Workload::progress);
+    network.nameServer().resume();
+    assertEquals(pid, awaitRoles().leader().node().pid(), "the leader's process");
   }
 
   private void awaitExit() throws Exception {

@@ -12,12 +12,15 @@ import io.minikafka.bucket.BucketProxy;
 import io.minikafka.bucket.BucketServer;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.Operator;
+import io.minikafka.it.cluster.PrivateNetwork;
+import io.minikafka.it.cluster.TestCluster;
+import io.minikafka.it.cluster.TestCluster.Machine;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Two brokers on a bucket, each through a proxy of its own. They have the timeouts of production,
@@ -38,7 +40,6 @@ final class SupervisedBucketCluster implements AutoCloseable {
   private static final Pattern LEFT = Pattern.compile("broker left its cluster: .*");
   private static final List<String> FLAGS =
       List.of(
-          "--host=127.0.0.1",
           "-Dminikafka.cluster.snapshot-interval-ms=10000",
           "-Dminikafka.cluster.delete-delay-ms=10000",
           "-Dminikafka.cluster.cache-bytes=1MiB",
@@ -49,7 +50,7 @@ final class SupervisedBucketCluster implements AutoCloseable {
           "-Dminikafka.storage.retention-check-interval-ms=5000",
           "-Dminikafka.kafka.default-partitions=2");
 
-  record Member(Node node, BucketProxy proxy, int port, Operator operator) {}
+  record Member(Node node, BucketProxy proxy, String dataAddress, Operator operator) {}
 
   record Roles(Member leader, Member standby) {}
 
@@ -60,27 +61,46 @@ final class SupervisedBucketCluster implements AutoCloseable {
   private final Set<Member> keptDown = new HashSet<>();
   private int exits;
 
-  /** The brokers are down until {@link #restart}. */
+  /** On loopback. The brokers are down until {@link #restart}. */
   SupervisedBucketCluster(Path root, BucketServer server) throws IOException {
+    this(root, server, Optional.empty());
+  }
+
+  /** On a network, the hosts broker1 and broker2 reach the bucket by name. */
+  SupervisedBucketCluster(Path root, BucketServer server, Optional<PrivateNetwork> network)
+      throws IOException {
     this.root = root;
     storage = server.open(PREFIX + "/cluster/1");
     for (int id = 1; id <= 2; id++) {
-      BucketProxy proxy = new BucketProxy(server);
+      String name = "broker" + id;
+      Machine machine = network.map(one -> one.machine(name)).orElse(Machine.LOOPBACK);
+      InetAddress test =
+          network.map(PrivateNetwork::clientAddress).orElse(InetAddress.getLoopbackAddress());
+      BucketProxy proxy = new BucketProxy(server, test);
       int port = FreePorts.next();
       int httpPort = FreePorts.next();
-      List<String> command = new ArrayList<>(BucketServer.env(proxy.environment()));
+      List<String> command = new ArrayList<>(machine.prefix());
+      command.addAll(
+          BucketServer.env(
+              network.map(one -> one.nameBucket(proxy, test)).orElse(proxy.environment())));
       command.addAll(
           List.of(
               Node.launcher(),
               "serve",
               "--cluster=" + server.location(PREFIX),
+              (network.isPresent() ? "-Dminikafka.advertised-host=" : "--host=") + machine.host(),
               "--port=" + port,
               "--http-port=" + httpPort,
               "-Dminikafka.node-id=" + id));
       command.addAll(FLAGS);
       // The heap of a 512 MiB container.
-      Node node = new Node(root.resolve("broker" + id), command).javaOptions("-Xmx128m");
-      members.add(new Member(node, proxy, port, new Operator("127.0.0.1:" + httpPort)));
+      Node node = new Node(root.resolve(name), command).javaOptions("-Xmx128m");
+      members.add(
+          new Member(
+              node,
+              proxy,
+              machine.host() + ":" + port,
+              new Operator(machine.host() + ":" + httpPort)));
     }
     keptDown.addAll(members);
   }
@@ -90,7 +110,7 @@ final class SupervisedBucketCluster implements AutoCloseable {
   }
 
   String dataAddresses() {
-    return members.stream().map(member -> "127.0.0.1:" + member.port()).collect(joining(","));
+    return members.stream().map(Member::dataAddress).collect(joining(","));
   }
 
   /** Returns the member's node, whose process is about to be ended on purpose. */
@@ -198,10 +218,6 @@ final class SupervisedBucketCluster implements AutoCloseable {
     }
     storage.close();
     http.close();
-    try (Stream<Path> files = Files.list(root)) {
-      for (Path log : files.filter(file -> file.toString().endsWith(".out")).sorted().toList()) {
-        System.out.printf("--- %s%n%s", log.getFileName(), Files.readString(log));
-      }
-    }
+    TestCluster.printLogs(root);
   }
 }
