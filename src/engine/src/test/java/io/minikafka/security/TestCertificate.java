@@ -31,7 +31,7 @@ public record TestCertificate(Path cert, Path key) {
     return issue(name, days, List.of("127.0.0.1"));
   }
 
-  /** Valid for localhost and these IP addresses. */
+  /** Valid for localhost and these IPv4 addresses or host names. */
   public TestCertificate issue(String name, int days, List<String> addresses) throws IOException {
     return issue(name, days, addresses, EC);
   }
@@ -44,8 +44,9 @@ public record TestCertificate(Path cert, Path key) {
   private TestCertificate issue(String name, int days, List<String> addresses, String keyType)
       throws IOException {
     Path dir = cert.getParent();
-    Files.writeString(
-        dir.resolve("names"), "subjectAltName=DNS:localhost,IP:" + String.join(",IP:", addresses));
+    var names = new StringBuilder("subjectAltName=DNS:localhost");
+    addresses.forEach(one -> names.append(one.matches("[0-9.]+") ? ",IP:" : ",DNS:").append(one));
+    Files.writeString(dir.resolve("names"), names);
     openssl(
         dir,
         "req -nodes -newkey %2$s -subj /CN=%1$s -keyout %1$s.key -out request"

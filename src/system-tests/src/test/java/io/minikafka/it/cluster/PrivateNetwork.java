@@ -205,10 +205,6 @@ public final class PrivateNetwork implements AutoCloseable {
     return "fd00:" + ipv4.replaceFirst("\\.(\\d+)$", "::$1").replace('.', ':');
   }
 
-  List<String> addresses() {
-    return machines.values().stream().map(Machine::host).toList();
-  }
-
   /** Drops all packets between the two groups, in both directions. */
   public void partition(Collection<Node> some, Collection<Node> others) {
     some.forEach(node -> drop(node, others));

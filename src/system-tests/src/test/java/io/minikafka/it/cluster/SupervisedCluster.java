@@ -65,6 +65,7 @@ public final class SupervisedCluster implements AutoCloseable {
     "-Dquarkus.log.category.\"io.minikafka.cluster.snapshot\".level=DEBUG"
   };
 
+  private final PrivateNetwork network;
   private final TestCluster cluster;
   private final SocketFactory sockets;
   private final List<Broker> brokers = new ArrayList<>();
@@ -75,13 +76,14 @@ public final class SupervisedCluster implements AutoCloseable {
   private int fullestPercent;
 
   public SupervisedCluster(Path root, PrivateNetwork network, boolean tls) throws Exception {
-    cluster = new TestCluster(root, network::machine).smallVolumes();
+    this.network = network;
+    cluster = new TestCluster(root, network::machine).hostNames().smallVolumes();
     // Most restarts end before the others replace a node's copies, and an outage does not.
     cluster.storageFlags(
         "-Dzookeeper.4lw.commands.whitelist=srvr,dump", "-Dbookie.lostBookieRecoveryDelay=20");
     if (tls) {
       TestCertificate ca = TestCertificate.ca(root, "ca", TestCertificate.EC);
-      TestCertificate node = ca.issue("node", 1, network.addresses());
+      TestCertificate node = ca.issue("node", 1, NODES);
       cluster.tls(ca, node);
       sockets = node.context(ca).getSocketFactory();
     } else {
@@ -96,7 +98,7 @@ public final class SupervisedCluster implements AutoCloseable {
    */
   public void bootstrap(BucketProxy bucket) throws IOException {
     if (bucket != null) {
-      cluster.bucket(bucket);
+      cluster.bucket(network.nameBucket(bucket, network.clientAddress()));
     }
     for (int i = 0; i < 3; i++) {
       Node node = cluster.addStorage();
@@ -272,7 +274,7 @@ public final class SupervisedCluster implements AutoCloseable {
     for (int i = 0; i < states.size(); i++) {
       if (states.get(i).contains("Mode: leader")
           && states.stream().filter(state -> state.contains("Mode: follower")).count() == 2
-          && ask(cluster.voters().get(i), "dump").split("/available/[0-9]", -1).length == 4) {
+          && ask(cluster.voters().get(i), "dump").split("/available/storage", -1).length == 4) {
         return Optional.of(storage().get(i));
       }
     }
@@ -283,7 +285,9 @@ public final class SupervisedCluster implements AutoCloseable {
   private String ask(Peer peer, String command) {
     try (Socket socket = sockets.createSocket()) {
       socket.setSoTimeout(PROBE_TIMEOUT_MS);
-      socket.connect(new InetSocketAddress(peer.host(), peer.port()), PROBE_TIMEOUT_MS);
+      socket.connect(
+          new InetSocketAddress(network.machine(peer.host()).host(), peer.port()),
+          PROBE_TIMEOUT_MS);
       socket.getOutputStream().write(command.getBytes(US_ASCII));
       return new String(socket.getInputStream().readAllBytes(), US_ASCII);
     } catch (IOException e) {

@@ -16,6 +16,7 @@ import io.minikafka.it.cluster.Fault;
 import io.minikafka.it.cluster.Fault.Action;
 import io.minikafka.it.cluster.Fault.Moment;
 import io.minikafka.it.cluster.Filler;
+import io.minikafka.it.cluster.NameServer;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.PrivateNetwork;
 import io.minikafka.it.cluster.StreamsTotals;
@@ -36,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Seeded faults under idempotent, transactional, compacted and Streams traffic, on volumes that are
  * kept nearly full. After each fault all traffic must go on and the cluster must become whole
  * again. At the end, brokers with empty disks must serve exactly what was acknowledged.
+ *
+ * <p>The nodes know each other and the bucket by name, and each run begins with outages of DNS.
  *
  * <p>The properties {@code seed}, {@code faults}, {@code faults.skip} and {@code tls} change a run,
  * and {@code faults.only=RESTORE,FREEZE} selects actions. A run with TLS does not fill the volumes.
@@ -67,6 +71,7 @@ class ClusterChaosIT {
 
   private static final int CORRUPT_ONE_IN = 250;
   private static final int BUCKET_OUTAGE_MS = 7_000;
+  private static final int DNS_OUTAGE_MS = 30_000;
 
   /** The command reads the whole history, which grows during a run, in 64 KiB segments. */
   private static final int VERIFY_TIMEOUT_S = 600;
@@ -96,6 +101,8 @@ class ClusterChaosIT {
   void nothingAcknowledgedIsLostDuplicatedOrReordered() throws Exception {
     long began = System.nanoTime();
     start();
+    outlastDnsFault(NameServer::fail);
+    outlastDnsFault(NameServer::silence);
     List<Fault> faults =
         Fault.schedule(SEED, SKIPPED + FAULTS).stream()
             .skip(SKIPPED)
@@ -169,6 +176,20 @@ class ClusterChaosIT {
       awaitAll("fuller volumes", workloads, Workload::progress);
     }
     log("%s, volumes %s%% full", filler, cluster.usedPercent());
+  }
+
+  private void outlastDnsFault(Consumer<NameServer> fault) throws Exception {
+    awaitHealthy();
+    int exits = cluster.brokerExits();
+    long failed = network.nameServer().failedQueries();
+    long began = System.nanoTime();
+    fault.accept(network.nameServer());
+    await("a failed query", () -> network.nameServer().failedQueries() > failed);
+    await("the outage's end", () -> millisSince(began) >= DNS_OUTAGE_MS);
+    awaitAll("progress without DNS", topics, Workload::progress);
+    log("without DNS: %s", cluster.status().map(status -> status.getProblemsList()));
+    network.nameServer().resume();
+    assertEquals(exits, cluster.brokerExits(), "brokers that have exited");
   }
 
   private void inject(Fault fault, boolean stopsBucket) throws Exception {

@@ -79,7 +79,7 @@ class DeposedLeaderIT {
   @BeforeAll
   static void startStorage() throws Exception {
     network = new PrivateNetwork(SupervisedCluster.NODES);
-    cluster = new TestCluster(root, network::machine).patient();
+    cluster = new TestCluster(root, network::machine).hostNames().patient();
     cluster.bootstrap();
     leader = cluster.addBroker();
     successor = cluster.addBroker();
