@@ -9,7 +9,6 @@ import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.bookkeeper.peer.Hosts;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.net.relay.Route;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet6Address;
@@ -66,7 +65,7 @@ final class AdminAddress {
         .flatMap(address -> sourceFor(address).stream())
         .findFirst()
         .or(AdminAddress::ofFirstInterface)
-        .map(NetUtil::toAddressString)
+        .map(Hosts::literal)
         .orElse(named.getHostAddress());
   }
 

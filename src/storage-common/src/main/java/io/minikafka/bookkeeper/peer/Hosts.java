@@ -1,5 +1,6 @@
 package io.minikafka.bookkeeper.peer;
 
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -9,6 +10,11 @@ import java.util.List;
 /** Finds out where the host of a broker or storage node is. Blocks; any thread. */
 public final class Hosts {
   private Hosts() {}
+
+  /** Without an IPv6 scope, which has no meaning on another host. */
+  public static String literal(InetAddress address) {
+    return NetUtil.toAddressString(address);
+  }
 
   /** Empty if the name does not resolve. */
   public static List<InetAddress> addresses(String host) {
