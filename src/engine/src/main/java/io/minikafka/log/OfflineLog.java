@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -142,7 +143,7 @@ public final class OfflineLog {
     }
     try (Window window = new Window()) {
       LocalizedFiles localized = new LocalizedFiles(disk, data);
-      TreeMap<Long, Path> local =
+      NavigableMap<Long, Path> local =
           localized.existIn(id)
               ? localized.segments(id)
               : segments(disk, data, directory, window, rules);
@@ -165,7 +166,7 @@ public final class OfflineLog {
 
   private static void walk(
       Disk disk,
-      TreeMap<Long, Path> segments,
+      NavigableMap<Long, Path> segments,
       Window window,
       LogRules rules,
       Consumer<Step> visitor)
@@ -185,10 +186,10 @@ public final class OfflineLog {
   }
 
   /** Files by their first offsets. */
-  private static TreeMap<Long, Path> segments(
+  private static NavigableMap<Long, Path> segments(
       Disk disk, Path data, Path directory, Window window, LogRules rules) throws IOException {
     PartitionListing listing = PartitionListing.of(disk, directory);
-    TreeMap<Long, Path> segments = new TreeMap<>();
+    NavigableMap<Long, Path> segments = new TreeMap<>();
     listing.baseOffsets().forEach(base -> segments.put(base, LogFiles.log(directory, base)));
     UnrecognizedFiles nobody = new UnrecognizedFiles(disk, data, EngineObserver.NONE);
     for (OffsetRange range :

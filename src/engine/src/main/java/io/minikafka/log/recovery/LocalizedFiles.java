@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -92,9 +93,9 @@ public final class LocalizedFiles {
    *
    * @throws IOException if two files have the same number, or overlap and differ in their digits
    */
-  public TreeMap<Long, Path> segments(PartitionId id) throws IOException {
+  public NavigableMap<Long, Path> segments(PartitionId id) throws IOException {
     Map<String, Path> files = new HashMap<>();
-    TreeMap<Long, Path> segments = new TreeMap<>();
+    NavigableMap<Long, Path> segments = new TreeMap<>();
     List<String> conflicts = new ArrayList<>();
     for (Path file : disk.entries(LogFiles.partition(data, id))) {
       String name = LogFiles.withAsciiDigits(Utf8Paths.name(file));
