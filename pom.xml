@@ -69,10 +69,11 @@
     <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HttpWindows|Race|Races|Stress))Test.class]</tests.apart>
     <!-- The unit tests that a plain verify leaves to -Pextended: simulations, races, the tests of ports and front
          ends, and those that run Helm or a shell. -->
-    <unit.extended>${tests.apart},
-      %regex[.*(Simulation|Crash|Fuzz|Properties|NegativeControls|Cost)Test.class],
-      %regex[io/minikafka/(sim|frontend|net|undo|deploy|it|log/recoverypoint|cli/importer)/.*Test.class],
-      io/minikafka/app/*Test</unit.extended>
+    <unit.extended>${tests.apart},%regex[(?x) io/minikafka/(
+        .*(Simulation|Crash|Fuzz|Properties|NegativeControls|Cost)
+      | (sim|frontend|net|undo|deploy|it|log/recoverypoint|cli/importer)/.*
+      | app/[^/]*
+      )Test.class]</unit.extended>
     <unit.included>*Test</unit.included>
     <unit.excluded>${unit.extended}</unit.excluded>
     <!-- The process tests of a plain verify. -->
