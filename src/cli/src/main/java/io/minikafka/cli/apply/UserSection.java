@@ -201,10 +201,19 @@ final class UserSection implements Section {
       String value =
           Optional.ofNullable(System.getenv(name))
               .orElseThrow(() -> new IOException(variable + " is not set"));
-      return PasswordFile.parse(variable, value.replaceFirst("^\uFEFF", ""));
+      return parseVariable(variable, value);
     } catch (IOException e) {
       throw source.error(String.valueOf(e.getMessage()));
     }
+  }
+
+  static String parseVariable(String variable, String value) throws IOException {
+    // Java replaces the bytes that it cannot decode, so a different, weaker password would be set.
+    if (value.indexOf(0xFFFD) >= 0) {
+      throw new IOException(
+          variable + " is not valid text in this locale; pass UTF-8 and set LC_ALL=C.UTF-8");
+    }
+    return PasswordFile.parse(variable, value.replaceFirst("^\uFEFF", ""));
   }
 
   @Override
