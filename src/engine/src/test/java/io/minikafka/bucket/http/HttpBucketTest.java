@@ -264,6 +264,20 @@ class HttpBucketTest {
     }
   }
 
+  @Test
+  void aCertificateThatNamesOnlyTheProxyIsRefused() throws Exception {
+    useTls(true);
+    try (SocketServer proxy = new SocketServer()) {
+      proxy.handler = this::tunnel;
+      environment.remove("no_proxy");
+      environment.put("https_proxy", "localhost:" + proxy.port());
+      environment.put("AWS_ENDPOINT_URL", "https://s3.test");
+      reopen();
+      assertFails("matching s3.test", () -> bucket.delete("key"));
+      assertEquals(List.of(), server.received);
+    }
+  }
+
   private void tunnel(Received connect) throws IOException {
     Socket client = connect.socket();
     try (Socket target = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
