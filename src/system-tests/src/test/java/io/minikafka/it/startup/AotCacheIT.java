@@ -152,6 +152,10 @@ class AotCacheIT {
     for (String part : List.of("app", "lib", "quarkus", "cli.aot", "cli.aot.sum")) {
       Files.createSymbolicLink(app.resolve(part), APP.resolve(part));
     }
+    // The launcher then passes the cache on, and leaves the decision to Java.
+    String jars = Files.readString(APP.resolve("cli.aot.home"));
+    Files.writeString(
+        app.resolve("cli.aot.home"), jars.replace(APP.toRealPath() + "/", app.toRealPath() + "/"));
     Files.setLastModifiedTime(app.resolve(jar.getFileName()), FileTime.from(Instant.EPOCH));
     Path launcher = Files.copy(Launcher.path(), dir.resolve("minikafka"));
     Result moved = Launcher.runCommand(Map.of(), List.of("sh", launcher.toString(), "--version"));
