@@ -68,11 +68,15 @@
     <!-- Those that boot Quarkus, and those whose threads race. -->
     <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HttpWindows|Race|Races|Stress))Test.class]</tests.apart>
     <!-- The unit tests that a plain verify leaves to -Pextended: simulations, races, the tests of ports and front
-         ends, and those that run Helm or a shell. -->
+         ends, those that run Helm or a shell, and other slow ones. Surefire allows no space after the comma. -->
     <unit.extended>${tests.apart},%regex[(?x) io/minikafka/(
         .*(Simulation|Crash|Fuzz|Properties|NegativeControls|Cost)
       | (sim|frontend|net|undo|deploy|it|log/recoverypoint|cli/importer)/.*
+      | (bookkeeper|bucket/s3|build|log/remote|log/repair|security)/.*
       | app/[^/]*
+      | .*/(BrokenIndex|ColdReads|CommandLineContract|CommandTree|DamagedSwap|DeadLetterQueues|DiskModel|FlippedBit
+          |GroupVersion0|Interleavings|MillionCommits|RecoveryCleanStart|RecoveryDamage|Refill|RegistryStorage
+          |RequestTimeouts|Retention|RetentionHold|Utf8)
       )Test.class]</unit.extended>
     <unit.included>*Test</unit.included>
     <unit.excluded>${unit.extended}</unit.excluded>
