@@ -161,7 +161,7 @@ class ClientsAfterRestoreTest {
   }
 
   @Test
-  void skippedRecordsWithoutLeaderEpochsAreFound() throws Exception {
+  void skippedRecordsWithoutLeaderEpochsOrAGapAreFound() throws Exception {
     addAssigned("latest");
     addNative("native", consumer -> consumer.assign(nativePartitions()));
     readAll(produce("kept", 3, 3));
@@ -172,7 +172,7 @@ class ClientsAfterRestoreTest {
     Disk.deleteTree(new LocalDisk(), data);
     new BucketRestore(bucket, Runnable::run, System::nanoTime).runIfEmpty(new LocalDisk(), data);
     Files.delete(data.resolve("meta/leader-epochs"));
-    broker.restart();
+    broker.restart("storage.offset-gap", "0");
     produce("new", 6, 6);
 
     readAll(Set.of("new-0-5"));
