@@ -25,7 +25,7 @@ public record AdvertisedAddress(BrokerSettings settings, Listeners listeners) {
       String name, InetSocketAddress local, InetSocketAddress remote) {
     ListenerConfig listener = listeners.named(name);
     String host = listener.advertised().host();
-    int port = port(listener, local.getPort());
+    int port = port(listener, portAtAdvertisedHost(listener, local));
     if (listener.advertised().isWildcard()) {
       // This client has just reached this address, while the host name often does not resolve.
       return new BrokerIdentity.Node(settings.nodeId(), name, literal(local), port);
@@ -64,6 +64,17 @@ public record AdvertisedAddress(BrokerSettings settings, Listeners listeners) {
     } catch (UnknownHostException e) {
       return InetAddress.getLoopbackAddress().getHostAddress();
     }
+  }
+
+  /** On a relayed connection, {@code local} is the standby's address, and its port can differ. */
+  private static int portAtAdvertisedHost(ListenerConfig listener, InetSocketAddress local) {
+    String host = listener.advertised().host();
+    boolean reachedThatHost =
+        listener.advertised().isWildcard()
+            || host.equals(literal(local))
+            || (host.equalsIgnoreCase("localhost") && local.getAddress().isLoopbackAddress());
+    int bound = listener.bind().port();
+    return reachedThatHost || bound == 0 ? local.getPort() : bound;
   }
 
   private static int port(ListenerConfig listener, int bound) {

@@ -48,4 +48,29 @@ class AdvertisedAddressTest {
                 new InetSocketAddress(InetAddress.ofLiteral(remote), 50_000));
     assertEquals(expected, node.host() + ":" + node.port(), setup);
   }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "own address, 192.0.2.1, 0, 192.0.2.2, 192.0.2.1:9092",
+    "own name, b1.example, 0, 192.0.2.2, b1.example:9092",
+    "own loopback address, 127.0.0.1, 0, 127.0.0.2, 127.0.0.1:9092",
+    "balancer, brokers.example, 443, 192.0.2.2, brokers.example:443",
+    "wildcard, 0.0.0.0, 0, 192.0.2.2, 192.0.2.2:9093",
+    "one machine, 192.0.2.2, 0, 192.0.2.2, 192.0.2.2:9093",
+    "laptop, localhost, 0, 127.0.0.1, localhost:9093",
+    "port-forward, mk.ns.svc, 0, 127.0.0.1, 127.0.0.1:9093"
+  })
+  void clientOfAStandbyGetsTheHostAndPortOfOneBroker(
+      String setup, String host, String port, String standby, String expected) {
+    var settings =
+        TestSettings.of(
+            Path.of("unused"), "port", "9092", "advertised-host", host, "advertised-port", port);
+    var node =
+        new AdvertisedAddress(settings, new Listeners(settings, KafkaSecurity.NONE))
+            .forConnection(
+                "PLAINTEXT",
+                new InetSocketAddress(InetAddress.ofLiteral(standby), 9093),
+                new InetSocketAddress(InetAddress.ofLiteral(standby), 50_000));
+    assertEquals(expected, node.host() + ":" + node.port(), setup);
+  }
 }
