@@ -3,6 +3,7 @@ package io.minikafka.monitoring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.BucketStatuses;
+import io.minikafka.coordinator.StillCoordinator;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.topic.Topic;
 import java.time.Instant;

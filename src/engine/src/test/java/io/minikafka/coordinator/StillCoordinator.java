@@ -1,11 +1,8 @@
-package io.minikafka.monitoring;
+package io.minikafka.coordinator;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
-import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.Surroundings;
-import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.group.TopicsView;
 import io.minikafka.partition.Partition;
 import java.time.InstantSource;
@@ -18,7 +15,7 @@ import java.util.concurrent.Executor;
 public final class StillCoordinator {
   private StillCoordinator() {}
 
-  static Coordinator make() {
+  public static Coordinator make() {
     return make(_ -> {});
   }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.monitoring.StillCoordinator;
+import io.minikafka.coordinator.StillCoordinator;
 import io.minikafka.partition.HandExecutor;
 import java.util.List;
 import java.util.UUID;
