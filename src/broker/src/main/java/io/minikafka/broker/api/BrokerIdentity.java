@@ -22,5 +22,10 @@ public record BrokerIdentity(
     public Node(int id, String host, int port) {
       this(id, Endpoint.DEFAULT.listener(), host, port);
     }
+
+    /** Returns {@code host:port}, with an IPv6 address in brackets. */
+    public String address() {
+      return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+    }
   }
 }

@@ -79,7 +79,7 @@ public final class BrokerMessages {
         .setClusterId(facts.identity().clusterId())
         .setVersion(facts.identity().version())
         .setJavaVersion(facts.javaVersion())
-        .setAddress(node.host() + ":" + node.port())
+        .setAddress(node.address())
         .setStartedAt(timestamp(facts.startedAt()))
         .setUptime(duration(told.uptime()))
         .build();
