@@ -495,7 +495,15 @@ final class Connection extends ChannelInboundHandlerAdapter
     Optional<CloseReason> reason =
         watch.look(
             nowNanos,
-            new Watch.Seen(busy, requests, unsent, sent, held, contended, room.shouldHurry()));
+            new Watch.Seen(
+                busy,
+                requests,
+                unsent,
+                sent,
+                held,
+                contended,
+                room.shouldHurry(),
+                memory.queueProgress()));
     if (watch.isFrameSlow()) {
       room.markSlow();
     }

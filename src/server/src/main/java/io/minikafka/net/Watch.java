@@ -15,8 +15,9 @@ final class Watch {
   private static final long SLOW_MS = 1000;
 
   /**
-   * While others wait for memory, a frame is whole after so long, also if it had to wait itself: or
-   * those that will never be whole could wait in each other's shadow.
+   * While others wait for memory, an admitted frame must complete within this time. Its own wait
+   * for memory counts only since the queue last made progress. A waiting frame is not read, so
+   * without that limit stalled clients would be found only one at a time, and a deadlock never.
    */
   private static final long FRAME_MS = 10_000;
 
@@ -35,7 +36,10 @@ final class Watch {
   private long slowFrame;
 
   private long admittedFrame;
-  private long admittedSinceNanos;
+  private long lastLookNanos;
+  private long receivingNanos;
+  private long waitingNanos;
+  private long seenQueueProgress;
 
   private long slowReceivedBytes;
   private long pausedSinceNanos;
@@ -59,6 +63,7 @@ final class Watch {
    * @param heldBytes of memory, for requests and answers
    * @param memoryContended others wait for memory
    * @param shouldHurry a frame that comes slowly is in their way
+   * @param queueProgress increases while the frames that wait for memory complete in turn
    */
   record Seen(
       boolean busy,
@@ -67,7 +72,8 @@ final class Watch {
       long sentBytes,
       long heldBytes,
       boolean memoryContended,
-      boolean shouldHurry) {}
+      boolean shouldHurry,
+      long queueProgress) {}
 
   Watch(NetSettings settings, FrameDecoder decoder, long nowNanos) {
     this.settings = settings;
@@ -80,7 +86,7 @@ final class Watch {
     long frame = decoder.unfinishedFrame();
     long idle = idleNanos(seen.busy, seen.requestCount, nowNanos);
     long unfinished = unfinishedNanos(frame, nowNanos);
-    long inside = admittedNanos(decoder.admittedFrame(), nowNanos);
+    long inside = admittedNanos(decoder.admittedFrame(), seen.queueProgress, nowNanos);
     slowFrame = unfinished >= nanos(SLOW_MS) ? frame : slowFrame;
     long paused = pausedNanos(unfinished, decoder.receivedBytes(), nowNanos);
     long unsent = unsentNanos(seen.unsent, nowNanos);
@@ -143,16 +149,26 @@ final class Watch {
   }
 
   /**
-   * How long a frame has been let in and not become whole.
+   * How much of {@link #FRAME_MS} an admitted frame has used.
    *
    * @param frame its number; 0 for none
    */
-  private long admittedNanos(long frame, long nowNanos) {
+  private long admittedNanos(long frame, long queueProgress, long nowNanos) {
     if (frame == 0 || frame != admittedFrame) {
       admittedFrame = frame;
-      admittedSinceNanos = nowNanos;
+      receivingNanos = 0;
+      waitingNanos = 0;
+    } else if (decoder.isHeld()) {
+      waitingNanos += nowNanos - lastLookNanos;
+    } else {
+      receivingNanos += nowNanos - lastLookNanos;
     }
-    return nowNanos - admittedSinceNanos;
+    lastLookNanos = nowNanos;
+    if (queueProgress != seenQueueProgress) {
+      seenQueueProgress = queueProgress;
+      waitingNanos = 0;
+    }
+    return receivingNanos + waitingNanos;
   }
 
   /**

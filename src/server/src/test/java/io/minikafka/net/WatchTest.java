@@ -34,6 +34,7 @@ class WatchTest {
   private long heldBytes = LEAST_BYTES;
   private boolean contended = true;
   private boolean shouldHurry;
+  private long queueProgress;
 
   /** Lets everything in, until it does not. */
   private static final class Open implements FrameDecoder.Gate {
@@ -112,7 +113,8 @@ class WatchTest {
   private Optional<CloseReason> look(int second) {
     return watch.look(
         TimeUnit.SECONDS.toNanos(second),
-        new Watch.Seen(true, 1, unsent, sentBytes, heldBytes, contended, shouldHurry));
+        new Watch.Seen(
+            true, 1, unsent, sentBytes, heldBytes, contended, shouldHurry, queueProgress));
   }
 
   @Test
@@ -176,6 +178,17 @@ class WatchTest {
     receive(LEAST_BYTES);
     for (int second = 1; second <= 10; second++) {
       assertEquals(Optional.empty(), look(second), "second " + second);
+    }
+    assertEquals(Optional.of(CloseReason.SLOW_SENDER), look(11));
+  }
+
+  @Test
+  void progressOfTheQueueDoesNotExcuseATricklingClient() {
+    receive(100);
+    for (int second = 1; second <= 10; second++) {
+      assertEquals(Optional.empty(), look(second));
+      receive(LEAST_BYTES);
+      queueProgress++;
     }
     assertEquals(Optional.of(CloseReason.SLOW_SENDER), look(11));
   }

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +30,11 @@ final class FrameQueue {
   private final long limitBytes;
   private final SortedSet<Reservation> proven = new TreeSet<>(SHORT_FIRST);
   private final SortedSet<Reservation> unproven = new TreeSet<>(SHORT_FIRST);
+  private final AtomicLong progress = new AtomicLong();
 
   private volatile @Nullable IncomingFrame overdrawing;
   private Turn turn = Turn.LONGEST_WAITING;
+  private long consecutiveCompleteFrames;
 
   // Written under the lock.
   private volatile long overdrawnBytes;
@@ -90,6 +93,14 @@ final class FrameQueue {
   /** Some frame is beyond the bound, and grows. */
   boolean isOverdrawn() {
     return overdrawn;
+  }
+
+  /**
+   * Increases when a frame beyond the limit completes and the latest frame of every other turn did
+   * too. That includes the longest waiting one, so fast clients cannot hide stalled ones.
+   */
+  long progress() {
+    return progress.get();
   }
 
   // Under the lock.
@@ -169,9 +180,13 @@ final class FrameQueue {
    *
    * @return what it took beyond the bound, which is now in use like everything else
    */
-  long ended(IncomingFrame frame) {
+  long ended(IncomingFrame frame, boolean complete) {
     if (overdrawing != frame) {
       return 0;
+    }
+    consecutiveCompleteFrames = complete ? consecutiveCompleteFrames + 1 : 0;
+    if (consecutiveCompleteFrames >= Turn.values().length) {
+      progress.incrementAndGet();
     }
     long bytes = overdrawnBytes;
     overdrawing = null;

@@ -110,6 +110,10 @@ public final class FrameRoom {
    * @return what it has taken, which is the caller's to release now
    */
   public long handOver() {
+    return endFrame(true);
+  }
+
+  private long endFrame(boolean complete) {
     long taken = bytes;
     bytes = 0;
     if (slow) {
@@ -118,7 +122,7 @@ public final class FrameRoom {
     }
     if (frame != null) {
       deliveredBytes += frame.bytes();
-      memory.frameEnded(frame);
+      memory.frameEnded(frame, complete);
       frame = null;
     }
     return taken;
@@ -131,6 +135,6 @@ public final class FrameRoom {
       memory.cancel(reservation);
       reservation = null;
     }
-    memory.release(handOver());
+    memory.release(endFrame(false));
   }
 }

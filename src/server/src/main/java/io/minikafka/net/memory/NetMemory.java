@@ -161,6 +161,14 @@ public final class NetMemory implements BufferPool {
     return small.somebodyWaits() || large.somebodyWaits();
   }
 
+  /**
+   * Keeps increasing while the frames that wait for memory complete in turn. Only large frames
+   * count, because a small one never waits once it is admitted.
+   */
+  public long queueProgress() {
+    return large.progress();
+  }
+
   /** Answers take so much that a client should have one more only when it has taken all others. */
   public boolean hasManyAnswers() {
     return answers.get() > limitBytes / 4;
@@ -210,13 +218,13 @@ public final class NetMemory implements BufferPool {
   }
 
   /** A frame is whole, or its connection is closed: it grows no more. */
-  void frameEnded(IncomingFrame frame) {
+  void frameEnded(IncomingFrame frame, boolean complete) {
     FrameQueue queue = queue(frame);
     if (!queue.isOverdrawn()) {
       return;
     }
     synchronized (lock) {
-      frames.addAndGet(queue.ended(frame));
+      frames.addAndGet(queue.ended(frame, complete));
     }
     grant();
   }

@@ -165,7 +165,7 @@ class NetMemoryTest {
                         memory.takeLater(frame, false, bytes, mine::countDown);
                     if (random.nextInt(4) == 0) {
                       memory.cancel(reservation);
-                      memory.frameEnded(frame);
+                      memory.frameEnded(frame, true);
                       continue;
                     }
                     try {
@@ -179,7 +179,7 @@ class NetMemoryTest {
                   if (memory.usedBytes() > LIMIT + MOST_BYTES) {
                     over.incrementAndGet();
                   }
-                  memory.frameEnded(frame);
+                  memory.frameEnded(frame, true);
                   memory.release(bytes);
                 }
                 done.countDown();
@@ -199,7 +199,7 @@ class NetMemoryTest {
     growLater(first, 1, 5_000);
     growLater(large(), 2, 5_000);
     assertEquals(List.of(9), granted, "nobody else wanted to");
-    memory.frameEnded(first);
+    memory.frameEnded(first, true);
     assertEquals(List.of(9), granted, "it is not the one");
     assertTrue(memory.isContended());
   }
@@ -213,7 +213,7 @@ class NetMemoryTest {
     assertEquals(List.of(1), granted);
     assertTrue(memory.tryTake(first, 1_000), "it waits for nobody");
 
-    memory.frameEnded(first);
+    memory.frameEnded(first, true);
     assertEquals(List.of(1), granted, "it is whole, and has to be answered");
     assertEquals(21_000, memory.usedBytes());
     memory.release(6_000);
@@ -235,7 +235,7 @@ class NetMemoryTest {
 
     assertEquals(List.of(2), granted);
     assertEquals(17_000, memory.usedBytes());
-    memory.frameEnded(next);
+    memory.frameEnded(next, true);
     memory.release(17_000);
     assertTrue(memory.tryTake(large(), 14_000));
     assertFalse(memory.tryTake(small(), 2_001), "nothing is left of what it had been granted");
@@ -323,7 +323,7 @@ class NetMemoryTest {
     }
     for (int i : List.of(0, 5, 1, 2, 3, 4)) {
       assertTrue(memory.shouldHurry(frames.get(i)));
-      memory.frameEnded(frames.get(i));
+      memory.frameEnded(frames.get(i), true);
       assertFalse(memory.shouldHurry(frames.get(i)));
       memory.release(20_000);
     }

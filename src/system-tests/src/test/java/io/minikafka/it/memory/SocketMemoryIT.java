@@ -107,8 +107,8 @@ class SocketMemoryIT {
   }
 
   /**
-   * Reconnects as Kafka's clients do. The broker closes a connection whose request has waited ten
-   * seconds for memory, which happens on a slow machine.
+   * Reconnects as Kafka's clients do. On an overloaded machine a producer or the broker can stall
+   * long enough for the connection to be closed.
    */
   private static void produce(Workload load, int port) throws InterruptedException {
     var request =

@@ -1,0 +1,110 @@
+package io.minikafka.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.net.memory.FrameRoom;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A producer has sent a whole request, which waits for memory half read. The test controls the
+ * frames ahead of it, which get memory one at a time.
+ */
+class MemoryWaitTest extends DataPortHarness {
+  private static final int FRAMES_AHEAD = 30;
+  private static final int FRAME_BYTES = 20_000;
+
+  private final Deque<FrameRoom> ahead = new ArrayDeque<>();
+  private WireClient producer;
+  private long occupiedBytes;
+
+  @BeforeEach
+  void saturate() throws Exception {
+    create("t", 1);
+    byte[] request = Requests.produce0(1, "t", 0, Wire.record(0, 1234, "k", new byte[30_000]));
+    occupy(memory.limitBytes() / 2);
+    producer = connect();
+    producer.send(Arrays.copyOf(request, 1000));
+    await("the request is admitted", () -> memory.usedBytes() > occupiedBytes);
+
+    occupy(memory.limitBytes() - memory.usedBytes());
+    for (int i = 0; i < FRAMES_AHEAD; i++) {
+      var frame = new FrameRoom(memory, Runnable::run, () -> {});
+      frame.begin(FRAME_BYTES, 0, FRAME_BYTES);
+      ahead.add(frame);
+    }
+    producer.send(Arrays.copyOfRange(request, 1000, request.length));
+    await("the request waits", () -> memory.waiting() == FRAMES_AHEAD);
+  }
+
+  @AfterEach
+  void releaseMemory() {
+    ahead.forEach(FrameRoom::end);
+    memory.release(occupiedBytes);
+  }
+
+  @Test
+  void producerWaitsAsLongAsTheFramesAheadComplete() throws Exception {
+    completeOnePerSecond(FRAMES_AHEAD);
+
+    assertEquals(List.of(), observed.refused);
+    assertEquals(0, producer.read().error());
+  }
+
+  @Test
+  void oneStalledFrameAheadDoesNotCloseTheProducer() throws Exception {
+    completeOnePerSecond(15);
+    advanceSeconds(2);
+    ahead.remove().end();
+    completeOnePerSecond(ahead.size());
+
+    assertEquals(List.of(), observed.refused);
+    assertEquals(0, producer.read().error());
+  }
+
+  @Test
+  void waitIsLimitedIfFramesAheadKeepStalling() {
+    for (int i = 0; i < 4; i++) {
+      completeOnePerSecond(2);
+      advanceSeconds(1);
+      ahead.remove().end();
+    }
+
+    assertEquals(List.of("slow sender"), observed.refused);
+  }
+
+  @Test
+  void waitIsLimitedOnceNoFrameCompletes() {
+    completeOnePerSecond(15);
+    advanceSeconds(9);
+    assertEquals(List.of(), observed.refused);
+
+    advanceSeconds(3);
+    assertEquals(List.of("slow sender"), observed.refused);
+  }
+
+  private void occupy(long bytes) {
+    memory.addToFrames(bytes);
+    occupiedBytes += bytes;
+  }
+
+  private void completeOnePerSecond(int frames) {
+    for (int i = 0; i < frames; i++) {
+      advanceSeconds(1);
+      FrameRoom frame = ahead.remove();
+      frame.begin(FRAME_BYTES, 0, FRAME_BYTES);
+      memory.release(frame.handOver());
+    }
+  }
+
+  private void advanceSeconds(int seconds) {
+    var elapsed = new AtomicInteger();
+    advanceUntil("the time has passed", () -> elapsed.getAndIncrement() == seconds);
+  }
+}
