@@ -136,7 +136,8 @@ spec:
             summary: Failed records wait because their dead letters cannot be written.
             runbook: docs/recover/alerts.md#minikafkadeadlettersblocked
         - alert: MinikafkaLagUnmeasured
-          expr: minikafka_groups_unmeasured > 0
+          # Brokers before 1.0 have only the second metric.
+          expr: (minikafka_groups_unmeasured or minikafka_group_lag_unmeasured) > 0
           for: 15m
           labels:
             severity: warning

@@ -149,10 +149,11 @@ tests:
       - {series: 'minikafka_group_lag_unmeasured{instance="healthy"}', values: 13x60}
       - {series: 'minikafka_groups_unmeasured{instance="healthy"}', values: 0x60}
       - {series: 'minikafka_groups_unmeasured{instance="broken"}', values: 5x60}
+      - {series: 'minikafka_group_lag_unmeasured{instance="0.7.0"}', values: 13x60}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaLagUnmeasured",alertstate="firing"})
         eval_time: 1h
-        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+        exp_samples: [{labels: '{instance="broken"}', value: 1}, {labels: '{instance="0.7.0"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'minikafka_connections_refused_total{reason="connection limit",instance="healthy"}', values: 4x60}
