@@ -160,6 +160,7 @@ final class TopicRestore {
           live.filter(topic -> topic.endOffsets() > 0)
               .map(topic -> choice.nameForReplaced(topic.name()))
               .orElse("");
+      notes.addAll(lossAdvice(point, live));
       return new Outcome(
           draft, choice.describe(point), 0, List.of(), List.of(), aside, losses, notes);
     }
@@ -201,10 +202,7 @@ final class TopicRestore {
                 .after(REJOIN_NANOS, () -> restored.forEach(one -> one.pauseFetches(false)));
       }
       addOffsetNotes(notes);
-      // A copy under a new name has no applications yet.
-      if (live.isPresent() || targetWasInUse || request.target().equals(point.name())) {
-        notes.addAll(LossAdvice.LINES);
-      }
+      notes.addAll(lossAdvice(point, live));
       return new Outcome(
           entry,
           choice.describe(point),
@@ -217,6 +215,13 @@ final class TopicRestore {
     } finally {
       origins.endRestore();
     }
+  }
+
+  /** A copy under a new name has no applications yet. */
+  private List<String> lossAdvice(SavedTopic point, Optional<Topic> live) {
+    boolean hasApplications =
+        live.isPresent() || targetWasInUse || request.target().equals(point.name());
+    return hasApplications ? LossAdvice.LINES : List.of();
   }
 
   private List<String> notes(SavedTopic point, List<SavedTopic> points, Optional<Topic> live) {

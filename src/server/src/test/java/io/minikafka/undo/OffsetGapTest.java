@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.LogLines;
 import io.minikafka.broker.topics.TopicHistory;
+import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.client.CommittedOffset;
 import io.minikafka.client.Consumer;
 import io.minikafka.client.MinikafkaException;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -173,6 +175,8 @@ class OffsetGapTest extends LossRig {
   @Test
   void aTopicRestoreGivesTheStepsForApplicationsUnlessItIsACopy() throws Exception {
     delete("t");
+    var preview = new Request("t", OptionalLong.empty(), "t", false, false, true);
+    assertEquals(LossAdvice.LINES, restore(preview).notes());
     assertEquals(LossAdvice.LINES, restore(UNDELETE).notes());
     assertEquals(List.of(), restore(as("copy", false)).notes());
     assertTrue(restore(as("t", true)).notes().containsAll(LossAdvice.LINES));

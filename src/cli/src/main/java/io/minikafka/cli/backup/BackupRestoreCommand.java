@@ -167,8 +167,12 @@ final class BackupRestoreCommand extends BaseCommand {
       target.restore(source, report);
       report.printSummary("Restored", name);
       report.warnIfSecured();
-      report.onWarning(describeGap(source));
-      report.onWarning(NEXT_STEPS + "\n  " + String.join("\n  ", LossAdvice.LINES));
+      if (source instanceof RestoreSource point && point.wasLossless()) {
+        report.onWarning("The broker had stopped cleanly, so offsets continue without a gap.");
+      } else {
+        report.onWarning(describeGap(source));
+        report.onWarning(NEXT_STEPS + "\n  " + String.join("\n  ", LossAdvice.LINES));
+      }
       if (at != null) {
         report.onWarning("Retention is paused until you run 'minikafka broker resume-retention'.");
       } else if (file != null && report.hasProblems()) {
@@ -195,9 +199,6 @@ final class BackupRestoreCommand extends BaseCommand {
   }
 
   private String describeGap(Restore.Source source) {
-    if (source instanceof RestoreSource point && point.wasLossless()) {
-      return "The broker had stopped cleanly, so offsets continue without a gap.";
-    }
     int size = gap().orElse(ResumeOffsets.DEFAULT_GAP);
     if (size == 0) {
       return "Offsets continue without a gap. Rewind consumers that have read beyond the backup, or they can skip records.";
