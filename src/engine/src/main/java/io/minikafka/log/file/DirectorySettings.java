@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
  * @param forcers maximum number of concurrent fsyncs
  * @param dirtyForceIntervalMs time after which unflushed bytes are fsynced under any policy
  * @param retentionCheckIntervalMs interval between checks for segments to roll by age or to delete
- * @param checkpointIntervalMs maximum delay between a change and the checkpoint that covers it
+ * @param checkpointIntervalMs maximum delay between a change that is not in the journal and the
+ *     checkpoint that covers it
  * @param openSealedSegments maximum number of sealed segments with an open file descriptor
  * @param indexCacheBytes memory for the indexes of all segments
  * @param segmentMemoryBytes memory for sealed local segments, beyond which rolls by age are limited

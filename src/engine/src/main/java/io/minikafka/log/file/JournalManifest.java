@@ -44,7 +44,11 @@ public record JournalManifest(long salt, long firstSequence, int firstFile, List
   /**
    * Cancels a partition's entries up to frame {@code sequence} in segments below {@code offset}.
    */
-  public record Fence(PartitionId id, long sequence, long offset) {}
+  public record Fence(PartitionId id, long sequence, long offset) {
+    private boolean covers(Fence other) {
+      return id.equals(other.id) && sequence >= other.sequence && offset >= other.offset;
+    }
+  }
 
   public static Optional<JournalManifest> load(Disk disk, Path data) throws IOException {
     Path file = LogFiles.journalManifest(data);
@@ -69,8 +73,10 @@ public record JournalManifest(long salt, long firstSequence, int firstFile, List
         () -> reserve.run(() -> AtomicFile.replace(disk, file, ENVELOPE.encode(0, BODY, this))));
   }
 
+  /** Drops the fences that a new one covers, so that repeated compactions do not add up. */
   public JournalManifest withFences(List<Fence> added) {
     List<Fence> all = new ArrayList<>(fences);
+    all.removeIf(old -> added.stream().anyMatch(fence -> fence.covers(old)));
     all.addAll(added);
     return new JournalManifest(salt, firstSequence, firstFile, all);
   }

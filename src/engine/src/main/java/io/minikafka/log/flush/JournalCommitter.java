@@ -141,7 +141,6 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
       bypassing.forEach(committer::requestNow);
       if (flushedLogs > 0) {
         Wakeups.batch(this::acknowledge);
-        context.checkpoints().soon();
         writeBack.afterCommit(appendNanos);
       }
       return flushedLogs;

@@ -17,12 +17,21 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Rotates the journal, fsyncs the segments that depend on the older file, and then frees that file.
  *
  * <p>The fsyncs run on the worker. They are paced to finish when the current file is half full or
- * half as old as it may get, so that commits do not queue behind a burst of them. Those that are
- * due together run concurrently.
+ * half as old as it may get, so that commits do not queue behind a burst of them. They run in
+ * concurrent groups, which share a commit of the file system's own journal.
+ *
+ * <p>A frame proves its logs' durable offsets, so commits need no checkpoint. One checkpoint takes
+ * over that evidence before the file is freed.
  */
 final class JournalTrimmer {
   private static final long STEP_MS = 10;
   private static final long RETRY_MS = 1000;
+
+  /**
+   * A file's greatest age, in dirty-force intervals. Each trim fsyncs every written segment, and
+   * only shortens a replay, which the journal's size limits too.
+   */
+  private static final int MAX_AGE_INTERVALS = 10;
 
   /** Lets other tasks use the worker in between. */
   private static final int MAX_FSYNCS_PER_STEP = 128;
@@ -53,7 +62,7 @@ final class JournalTrimmer {
     this.journal = journal;
     this.commitLock = commitLock;
     this.fileBytes = fileBytes;
-    this.maxAgeMs = context.settings().dirtyForceIntervalMs();
+    this.maxAgeMs = MAX_AGE_INTERVALS * context.settings().dirtyForceIntervalMs();
   }
 
   /** Records a committed entry; under the commit lock. */
@@ -157,7 +166,9 @@ final class JournalTrimmer {
     public void run() {
       double age = (context.timers().nanoTime() - startNanos) / 1e6 / maxAgeMs;
       double progress = Math.min(1, 2 * Math.max(age, (double) journal.position() / fileBytes));
-      int due = erased.isDone() ? (int) Math.ceil(progress * dependents.size()) : dependents.size();
+      int groups = (int) Math.ceil(progress * dependents.size() / MAX_TASKS);
+      int due =
+          erased.isDone() ? Math.min(groups * MAX_TASKS, dependents.size()) : dependents.size();
       int to = Math.max(done, Math.min(due, done + MAX_FSYNCS_PER_STEP));
       int tasks = Math.clamp(to - done, 1, MAX_TASKS);
       next.set(done);
@@ -191,6 +202,7 @@ final class JournalTrimmer {
         }
         attempt(
             () -> {
+              context.checkpoints().write();
               journal.trim(endSequence);
               olderBytes = 0;
             });

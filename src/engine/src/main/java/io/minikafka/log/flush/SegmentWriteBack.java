@@ -30,6 +30,14 @@ final class SegmentWriteBack {
 
   private static final int MAX_WRITES_PER_COMMIT = 16;
 
+  private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * With fewer bytes in a window, nothing is written back. A burst then costs requests rather than
+   * bytes, and needs one for each segment's last page anyway.
+   */
+  private static final long LIGHT_TRAFFIC_BYTES = 5 << 20;
+
   private record Range(SegmentFile segment, int bytes) {}
 
   private final LogContext context;
@@ -38,27 +46,37 @@ final class SegmentWriteBack {
   private final SequencedMap<SegmentSync, Range> waiting = new LinkedHashMap<>();
 
   private long nextWriteNanos;
+  private long windowStartNanos;
+  private long windowBytes;
+  private long previousWindowBytes = LIGHT_TRAFFIC_BYTES;
   private volatile boolean writing;
 
   SegmentWriteBack(LogContext context) {
     this.context = context;
     this.nextWriteNanos = context.timers().nanoTime();
+    this.windowStartNanos = nextWriteNanos;
   }
 
   /** Call when the journal has taken a segment's bytes from {@code from} up to {@code to}. */
   void journaled(SegmentSync log, SegmentFile segment, int from, int to) {
     int bytes = to - to % BLOCK_BYTES;
-    if (bytes > from) {
+    windowBytes += to - from;
+    if (bytes > from && Math.max(windowBytes, previousWindowBytes) >= LIGHT_TRAFFIC_BYTES) {
       waiting.put(log, new Range(segment, bytes));
     }
   }
 
   /** Starts the writes that are due. After a commit, the disk is most likely to be idle. */
   void afterCommit(long commitNanos) {
+    long now = context.timers().nanoTime();
+    if (now - windowStartNanos >= WINDOW_NANOS) {
+      previousWindowBytes = windowBytes;
+      windowBytes = 0;
+      windowStartNanos = now;
+    }
     if (writing || waiting.isEmpty()) {
       return;
     }
-    long now = context.timers().nanoTime();
     long nanosPerWrite = Math.max(MIN_NANOS_PER_WRITE, COMMITS_PER_WRITE * commitNanos);
     long unused = Math.min(now - nextWriteNanos, (MAX_WRITES_PER_COMMIT - 1) * nanosPerWrite);
     List<Range> due = new ArrayList<>();

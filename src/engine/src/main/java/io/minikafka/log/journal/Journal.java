@@ -25,7 +25,10 @@ import java.util.List;
  * {@link #trim} and {@link #fence} may run on any thread and do not delay appends.
  */
 public final class Journal implements Closeable {
-  private static final int GROWTH_BYTES = 256 << 10;
+  private static final int MIN_GROWTH_BYTES = 256 << 10;
+
+  /** Each step commits file system metadata, but an acknowledgement waits for its zeros. */
+  private static final int MAX_GROWTH_BYTES = 1 << 20;
 
   private final Disk disk;
   private final Path data;
@@ -86,7 +89,8 @@ public final class Journal implements Closeable {
     if (end > fileBytes) {
       return false;
     }
-    long target = Math.min(fileBytes, JournalFrame.roundUp(end, GROWTH_BYTES));
+    int step = end <= MAX_GROWTH_BYTES ? MIN_GROWTH_BYTES : MAX_GROWTH_BYTES;
+    long target = Math.min(fileBytes, JournalFrame.roundUp(end, step));
     try {
       freeSpace.claim(target - allocated[current]);
       long stamp = reserve.beginAppend();

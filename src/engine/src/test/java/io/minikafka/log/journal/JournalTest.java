@@ -12,6 +12,8 @@ import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.OfflineLog;
 import io.minikafka.log.WatchedDisk.WriteBack;
+import io.minikafka.log.file.JournalManifest;
+import io.minikafka.log.file.JournalManifest.Fence;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JournalTest {
   private final JournalFixture f;
@@ -163,13 +166,54 @@ class JournalTest {
   }
 
   @Test
-  void anIdleJournalIsEmptiedAtASteadyPace() {
-    f.bench.advanceMs(30_000);
+  void anIdleJournalIsEmptiedAtASteadyPace() throws IOException {
+    reopenWithLargeFiles(24);
+    f.bench.advanceMs(300_000);
     for (int i = 1; i <= 3; i++) {
-      f.bench.advanceMs(4_000);
-      assertEquals(i, fsyncs(".log"));
+      f.bench.advanceMs(40_000);
+      assertEquals(8 * i, fsyncs(".log"));
     }
     assertEquals(0, f.bench.directory.directoryStats().journalBytes());
+  }
+
+  @Test
+  void lightTrafficWritesOnlyTheJournal() throws IOException {
+    reopenWithLargeFiles(4);
+    commitAfterMs(10_000);
+    f.bench.disk.events.clear();
+    for (int second = 0; second < 60; second++) {
+      appendToAll(1_000);
+      f.bench.advanceMs(1_000);
+    }
+
+    assertEquals(240, fsyncs("journal.0"));
+    assertEquals(240, fsyncs(""));
+    assertEquals(List.of(), f.bench.disk.writeBacks);
+  }
+
+  @Test
+  void writeBackResumesAsSoonAsTrafficIsHeavy() throws IOException {
+    reopenWithLargeFiles(40);
+    commitAfterMs(10_000);
+    for (int i = 0; i < 5; i++) {
+      appendToAll(30_000);
+    }
+    commitAfterMs(0);
+
+    assertEquals(16, f.bench.disk.writeBacks.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2_000, 300_500, 600_000})
+  void aLostSegmentIsReportedBeforeAndAfterTheTrim(long ageMs) throws IOException {
+    f.bench.advanceMs(2_000);
+    f.rounds(2);
+    f.bench.advanceMs(ageMs - 2_000);
+    f.disk.processKill();
+    f.disk.delete(segment(0));
+    f.open();
+
+    assertEquals(4, f.logs.getFirst().maintenance().damage().getLast().to());
   }
 
   @Test
@@ -206,7 +250,7 @@ class JournalTest {
   @Test
   void aFailedBackgroundFsyncIsFatalAndKeepsTheJournal() throws IOException {
     f.disk.failNextForce(".log");
-    f.bench.advanceMs(30_000);
+    f.bench.advanceMs(300_000);
     f.bench.advanceMs(30_000);
     assertEquals(1, f.bench.fatal.size());
     f.close();
@@ -242,6 +286,20 @@ class JournalTest {
     assertTrue(f.warnings.getFirst().startsWith("journal frames 1 to 1"));
     assertEquals(1, f.logs.getFirst().maintenance().damage().getFirst().from());
     assertEquals(List.of("value 2", "value 3"), LogBench.readAll(f.logs.getFirst(), 2, 4096));
+  }
+
+  @Test
+  void aFenceReplacesOnlyThoseThatItCovers() {
+    PartitionId id = JournalFixture.id(0);
+    var higher = new Fence(id, 4, 11);
+    var later = new Fence(id, 6, 9);
+    var other = new Fence(JournalFixture.id(1), 4, 9);
+    var added = new Fence(id, 5, 10);
+    var manifest =
+        new JournalManifest(1, 1, 0, List.of(new Fence(id, 4, 10), higher, later, other));
+
+    assertEquals(
+        List.of(higher, later, other, added), manifest.withFences(List.of(added)).fences());
   }
 
   @Test

@@ -38,7 +38,10 @@ public interface StorageSettings {
   @Range(min = 1, max = 64)
   int forcers();
 
-  /** Time after which written data is fsynced under any flush policy. */
+  /**
+   * Time after which written data is fsynced under any flush policy. The journal starts a trim at
+   * the latest after ten times as long.
+   */
   @Local
   @WithDefault("30000")
   @Range(min = 10, max = DAY_MS)
@@ -70,7 +73,10 @@ public interface StorageSettings {
   @KafkaProperty("producer.id.expiration.ms")
   long producerIdExpirationMs();
 
-  /** Delay before an idle partition is checkpointed. Lower values shorten recovery. */
+  /**
+   * Delay before an idle partition is checkpointed, unless the journal records its progress. Lower
+   * values shorten recovery.
+   */
   @Local
   @WithDefault("1000")
   @Range(min = 10, max = DAY_MS)
