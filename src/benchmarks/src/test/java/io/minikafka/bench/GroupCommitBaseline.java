@@ -22,7 +22,7 @@ final class GroupCommitBaseline implements OpenLoop.Operations {
   /** A Kafka batch with one record of 200 bytes. */
   private static final int BATCH_BYTES = 270;
 
-  private final ByteBuffer batch = RecordValues.direct(BATCH_BYTES);
+  private final ByteBuffer group = RecordValues.direct(64 << 10);
   private final Semaphore arrived = new Semaphore(0);
   private final FileChannel file;
   private int committed;
@@ -54,10 +54,8 @@ final class GroupCommitBaseline implements OpenLoop.Operations {
   }
 
   private void commit(int batches) throws IOException {
-    for (int i = 0; i < batches; i++) {
-      for (batch.clear(); batch.hasRemaining(); ) {
-        file.write(batch);
-      }
+    for (int left = batches * BATCH_BYTES; left > 0; ) {
+      left -= file.write(group.clear().limit(Math.min(left, group.capacity())));
     }
     file.force(false);
   }
