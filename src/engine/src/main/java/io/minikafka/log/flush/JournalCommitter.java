@@ -39,6 +39,12 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
   /** A log that makes this many requests in a row stops waiting for a journal to be created. */
   private static final int LONE_REQUESTS = 16;
 
+  /**
+   * The delay of a checkpoint, in its usual intervals. A frame proves its logs' durable offsets, so
+   * the checkpoint matters only if the journal is lost too.
+   */
+  private static final int CHECKPOINT_INTERVALS = 10;
+
   private static final int VOLUME_FRACTION = 16;
   private static final long CREATE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -60,6 +66,7 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
   private final List<LogFlusher> bypassing = new ArrayList<>();
   private int flushedLogs;
   private long appendNanos;
+  private volatile boolean checkpointScheduled;
 
   // Written under commitLock.
   private @Nullable Journal journal;
@@ -141,12 +148,26 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
       bypassing.forEach(committer::requestNow);
       if (flushedLogs > 0) {
         Wakeups.batch(this::acknowledge);
+        scheduleCheckpoint();
         writeBack.afterCommit(appendNanos);
       }
       return flushedLogs;
     } finally {
       staged.clear();
       bypassing.clear();
+    }
+  }
+
+  private void scheduleCheckpoint() {
+    if (!checkpointScheduled) {
+      checkpointScheduled = true;
+      // The checkpointer waits for the last interval.
+      context.schedule(
+          (CHECKPOINT_INTERVALS - 1) * context.settings().checkpointIntervalMs(),
+          () -> {
+            checkpointScheduled = false;
+            context.checkpoints().soon();
+          });
     }
   }
 

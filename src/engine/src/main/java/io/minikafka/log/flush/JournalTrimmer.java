@@ -19,17 +19,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>The fsyncs run on the worker. They are paced to finish when the current file is half full or
  * half as old as it may get, so that commits do not queue behind a burst of them. They run in
  * concurrent groups, which share a commit of the file system's own journal.
- *
- * <p>A frame proves its logs' durable offsets, so commits need no checkpoint. One checkpoint takes
- * over that evidence before the file is freed.
  */
 final class JournalTrimmer {
   private static final long STEP_MS = 10;
   private static final long RETRY_MS = 1000;
 
   /**
-   * A file's greatest age, in dirty-force intervals. Each trim fsyncs every written segment, and
-   * only shortens a replay, which the journal's size limits too.
+   * A file's greatest age, in dirty-force intervals. Each trim fsyncs every written segment, while
+   * an older file takes more space and longer to replay.
    */
   private static final int MAX_AGE_INTERVALS = 10;
 
@@ -202,6 +199,7 @@ final class JournalTrimmer {
         }
         attempt(
             () -> {
+              // The frames may be the only evidence of their logs' durable offsets.
               context.checkpoints().write();
               journal.trim(endSequence);
               olderBytes = 0;

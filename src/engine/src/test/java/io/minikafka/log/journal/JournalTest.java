@@ -177,7 +177,7 @@ class JournalTest {
   }
 
   @Test
-  void lightTrafficWritesOnlyTheJournal() throws IOException {
+  void lightTrafficWritesNoSegmentAndFewCheckpoints() throws IOException {
     reopenWithLargeFiles(4);
     commitAfterMs(10_000);
     f.bench.disk.events.clear();
@@ -187,7 +187,8 @@ class JournalTest {
     }
 
     assertEquals(240, fsyncs("journal.0"));
-    assertEquals(240, fsyncs(""));
+    assertEquals(6, fsyncs("checkpoint.tmp"));
+    assertEquals(0, fsyncs(".log"));
     assertEquals(List.of(), f.bench.disk.writeBacks);
   }
 
@@ -204,13 +205,17 @@ class JournalTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {2_000, 300_500, 600_000})
-  void aLostSegmentIsReportedBeforeAndAfterTheTrim(long ageMs) throws IOException {
-    f.bench.advanceMs(2_000);
+  @ValueSource(strings = {"kept", "trimmed", "lost"})
+  void aLostSegmentIsReportedWhetherTheJournalIs(String journal) throws IOException {
+    f.bench.advanceMs(journal.equals("trimmed") ? 299_000 : 20_000);
     f.rounds(2);
-    f.bench.advanceMs(ageMs - 2_000);
+    f.bench.advanceMs(journal.equals("lost") ? 10_000 : 2_000);
+    assertEquals(journal.equals("trimmed"), f.bench.directory.directoryStats().journalBytes() == 0);
     f.disk.processKill();
     f.disk.delete(segment(0));
+    if (journal.equals("lost")) {
+      Journal.delete(f.disk, DATA);
+    }
     f.open();
 
     assertEquals(4, f.logs.getFirst().maintenance().damage().getLast().to());

@@ -74,8 +74,8 @@ public interface StorageSettings {
   long producerIdExpirationMs();
 
   /**
-   * Delay before an idle partition is checkpointed, unless the journal records its progress. Lower
-   * values shorten recovery.
+   * Delay before an idle partition is checkpointed; ten times as long for writes in the journal.
+   * Lower values shorten recovery.
    */
   @Local
   @WithDefault("1000")
