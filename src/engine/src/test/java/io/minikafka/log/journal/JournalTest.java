@@ -171,7 +171,7 @@ class JournalTest {
     f.bench.advanceMs(300_000);
     for (int i = 1; i <= 3; i++) {
       f.bench.advanceMs(40_000);
-      assertEquals(8 * i, fsyncs(".log"));
+      assertEquals(8L * i, fsyncs(".log"));
     }
     assertEquals(0, f.bench.directory.directoryStats().journalBytes());
   }
