@@ -51,6 +51,8 @@ final class KafkaSide implements Side {
       throws IOException, InterruptedException {
     Map<String, String> config = new HashMap<>(CONFIG);
     config.keySet().removeIf(key -> key.startsWith("socket."));
+    // An idle controller fsyncs twice a second, which would also commit other brokers' metadata.
+    config.put("metadata.max.idle.interval.ms", "0");
     if (tls.isPresent()) {
       config.putAll(tls.get().kafkaBrokerConfig());
     }
