@@ -170,7 +170,7 @@ final class BackupRestoreCommand extends BaseCommand {
       if (source instanceof RestoreSource point && point.wasLossless()) {
         report.onWarning("The broker had stopped cleanly, so offsets continue without a gap.");
       } else {
-        report.onWarning(describeGap(source));
+        report.onWarning(describeGap());
         report.onWarning(NEXT_STEPS + "\n  " + String.join("\n  ", LossAdvice.LINES));
       }
       if (at != null) {
@@ -198,7 +198,7 @@ final class BackupRestoreCommand extends BaseCommand {
     return OptionalInt.of(Integer.parseInt(text));
   }
 
-  private String describeGap(Restore.Source source) {
+  private String describeGap() {
     int size = gap().orElse(ResumeOffsets.DEFAULT_GAP);
     if (size == 0) {
       return "Offsets continue without a gap. Rewind consumers that have read beyond the backup, or they can skip records.";
