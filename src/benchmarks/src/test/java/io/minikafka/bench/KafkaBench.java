@@ -16,9 +16,7 @@ import picocli.CommandLine.Command;
       CompareWithKafka.class,
       SteadyLatency.class,
       CompareClusters.class,
-      CompareClusterRates.class,
       ModelledRates.class,
-      ClusterRestart.class,
       BucketClusterCosts.class,
       SlowBuckets.class,
       NetworkFaults.class

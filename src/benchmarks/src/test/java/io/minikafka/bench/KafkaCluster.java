@@ -1,7 +1,6 @@
 package io.minikafka.bench;
 
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toMap;
 
 import io.minikafka.FreePorts;
 import io.minikafka.interop.KafkaInstallation;
@@ -14,9 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 
@@ -85,22 +82,6 @@ final class KafkaCluster extends LocalCluster {
   @Override
   KafkaClients clients() {
     return new KafkaClients(String.join(",", listeners));
-  }
-
-  @Override
-  String firstAddress() {
-    return listeners.getFirst();
-  }
-
-  @Override
-  Path firstDataDirectory() {
-    return data("node0");
-  }
-
-  @Override
-  NewTopic topicOnFirstBroker(String name, int partitions) {
-    return new NewTopic(
-        name, IntStream.range(0, partitions).boxed().collect(toMap(i -> i, _ -> IDS)));
   }
 
   @Override

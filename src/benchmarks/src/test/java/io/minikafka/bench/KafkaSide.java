@@ -102,12 +102,8 @@ final class KafkaSide implements Side {
 
   @Override
   public void awaitNoTopics() throws IOException, InterruptedException {
-    awaitNoTopics(dataDirectory());
-  }
-
-  static void awaitNoTopics(Path dataDirectory) throws IOException, InterruptedException {
     long began = System.nanoTime();
-    while (hasTopicFiles(dataDirectory) && System.nanoTime() - began < DELETE_TIMEOUT_NANOS) {
+    while (hasTopicFiles(dataDirectory()) && System.nanoTime() - began < DELETE_TIMEOUT_NANOS) {
       Thread.sleep(20);
     }
   }

@@ -2,7 +2,6 @@ package io.minikafka.bench;
 
 import io.minikafka.bench.model.Usage;
 import io.minikafka.bench.process.LinuxProcess;
-import io.minikafka.bench.process.Writeback;
 import io.minikafka.it.cluster.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.NewTopic;
 
 /**
  * Servers on loopback. Closing the cluster, or exiting this JVM, kills them and deletes their data.
@@ -31,10 +29,6 @@ abstract class LocalCluster implements AutoCloseable {
     }
   }
 
-  private static final long IDLE_CHECK_MS = 400;
-  private static final double IDLE_CORES = 0.2;
-  private static final long IDLE_TIMEOUT_MS = 20_000;
-
   private final String name;
   private final Path data;
   private final List<Node> servers = new CopyOnWriteArrayList<>();
@@ -53,14 +47,6 @@ abstract class LocalCluster implements AutoCloseable {
   abstract void start() throws Exception;
 
   abstract KafkaClients clients();
-
-  /** The address of the first broker. */
-  abstract String firstAddress();
-
-  abstract Path firstDataDirectory();
-
-  /** A replicated topic whose partitions the first broker leads, until a failover. */
-  abstract NewTopic topicOnFirstBroker(String name, int partitions);
 
   /** The leader of the topic's first partition. */
   abstract Node leader(String topic) throws IOException, InterruptedException, ExecutionException;
@@ -84,32 +70,6 @@ abstract class LocalCluster implements AutoCloseable {
 
   final Usage usage() {
     return servers.stream().map(s -> Usage.ofProcess(s.pid())).reduce(Usage.none(), Usage::plus);
-  }
-
-  /** Waits until the servers have almost stopped using the processors, or for a time limit. */
-  final void awaitIdle() throws InterruptedException {
-    for (long waitedMs = 0; waitedMs < IDLE_TIMEOUT_MS; waitedMs += IDLE_CHECK_MS) {
-      Usage before = usage();
-      Thread.sleep(IDLE_CHECK_MS);
-      if (usage().since(before).cpuNanos().orElseThrow() / 1e6 < IDLE_CORES * IDLE_CHECK_MS) {
-        return;
-      }
-    }
-  }
-
-  /** Stops every server with SIGSTOP, and leaves no writes for the kernel to do. */
-  final void suspend() throws Exception {
-    for (Node server : servers.reversed()) {
-      server.suspend();
-    }
-    Writeback.finish();
-  }
-
-  final void resume() throws Exception {
-    for (Node server : servers) {
-      server.resume();
-    }
-    awaitIdle();
   }
 
   /** In the order of launch. */

@@ -1,10 +1,7 @@
 package io.minikafka.bench;
 
 import io.minikafka.FreePorts;
-import io.minikafka.bench.process.Target;
 import io.minikafka.bookkeeper.peer.Peer;
-import io.minikafka.client.ClientSettings;
-import io.minikafka.client.ServerAddress;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.TestCluster;
 import io.minikafka.it.cluster.TestCluster.Broker;
@@ -14,8 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.apache.kafka.clients.admin.NewTopic;
 
 /**
  * Three storage nodes and two brokers, which advertise the name in {@code src/benchmarks/hosts}.
@@ -27,16 +22,8 @@ final class MinikafkaCluster extends LocalCluster {
   private static final String STANDS_BY = " stands by: ";
 
   /** What is added to the default commands. */
-  record Extras(
-      List<String> storagePrefix,
-      List<String> storageFlags,
-      List<String> brokerPrefix,
-      List<String> brokerFlags) {
+  record Extras(List<String> storagePrefix, List<String> brokerPrefix, List<String> brokerFlags) {
     static final Extras NONE = new Extras(List.of(), List.of(), List.of());
-
-    Extras(List<String> storageFlags, List<String> brokerPrefix, List<String> brokerFlags) {
-      this(List.of(), storageFlags, brokerPrefix, brokerFlags);
-    }
   }
 
   private final TestCluster nodes;
@@ -56,8 +43,7 @@ final class MinikafkaCluster extends LocalCluster {
     var storage = new Machine(Machine.LOOPBACK.host(), extras.storagePrefix());
     this.nodes =
         new TestCluster(data(""), name -> machines.getOrDefault(name, storage))
-            .useLauncher(program.toAbsolutePath().toString())
-            .storageFlags(extras.storageFlags().toArray(String[]::new));
+            .useLauncher(program.toAbsolutePath().toString());
   }
 
   @Override
@@ -84,10 +70,6 @@ final class MinikafkaCluster extends LocalCluster {
     }
   }
 
-  List<Node> storageNodes() {
-    return nodes.storage();
-  }
-
   /** The first one leads until a failover. */
   List<Broker> brokers() {
     return List.copyOf(brokers);
@@ -99,36 +81,13 @@ final class MinikafkaCluster extends LocalCluster {
 
   @Override
   KafkaClients clients() {
-    return new KafkaClients(firstAddress().replace(HOSTS.getFirst(), ADVERTISED_HOST));
-  }
-
-  @Override
-  String firstAddress() {
-    return brokers.getFirst().dataAddress();
-  }
-
-  @Override
-  Path firstDataDirectory() {
-    return data("broker1");
-  }
-
-  @Override
-  NewTopic topicOnFirstBroker(String name, int partitions) {
-    return new NewTopic(name, Optional.of(partitions), Optional.empty());
+    return new KafkaClients(
+        brokers.getFirst().dataAddress().replace(HOSTS.getFirst(), ADVERTISED_HOST));
   }
 
   /** The current leader, for clients that do not read the JVM's hosts file. */
   String directAddress() throws IOException {
     return HOSTS.get(leaderIndex()) + ":" + directPort;
-  }
-
-  /** The current leader, for minikafka's own client. */
-  Target target() throws IOException {
-    Broker leader = brokers.get(leaderIndex());
-    return Target.running(
-        ClientSettings.builder(ServerAddress.parse(leader.dataAddress())),
-        Optional.of(ServerAddress.parse(leader.adminAddress())),
-        OurSide::remove);
   }
 
   @Override

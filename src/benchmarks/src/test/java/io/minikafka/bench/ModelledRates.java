@@ -146,7 +146,7 @@ final class ModelledRates implements Callable<Integer> {
         storage.put("JAVA_OPTS", "-XX:MaxRAM=1g");
         var extras =
             new MinikafkaCluster.Extras(
-                S3Server.env(storage), List.of(), S3Server.env(variables), brokerFlags);
+                S3Server.env(storage), S3Server.env(variables), brokerFlags);
         try (var cluster = new MinikafkaCluster(launcher, directory, extras)) {
           cluster.start();
           measure(row.setup, clock, cluster, Optional.empty());

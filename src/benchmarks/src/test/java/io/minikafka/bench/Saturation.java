@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
@@ -77,7 +78,7 @@ record Saturation(
     String topic = "bench-" + System.currentTimeMillis();
     try (Admin admin = Admin.create(config)) {
       admin
-          .createTopics(List.of(side.newTopic(topic, partitions).configs(topicConfig)))
+          .createTopics(List.of(new NewTopic(topic, partitions, (short) 1).configs(topicConfig)))
           .all()
           .get();
       while (!admin.listTopics().names().get().contains(topic)) {
@@ -92,7 +93,6 @@ record Saturation(
         // Kafka creates files with the topic and minikafka with the first batch. Neither is timed.
         long once = requests.frames().stream().mapToLong(ByteBuffer::limit).sum();
         producers.run(new Limit(produce.nanos(), once));
-        side.awaitBackgroundWork();
         double before = diskBytesAfterSync();
         produced = measure(producers, produce, Writeback::finish);
         diskBytes = diskBytesAfterSync() - before;
@@ -158,7 +158,6 @@ record Saturation(
     long acknowledgedNanos = System.nanoTime() - began;
     finish.run();
     long nanos = System.nanoTime() - began;
-    side.awaitBackgroundWork();
     double cpuNanos = side.usage().since(before).cpuNanos().orElse(Double.NaN);
     return new Phase(bytes * 1e3 / nanos, bytes * 1e3 / acknowledgedNanos, cpuNanos / bytes, bytes);
   }
