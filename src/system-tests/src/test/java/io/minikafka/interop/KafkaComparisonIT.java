@@ -26,8 +26,8 @@ class KafkaComparisonIT {
     assertEquals(
         List.of(), log.stream().filter(line -> line.matches(".*] (DEBUG|TRACE) .*")).toList());
     String tables = Files.readString(dir.resolve("comparison.md"));
-    assertEquals(10, tables.lines().filter(line -> line.startsWith("| 3 |")).count(), tables);
-    assertEquals(15, tables.lines().filter(line -> line.startsWith("| 16, TLS, ")).count(), tables);
+    assertEquals(11, tables.lines().filter(line -> line.startsWith("| 3 |")).count(), tables);
+    assertEquals(18, tables.lines().filter(line -> line.startsWith("| 16, TLS, ")).count(), tables);
     assertTrue(Files.readString(dir.resolve("comparison.svg")).contains(">16, TLS, zstd<"));
   }
 
