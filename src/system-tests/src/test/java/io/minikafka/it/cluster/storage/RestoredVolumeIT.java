@@ -78,6 +78,8 @@ class RestoredVolumeIT {
     client = connect();
     assertFalse(fence(), "the restored node alone ended the recovery");
 
+    // A node that has never seen the holder trusts its own disk 30 s after its start.
+    restored.awaitOutput("which may have entries that it lacks");
     holder.kill();
     holder.javaOptions("").start();
     restored.awaitOutput("Checked");
