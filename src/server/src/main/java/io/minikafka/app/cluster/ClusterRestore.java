@@ -55,6 +55,7 @@ public final class ClusterRestore {
   static final String LEADER_NAME = "backup-restore";
 
   private static final long POLL_MS = 100;
+  private static final long CONNECT_RETRY_MS = 1_000;
   private static final int CHECKPOINT_PEEK_BYTES = 4096;
 
   private final BrokerSettings settings;
@@ -178,14 +179,25 @@ public final class ClusterRestore {
     }
   }
 
+  /** With little CPU, the first TLS handshake of a JVM can outlast one attempt. */
   private StorageClient connect() throws IOException {
     StorageOptions options = ClusterSetup.storage(settings);
     ClusterSetup.tlsWarning(options).ifPresent(warnings);
-    try {
-      return StorageClient.connect(options);
-    } catch (IOException e) {
-      throw new IOException(
-          "the storage nodes cannot be used: %s (check --cluster)".formatted(e.getMessage()), e);
+    long deadline = System.nanoTime() + MILLISECONDS.toNanos(settings.cluster().connectTimeoutMs());
+    for (boolean first = true; ; first = false) {
+      try {
+        return StorageClient.connect(options);
+      } catch (IOException e) {
+        if (System.nanoTime() - deadline >= 0) {
+          throw new IOException(
+              "the storage nodes cannot be used: %s (check --cluster)".formatted(e.getMessage()),
+              e);
+        }
+        if (first) {
+          warnings.accept("waiting for the storage nodes: " + e.getMessage());
+        }
+        LockSupport.parkNanos(MILLISECONDS.toNanos(CONNECT_RETRY_MS));
+      }
     }
   }
 

@@ -58,7 +58,7 @@ public interface ClusterSettings {
   @Range(min = 0, max = Integer.MAX_VALUE)
   int settingsVersion();
 
-  /** How long a starting broker waits for the storage nodes. */
+  /** How long a starting broker or a restore waits for the storage nodes. */
   @Local
   @WithDefault("60000")
   @Range(min = 0, max = DAY_MS)

@@ -165,6 +165,22 @@ class ClusterBackupIT {
   }
 
   @Test
+  void aRestoreWaitsForStorageNodesThatItCannotReachAtFirst() throws Exception {
+    Path hosts = Files.writeString(dir.resolve("hosts"), "");
+    List<String> command = restoreCommand(archive, "late");
+    command.replaceAll(word -> word.replace("127.0.0.1:", "localhost:"));
+    try (var restore = new Node(dir.resolve("restore"), command)) {
+      restore.javaOptions("-Djdk.net.hosts.file=" + hosts).start();
+      restore.awaitOutput("waiting for the storage nodes: localhost:");
+      Files.writeString(hosts, "127.0.0.1 localhost\n");
+      assertEquals(0, restore.exitCode(), restore.output());
+    }
+    try (var _ = BrokerProcess.startForCommands(dir.resolve("data"), flags("late"))) {
+      assertHasTheRecords();
+    }
+  }
+
+  @Test
   void mismatchedTlsIsExplained() throws Exception {
     String once = "-Dminikafka.cluster.connect-timeout-ms=0";
     String soon = "-Dminikafka.cluster.session-timeout-ms=1500";
@@ -174,7 +190,7 @@ class ClusterBackupIT {
       assertTrue(plain.output().contains("requires TLS"), plain.output());
     }
     TestCertificate otherCa = TestCertificate.ca(dir, "other", TestCertificate.EC);
-    List<String> restore = List.of("backup", "restore", archive.toString(), peers, soon);
+    List<String> restore = List.of("backup", "restore", archive.toString(), peers, once, soon);
     assertEnds(1, "TLS handshake failed", launch(restore, tlsFlags(identity, otherCa)));
     assertEnds(
         1, "rejects this certificate", launch(restore, tlsFlags(otherCa.issue("other1", 1), ca)));
