@@ -57,8 +57,9 @@ public final class Volume implements Closeable {
 
   /** Writes a file that takes all free space. */
   public void fill() throws IOException {
+    FileStore store = Files.getFileStore(directory);
     try (OutputStream file = Files.newOutputStream(directory.resolve("filler"))) {
-      while (Files.getFileStore(directory).getUsableSpace() > 0) {
+      while (store.getUsableSpace() > 0) {
         file.write(new byte[4096]);
       }
     }
