@@ -51,7 +51,7 @@ class ClusterBackupIT {
   @BeforeAll
   static void startStorageAndBackUpASingleBroker() throws Exception {
     ca = TestCertificate.ca(root, "ca", TestCertificate.EC);
-    identity = ca.issue("node", 1);
+    identity = ca.issue("node", 1, List.of("127.0.0.1", "storage.test"));
     Path keys =
         new TestStore("PKCS12").key(identity, "secret").write(root.resolve("keys"), "secret");
     Path cas = new TestStore("JKS").trust(ca).write(root.resolve("cas"), "secret");
@@ -168,11 +168,11 @@ class ClusterBackupIT {
   void aRestoreWaitsForStorageNodesThatItCannotReachAtFirst() throws Exception {
     Path hosts = Files.writeString(dir.resolve("hosts"), "");
     List<String> command = restoreCommand(archive, "late");
-    command.replaceAll(word -> word.replace("127.0.0.1:", "localhost:"));
+    command.replaceAll(word -> word.replace("127.0.0.1:", "storage.test:"));
     try (var restore = new Node(dir.resolve("restore"), command)) {
       restore.javaOptions("-Djdk.net.hosts.file=" + hosts).start();
-      restore.awaitOutput("waiting for the storage nodes: localhost:");
-      Files.writeString(hosts, "127.0.0.1 localhost\n");
+      restore.awaitOutput("waiting for the storage nodes: storage.test:");
+      Files.writeString(hosts, "127.0.0.1 storage.test\n");
       assertEquals(0, restore.exitCode(), restore.output());
     }
     try (var _ = BrokerProcess.startForCommands(dir.resolve("data"), flags("late"))) {
