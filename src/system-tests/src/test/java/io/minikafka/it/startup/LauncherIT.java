@@ -83,15 +83,22 @@ class LauncherIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"-XX:MaxRAM=256m, 64", "-XX:MaxRAM=512m, 128", "-XX:MaxRAM=1g, 256", "-Xmx64m, 64"})
-  void oldGenerationGetsTwoThirdsOfASmallHeap(String limit, long heapMib) throws Exception {
+  @CsvSource({
+    "-XX:MaxRAM=256m, 64, 5",
+    "-XX:MaxRAM=384m, 96, 5",
+    "-XX:MaxRAM=512m, 128, 3",
+    "-XX:MaxRAM=1g, 256, 3",
+    "-Xmx64m, 64, 3"
+  })
+  void oldGenerationGetsMostOfASmallHeap(String limit, long heapMib, int heapToYoungRatio)
+      throws Exception {
     String flags =
         Launcher.runCommand(
                 Map.of("JAVA_OPTS", limit + " -XX:+PrintFlagsFinal -version"),
                 List.of(Launcher.path().toString(), "serve"))
             .out();
     assertEquals(heapMib << 20, flag(flags, "MaxHeapSize"));
-    assertTrue(flag(flags, "MaxNewSize") <= (heapMib << 20) / 3);
+    assertTrue(flag(flags, "MaxNewSize") <= (heapMib << 20) / heapToYoungRatio);
   }
 
   private static long flag(String flags, String name) {
