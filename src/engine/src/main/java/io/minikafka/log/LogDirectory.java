@@ -501,6 +501,7 @@ public final class LogDirectory implements PartitionStores {
     }
     // Also if nothing was left, because an earlier attempt may have ended before its fsync.
     context.orderNames(data, "the deletion of topics");
+    cleanEnd.forgetTopics(Set.copyOf(topicIds));
     checkpointer.soon();
   }
 

@@ -21,7 +21,9 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.record.Crc32c;
+import io.minikafka.suite.Poll;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -375,6 +377,30 @@ class LogDirectoryTest {
     bench.directory.deleteTopic(LogBench.ID.topicId());
     bench.advanceMs(1000);
     assertEquals(List.of(), checkpoint().entries());
+  }
+
+  @Test
+  void nothingOfADeletedTopicStaysInMemory() throws Exception {
+    WeakReference<UUID> topic = createAndDeleteTopic();
+    // The flush timer refers to the log until it has run.
+    bench.runMs(2 * bench.settings.dirtyForceIntervalMs());
+
+    new Poll(10, 50)
+        .until(
+            () -> "the topic's id to be collected",
+            () -> {
+              System.gc();
+              return topic.refersTo(null);
+            });
+  }
+
+  private WeakReference<UUID> createAndDeleteTopic() throws IOException {
+    UUID topic = new UUID(7, 7);
+    PartitionStore store = bench.directory.open(new PartitionId(topic, 0), bench.storeSettings());
+    bench.append(store, "a");
+    store.close();
+    bench.directory.deleteTopic(topic);
+    return new WeakReference<>(topic);
   }
 
   @Test

@@ -45,6 +45,11 @@ public final class CleanEnd {
     closedHere.add(id);
   }
 
+  /** Call it once the files of these topics are deleted. */
+  public void forgetTopics(Set<UUID> topicIds) {
+    closedHere.removeIf(id -> topicIds.contains(id.topicId()));
+  }
+
   public boolean wasClean() {
     return was;
   }
