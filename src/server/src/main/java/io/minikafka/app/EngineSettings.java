@@ -1,9 +1,11 @@
 package io.minikafka.app;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.minikafka.PoolSizes;
 import io.minikafka.app.cluster.ClusterSetup;
 import io.minikafka.app.listener.AdvertisedAddress;
 import io.minikafka.app.process.Descriptors;
+import io.minikafka.app.process.EventLoopPool;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.process.MemoryBudget.Share;
 import io.minikafka.app.settings.BrokerSettings;
@@ -96,10 +98,12 @@ final class EngineSettings {
   }
 
   private static long affordableNetBytes(BrokerSettings settings) {
-    return NetMemory.affordableBytes(
+    long poolBytes = PoolSizes.ofThisProcess().directBytes(EventLoopPool.size(settings));
+    long replicaBytes =
         settings.cluster().peers().isPresent()
             ? ClusterSetup.replica(settings).directBytes(settings.cluster().replicas())
-            : 0);
+            : 0;
+    return NetMemory.affordableBytes(poolBytes + replicaBytes);
   }
 
   /** Also reports lowered frame and batch limits. */
@@ -169,7 +173,7 @@ final class EngineSettings {
     return new io.minikafka.net.NetSettings(
         settings.host(),
         settings.port(),
-        net.eventLoops() == 0 ? Runtime.getRuntime().availableProcessors() : net.eventLoops(),
+        net.eventLoops() == 0 ? PoolSizes.ofThisProcess().eventLoops() : net.eventLoops(),
         maxFrameBytes(settings),
         (int)
             budget.atMost(

@@ -1,11 +1,13 @@
 package io.minikafka.main;
 
+import io.minikafka.PoolSizes;
 import io.minikafka.app.NearbyData;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.listener.DataPorts;
 import io.minikafka.app.listener.HttpAddress;
 import io.minikafka.app.process.Descriptors;
 import io.minikafka.app.process.DirectoryKind;
+import io.minikafka.app.process.EventLoopPool;
 import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.reader.SettingsReader;
@@ -23,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.eclipse.microprofile.config.Config;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 
@@ -113,6 +116,7 @@ record ServeArguments(
     }
     properties.forEach(System::setProperty);
     flags.forEach((flag, value) -> System.setProperty(flag.setting, value));
+    PoolSizes.ofThisProcess().install();
     if (kafkaEnv) {
       try {
         KafkaEnv.of(System.getenv(), Path.of("/"), SettingsReader.explicitValues()).install();
@@ -136,7 +140,7 @@ record ServeArguments(
                     machineError(settings, http)
                         .or(() -> NearbyData.of(settings.dataDir(), config).error())
                         .map(problem -> fail(report, withFlagName(problem), ExitCode.SOFTWARE)))
-            .orElseGet(() -> run(settings, report));
+            .orElseGet(() -> run(settings, config, report));
       }
     };
   }
@@ -183,7 +187,8 @@ record ServeArguments(
         : Optional.of(name + " is " + port + ", must be 0 to 65535");
   }
 
-  private static int run(BrokerSettings settings, Consumer<String> report) {
+  private static int run(BrokerSettings settings, Config config, Consumer<String> report) {
+    EventLoopPool.prepare(settings, config);
     TlsSetup.prepare(settings);
     AtomicInteger exitCode = new AtomicInteger();
     AtomicBoolean reported = new AtomicBoolean();

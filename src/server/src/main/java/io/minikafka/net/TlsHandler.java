@@ -1,5 +1,6 @@
 package io.minikafka.net;
 
+import io.minikafka.PoolSizes;
 import io.minikafka.net.http.HandshakeFailure;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
@@ -83,7 +84,7 @@ final class TlsHandler extends SslHandler {
     private static final ByteBufAllocator HEAP =
         new PooledByteBufAllocator(
             /* preferDirect= */ false,
-            /* nHeapArena= */ PooledByteBufAllocator.defaultNumHeapArena(),
+            /* nHeapArena= */ PoolSizes.ofThisProcess().eventLoops(),
             /* nDirectArena= */ 0,
             /* pageSize= */ 8 << 10,
             /* maxOrder= */ 5,

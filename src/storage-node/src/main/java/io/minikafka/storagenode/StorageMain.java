@@ -1,5 +1,6 @@
 package io.minikafka.storagenode;
 
+import io.minikafka.PoolSizes;
 import io.minikafka.cli.storage.StorageCommand;
 import io.minikafka.text.Printable;
 import io.minikafka.text.ProcessLocale;
@@ -43,6 +44,7 @@ public final class StorageMain {
     // A node that is rescheduled keeps its name and gets a new address.
     Security.setProperty("networkaddress.cache.ttl", "5");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    PoolSizes.ofThisProcess().install();
     NodeLog.install(flags.verbose);
     run(config);
   }

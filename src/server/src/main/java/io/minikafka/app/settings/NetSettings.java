@@ -8,7 +8,10 @@ import io.smallrye.config.WithDefault;
 
 /** Limits of the data port, {@code minikafka.net.*}. */
 public interface NetSettings {
-  /** Network threads. 0 uses one per processor. */
+  /**
+   * Network threads. 0 uses one per 128 MiB of memory, up to one per processor. More threads can
+   * lower the largest request.
+   */
   @Local
   @WithDefault("0")
   @Range(min = 1, max = 1024, or = 0)

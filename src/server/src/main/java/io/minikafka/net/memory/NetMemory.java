@@ -47,9 +47,6 @@ public final class NetMemory implements BufferPool {
   private static final int SMALL_UNPROVEN = 13;
   private static final int LARGE_UNPROVEN = 12;
 
-  /** Chunks of the pool, of 4 MiB, in which little is in use: of each event loop some. */
-  private static final long POOLING_BYTES = 32 << 20;
-
   private final long limitBytes;
   private final long largeLimitBytes;
   private final RequestHeap heap;
@@ -81,11 +78,11 @@ public final class NetMemory implements BufferPool {
    * the heap that Netty may take beyond what its pool needs in any case. The other quarters are for
    * a frame beyond the limit, for what frames are copied from as they grow, and for answers.
    *
-   * @param otherBytes direct memory that is kept for other users
+   * @param otherBytes direct memory that is kept for that pool and for other users
    */
   public static long affordableBytes(long otherBytes) {
     long most = maxDirectBytes();
-    return Math.max(most / 16, (most - otherBytes - POOLING_BYTES) / 4);
+    return Math.max(most / 16, (most - otherBytes) / 4);
   }
 
   public static long maxDirectBytes() {

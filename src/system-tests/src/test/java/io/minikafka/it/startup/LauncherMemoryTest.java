@@ -15,11 +15,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * How the launcher sizes a command from the free memory of its cgroup. A copy of the launcher reads
- * fake kernel files and starts a fake Java that prints its arguments.
+ * How the launcher sizes a server or a command from the memory of its cgroup. A copy of the
+ * launcher reads fake kernel files and starts a fake Java that prints its arguments.
  */
 @ParameterizedClass
 @ValueSource(ints = {1, 2})
@@ -34,7 +36,7 @@ class LauncherMemoryTest {
 
   @BeforeEach
   void install() throws IOException {
-    write("jdk/bin/java", "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+    write("jdk/bin/java", "#!/bin/sh\nprintf '%s\\n' \"$@\"\nenv | grep MALLOC_ || :\n");
     assertTrue(dir.resolve("jdk/bin/java").toFile().setExecutable(true));
     write("jdk/release", "JAVA_VERSION=\"25.0.1\"\n");
     write("quarkus-app/quarkus-run.jar", "");
@@ -43,6 +45,9 @@ class LauncherMemoryTest {
         Files.readString(Path.of("src/dist/launcher/minikafka"))
             .replace("/sys/fs/cgroup", dir + "/cgroup")
             .replace("/proc/", dir + "/proc/"));
+    write("storage/minikafka-storage.jar", "");
+    write("bin/nproc", "#!/bin/sh\necho 64\n");
+    assertTrue(dir.resolve("bin/nproc").toFile().setExecutable(true));
     write("proc/meminfo", "MemTotal: 16000000 kB\n");
     write("proc/self/oom_score_adj", "0\n");
     write("proc/self/cgroup", cgroupVersion == 1 ? "4:memory:/pod/box\n0::/\n" : "0::/pod/box\n");
@@ -113,6 +118,56 @@ class LauncherMemoryTest {
     assertEquals("0\n", Files.readString(dir.resolve("proc/self/oom_score_adj")));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "serve, 256, 1, 2",
+    "serve, 512, 2, 4",
+    "serve, 1024, 4, 4",
+    "serve, 2048, 8, 8",
+    "serve, 8192, 32, ''",
+    "storage, 1024, 4, 4"
+  })
+  void arenasAndCompilersFollowTheMemoryOnALargeNode(
+      String command, int limitMib, String arenas, String compilers) throws Exception {
+    cgroup("", limitMib, 0, 0);
+    Result result = launch("", command);
+    assertEquals(arenas, last("MALLOC_ARENA_MAX=", result));
+    assertEquals(compilers, last("-XX:CICompilerCount=", result));
+    assertFalse(last("MALLOC_MMAP_THRESHOLD_=", result).isEmpty());
+    assertEquals("65536", last("-Djdk.nio.maxCachedBufferSize=", result));
+    assertEquals(limitMib < 512, result.out().contains("MemLimit"));
+  }
+
+  /** With a limit on a compilation's memory, Java leaks each task that times out in the queue. */
+  @Test
+  void aSmallPodsCompilationsHaveALimitAndNoTimeout() throws Exception {
+    cgroup("", 256, 0, 0);
+    Result result = launch("", "serve");
+    assertEquals("*.*,6m", last("-XX:CompileCommand=MemLimit,", result));
+    assertEquals("" + Integer.MAX_VALUE, last("-XX:TieredCompileTaskTimeout=", result));
+  }
+
+  @Test
+  void javaChoosesItsCompilersOnFewCores() throws Exception {
+    cgroup("", 1024, 0, 0);
+    assertEquals("", last("-XX:CICompilerCount=", launch("-XX:ActiveProcessorCount=15", "serve")));
+    cpuLimit("200000");
+    assertEquals("", last("-XX:CICompilerCount=", launch("", "serve")));
+    cpuLimit("1600000");
+    assertEquals("4", last("-XX:CICompilerCount=", launch("", "serve")));
+    cpuLimit(cgroupVersion == 1 ? "-1" : "max");
+    assertEquals("4", last("-XX:CICompilerCount=", launch("", "serve")));
+  }
+
+  private void cpuLimit(String quotaMicros) throws IOException {
+    if (cgroupVersion == 1) {
+      write("cgroup/cpu/cpu.cfs_quota_us", quotaMicros + "\n");
+      write("cgroup/cpu/cpu.cfs_period_us", "100000\n");
+    } else {
+      write("cgroup/cpu.max", quotaMicros + " 100000\n");
+    }
+  }
+
   private void cgroup(String path, long limitMib, long anonymousMib, long cacheMib)
       throws IOException {
     boolean v1 = cgroupVersion == 1;
@@ -139,7 +194,15 @@ class LauncherMemoryTest {
 
   private Result launch(String javaOpts, String command) throws Exception {
     return Launcher.runCommand(
-        Map.of("JAVA_HOME", dir + "/jdk", "JAVA_OPTS", javaOpts),
+        Map.of(
+            "JAVA_HOME",
+            dir + "/jdk",
+            "JAVA_OPTS",
+            javaOpts,
+            "PATH",
+            dir + "/bin:" + System.getenv("PATH"),
+            "MALLOC_ARENA_MAX",
+            ""),
         List.of("sh", dir + "/minikafka", command));
   }
 }
