@@ -1,6 +1,7 @@
 package io.minikafka.it.smallpod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
@@ -72,6 +73,24 @@ record Clients(Workload load, Endpoints broker, ManagedChannel admin) {
         long start = System.nanoTime();
         consumer.commitSync();
         load.maxMsSince("longest commit ms", start);
+      }
+    }
+  }
+
+  /** Once the steady producer has stopped, checks that each of its records is there once. */
+  void verifySteadyRecords() {
+    var partition = new org.apache.kafka.common.TopicPartition("steady", 0);
+    long sent = load.figures().getOrDefault("steady records sent", 0L);
+    try (var consumer = consumer(Map.of())) {
+      consumer.assign(List.of(partition));
+      assertEquals(sent, consumer.endOffsets(List.of(partition)).get(partition));
+      long expected = 0;
+      while (expected < sent) {
+        var records = consumer.poll(Duration.ofMinutes(1));
+        assertFalse(records.isEmpty(), "no steady record " + expected);
+        for (var record : records) {
+          assertEquals(expected++, ByteBuffer.wrap(record.value()).getLong());
+        }
       }
     }
   }
@@ -241,7 +260,7 @@ record Clients(Workload load, Endpoints broker, ManagedChannel admin) {
         config(settings), new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  private KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
+  KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
     Map<String, Object> config = config(settings);
     config.putAll(Map.of("auto.offset.reset", "earliest", "enable.auto.commit", false));
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -18,6 +19,9 @@ import org.jose4j.jwt.JwtClaims;
 /** An OpenID provider that signs every visitor in as one account, without a login page. */
 final class LoopbackProvider implements AutoCloseable {
   static final String CLIENT_ID = "console";
+
+  /** A console session ends with its token, and must outlast the longest run. */
+  private static final Duration TOKEN_LIFETIME = Duration.ofHours(8);
 
   private final TestKey key = TestKey.of("RS256", "first");
   private final HttpServer server =
@@ -53,7 +57,7 @@ final class LoopbackProvider implements AutoCloseable {
 
   private void grant(HttpExchange exchange, String account, String group) throws IOException {
     String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-    JwtClaims claims = TestKey.claims(account, Instant.now().getEpochSecond() + 3600);
+    JwtClaims claims = TestKey.claims(account, Instant.now().plus(TOKEN_LIFETIME).getEpochSecond());
     claims.setIssuer(issuer());
     claims.setAudience(CLIENT_ID);
     claims.setClaim("nonce", field(form, "code"));

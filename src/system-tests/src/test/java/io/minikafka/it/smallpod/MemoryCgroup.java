@@ -45,14 +45,27 @@ public final class MemoryCgroup implements AutoCloseable {
     throw new IOException("this process has no memory cgroup");
   }
 
-  /** A prefix that runs a command in this cgroup, with the launcher's own JVM options. */
+  /**
+   * A prefix that runs a command in this cgroup, with the launcher's own JVM options. Words of the
+   * form {@code NAME=VALUE} after it set variables.
+   */
   public List<String> prefix() {
     String join = "echo $$ >\"$0\" && exec env -u JAVA_OPTS \"$@\"";
     return List.of("sh", "-c", join, dir.resolve("cgroup.procs").toString());
   }
 
   public long anonymousBytes() throws IOException {
-    String key = v1 ? "rss " : "anon ";
+    return stat(v1 ? "rss " : "anon ");
+  }
+
+  /** Includes the kernel's caches of files' metadata, which it would free on demand. */
+  long kernelBytes() throws IOException {
+    return v1
+        ? Long.parseLong(Files.readString(dir.resolve("memory.kmem.usage_in_bytes")).strip())
+        : stat("kernel ") + stat("sock ");
+  }
+
+  private long stat(String key) throws IOException {
     return Files.readAllLines(dir.resolve("memory.stat")).stream()
         .filter(line -> line.startsWith(key))
         .mapToLong(line -> Long.parseLong(line.substring(key.length())))

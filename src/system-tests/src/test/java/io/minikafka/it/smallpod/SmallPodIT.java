@@ -9,16 +9,25 @@ import io.grpc.ManagedChannel;
 import io.minikafka.bucket.Azurite;
 import io.minikafka.bucket.BucketServer;
 import io.minikafka.bucket.Minio;
+import io.minikafka.it.cluster.Node;
+import io.minikafka.it.cluster.TestCluster;
+import io.minikafka.it.cluster.TestCluster.Broker;
+import io.minikafka.it.cluster.TestCluster.Machine;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -26,126 +35,231 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A broker with default settings and a 256 MiB memory limit survives demanding and stalled clients,
- * keeps serving well-behaved ones, and leaves a tenth of the limit unused. {@code
- * -Dsmallpod.seconds} sets the duration, and {@code -Dsmallpod.minio=true} or {@code
+ * A broker with default settings, in a pod of each size that we ship, survives demanding and
+ * stalled clients, keeps serving well-behaved ones, and leaves a tenth of its memory limit unused.
+ *
+ * <p>{@code -Dsmallpod.seconds} sets the duration. For the first two tests, {@code -Dsmallpod.mib}
+ * and {@code -Dsmallpod.cores} set the pod's size, and {@code -Dsmallpod.minio=true} or {@code
  * -Dbucket.azurite=true} adds a bucket.
  */
-@Chaos
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 4, unit = TimeUnit.HOURS)
 class SmallPodIT {
   private static final Duration DURATION =
       Duration.ofSeconds(Long.getLong("smallpod.seconds", 900));
+  private static final Duration FIRST_BURSTS_LIMIT = Duration.ofMinutes(15);
   private static final long MAX_WAIT_MS = 5_000;
-
-  /** The rest is for the kernel's memory and for the program's mapped files. */
-  private static final long MAX_ANONYMOUS_MIB = 230;
 
   private final Workload load = new Workload();
 
-  private static MemoryCgroup cgroupOrSkip() {
-    try {
-      return new MemoryCgroup(256 << 20);
-    } catch (IOException e) {
-      return Assumptions.abort(e.getMessage());
-    }
+  @TempDir Path dir;
+
+  /** Starts clients. */
+  private interface Mix {
+    void start(Clients clients) throws Exception;
   }
 
   @Test
-  void staysUpAndKeepsServing(@TempDir Path dir) throws Exception {
-    runMix(dir, Optional.empty());
+  @Chaos
+  void staysUpAndKeepsServing() throws Exception {
+    runSingle(smallPod(), Optional.empty(), wantsBucket());
   }
 
   @Test
-  void alsoWithTlsAclsSingleSignOnAndAudit(@TempDir Path dir) throws Exception {
+  @Chaos
+  void alsoWithTlsAclsSingleSignOnAndAudit() throws Exception {
     try (var setup = new SecureSetup(dir)) {
-      runMix(dir, Optional.of(setup));
+      runSingle(smallPod(), Optional.of(setup), wantsBucket());
     }
   }
 
-  private void runMix(Path dir, Optional<SecureSetup> secure) throws Exception {
+  /** The short case. The number of producers ends it, and it has no limit on waits. */
+  @Test
+  void survivesBurstsOnSixteenCores() throws Exception {
+    try (var pods = new Pods(1024, 16);
+        var broker = BrokerProcess.startBy(pods.add("broker"), dir.resolve("data"))) {
+      var endpoints = new Endpoints(broker.port(), broker.httpPort(), Optional.empty());
+      List<Throwable> failures = run(pods, endpoints, Duration.ZERO, _ -> {});
+      assertStoppedCleanly(broker.terminate(), broker.output(), failures);
+      pods.assertPeaks();
+    }
+  }
+
+  @Test
+  @Chaos
+  void largeNodePlain() throws Exception {
+    runSingle(new Pods(1024, 16), Optional.empty(), false);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {512, 1024})
+  @Chaos
+  void largeNodeWithSecurityAndBucket(int memoryMib) throws Exception {
+    try (var setup = new SecureSetup(dir)) {
+      runSingle(new Pods(memoryMib, 64), Optional.of(setup), true);
+    }
+  }
+
+  @Test
+  @Chaos
+  void largeNodeClusterOnBucket() throws Exception {
+    try (var bucket = startBucket();
+        var pods = new Pods(512, 64);
+        var cluster = newCluster(pods, BucketServer.env(bucket.environment()))) {
+      runCluster(pods, () -> cluster.addBrokerOn(bucket.location("pod"), List.of()), List.of());
+    }
+  }
+
+  @Test
+  @Chaos
+  void largeNodeClusterWithStorageNodesAndTls() throws Exception {
+    var ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
+    try (var pods = new Pods(1024, 64);
+        var cluster = newCluster(pods, List.of())) {
+      cluster.tls(ca, ca.issue("node", 1)).bootstrap();
+      runCluster(pods, cluster::addBroker, cluster.storage());
+    }
+  }
+
+  private static Pods smallPod() {
+    return new Pods(
+        Integer.getInteger("smallpod.mib", 256), Integer.getInteger("smallpod.cores", 2));
+  }
+
+  private static boolean wantsBucket() {
+    return Azurite.isSelected() || Boolean.getBoolean("smallpod.minio");
+  }
+
+  private BucketServer startBucket() throws Exception {
+    return Azurite.startIfSelected(dir.resolve("bucket"), Minio::start);
+  }
+
+  private void runSingle(Pods pods, Optional<SecureSetup> secure, boolean withBucket)
+      throws Exception {
     List<String> flags = secure.map(SecureSetup::flags).orElse(List.of());
-    try (var bucket = startBucket(dir.resolve("bucket"));
-        var cgroup = cgroupOrSkip();
-        var broker = launch(cgroup, bucket, dir.resolve("data"), flags)) {
+    try (pods;
+        var bucket = withBucket ? startBucket() : null;
+        var broker = launch(pods, bucket, flags)) {
       broker.awaitReadyLine();
       var endpoints =
           new Endpoints(broker.port(), broker.httpPort(), secure.map(SecureSetup::caFile));
       if (secure.isPresent()) {
         secure.get().createUserAndAcls(endpoints);
       }
-      ManagedChannel admin = endpoints.grpc(SecureSetup.USER);
-      List<Throwable> failures = new ArrayList<>();
-      try {
-        Clients clients = new Clients(load, endpoints, admin);
-        createTopics(clients);
-        start(clients);
-        startConsoleAndSearches(endpoints, admin);
-        startSchemaClients(new RegistryClients(load, endpoints));
-        long endNanos = System.nanoTime() + DURATION.toNanos();
-        while (load.pause(20) && System.nanoTime() < endNanos) {
-          load.max("peak anonymous MiB", cgroup.anonymousBytes() >> 20);
-        }
-      } finally {
-        failures.addAll(load.stop());
-        admin.shutdownNow();
-        load.figures().forEach((name, value) -> System.out.println(name + ": " + value));
-      }
-
+      List<Throwable> failures = run(pods, endpoints, DURATION, this::startAll);
       if (secure.isPresent()) {
         try {
           SecureSetup.assertAudited(
               endpoints, List.of("steady", "sink", "jobs", "wide", "large", "stalled"));
         } catch (RuntimeException | AssertionError e) {
-          // The broker's exit code and output come first, because they may explain it.
           failures.add(e);
         }
       }
-
-      int exitCode = broker.terminate();
-      String output = broker.output();
-      System.out.println(output);
-      assertEquals(143, exitCode, output);
-      assertAll(
-          failures.stream()
-              .map(
-                  failure ->
-                      () -> {
-                        throw failure;
-                      }));
-      assertFalse(output.contains("ERROR"), output);
+      assertStoppedCleanly(broker.terminate(), broker.output(), failures);
+      pods.assertPeaks();
       assertFigures(load.figures());
     }
   }
 
-  private static @Nullable BucketServer startBucket(Path dir) throws Exception {
-    return Azurite.isSelected() || Boolean.getBoolean("smallpod.minio")
-        ? Azurite.startIfSelected(dir, Minio::start)
-        : null;
-  }
-
-  private static BrokerProcess launch(
-      MemoryCgroup cgroup, @Nullable BucketServer bucket, Path data, List<String> flags)
+  private BrokerProcess launch(Pods pods, @Nullable BucketServer bucket, List<String> flags)
       throws IOException {
-    List<String> prefix = new ArrayList<>(cgroup.prefix());
+    List<String> prefix = new ArrayList<>(pods.add("broker"));
     List<String> all = new ArrayList<>(flags);
     if (bucket != null) {
       prefix.addAll(0, BucketServer.env(bucket.environment()));
       all.add("--bucket=" + bucket.location("pod"));
     }
-    return BrokerProcess.launchBy(prefix, data, all.toArray(String[]::new));
+    return BrokerProcess.launchBy(prefix, dir.resolve("data"), all.toArray(String[]::new));
   }
 
-  private static void createTopics(Clients clients) throws Exception {
+  private TestCluster newCluster(Pods pods, List<String> environment) throws IOException {
+    Map<String, Machine> machines = new HashMap<>();
+    Function<String, Machine> inPod =
+        name ->
+            new Machine(
+                "127.0.0.1", Stream.concat(environment.stream(), pods.add(name).stream()).toList());
+    return new TestCluster(dir, name -> machines.computeIfAbsent(name, inPod)).patient();
+  }
+
+  /** All nodes share this machine, so the load is lighter and its waits have no limit. */
+  private void runCluster(Pods pods, Supplier<Broker> addBroker, List<Node> storage)
+      throws Exception {
+    Broker leader = addBroker.get();
+    leader.node().start().awaitOutput(" serves: ");
+    Broker standby = addBroker.get();
+    standby.node().start();
+    var endpoints =
+        new Endpoints(port(leader.dataAddress()), port(leader.adminAddress()), Optional.empty());
+    List<Throwable> failures = run(pods, endpoints, DURATION.dividedBy(3), this::startRecords);
+    assertStoppedCleanly(standby.node().terminate(), standby.node().output(), List.of());
+    assertStoppedCleanly(leader.node().terminate(), leader.node().output(), failures);
+    assertTrue(storage.stream().allMatch(Node::isAlive), "a storage node has ended");
+    pods.assertPeaks();
+  }
+
+  private static int port(String address) {
+    return Integer.parseInt(address.substring(address.indexOf(':') + 1));
+  }
+
+  /** Runs the mix beside the bursts, at least until the first of those are verified. */
+  private List<Throwable> run(Pods pods, Endpoints endpoints, Duration duration, Mix mix)
+      throws Exception {
+    ManagedChannel admin = endpoints.grpc(SecureSetup.USER);
+    Clients clients = new Clients(load, endpoints, admin);
+    // Sizing allows batches of 7 MiB in the smallest pod.
+    var bursts = new BurstClients(load, clients, pods.memoryMib() < 512 ? 6_000_000 : 15_000_000);
+    List<Throwable> failures = new ArrayList<>();
+    try {
+      createTopics(clients, bursts.largestBytes());
+      mix.start(clients);
+      load.start("burst producers", bursts::successiveProducers);
+      long startNanos = System.nanoTime();
+      Duration elapsed = Duration.ZERO;
+      while (load.pause(20) && (elapsed.compareTo(duration) < 0 || !areFirstBurstsVerified())) {
+        pods.sample(elapsed);
+        assertTrue(elapsed.compareTo(FIRST_BURSTS_LIMIT) < 0 || areFirstBurstsVerified());
+        elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+      }
+    } finally {
+      failures.addAll(load.stop());
+      admin.shutdownNow();
+      load.figures().forEach((name, value) -> System.out.println(name + ": " + value));
+      pods.print();
+    }
+    if (failures.isEmpty()) {
+      clients.verifySteadyRecords();
+    }
+    return failures;
+  }
+
+  private boolean areFirstBurstsVerified() {
+    return load.figures().getOrDefault(BurstClients.VERIFIED, 0L) >= BurstClients.FIRST_PRODUCERS;
+  }
+
+  /** The broker's exit code and output come first, because they may explain the failures. */
+  private static void assertStoppedCleanly(int exitCode, String output, List<Throwable> failures) {
+    System.out.println(output);
+    assertEquals(143, exitCode, output);
+    assertAll(
+        failures.stream()
+            .map(
+                failure ->
+                    () -> {
+                      throw failure;
+                    }));
+    assertFalse(output.contains("ERROR"), output);
+  }
+
+  private static void createTopics(Clients clients, int largestBytes) throws Exception {
     Map<String, String> large =
         Map.of(
-            "max.message.bytes", "7000000",
+            "max.message.bytes", "" + (largestBytes + 1_000_000),
             "segment.bytes", "67108864",
             "retention.bytes", "536870912");
     try (Admin admin = Admin.create(clients.config(Map.of()))) {
@@ -157,7 +271,8 @@ class SmallPodIT {
                   new NewTopic("jobs", 4, (short) 1),
                   new NewTopic("wide", Clients.WIDE_PARTITIONS, (short) 1),
                   new NewTopic("large", 1, (short) 1).configs(large),
-                  new NewTopic("stalled", 1, (short) 1).configs(large)))
+                  new NewTopic("stalled", 1, (short) 1).configs(large),
+                  new NewTopic(BurstClients.TOPIC, 1, (short) 1).configs(large)))
           .all()
           .get();
       var earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
@@ -172,7 +287,14 @@ class SmallPodIT {
     }
   }
 
-  private void start(Clients clients) throws InterruptedException {
+  private void startAll(Clients clients) throws Exception {
+    startRecords(clients);
+    startDemandingClients(clients);
+    startConsoleAndSearches(clients.broker(), clients.admin());
+    startSchemaClients(new RegistryClients(load, clients.broker()));
+  }
+
+  private void startRecords(Clients clients) throws InterruptedException {
     load.start("steady consumer", clients::steadyConsumer);
     // The first rebalance of a group waits for more members, which is not a stall.
     awaitProgress("steady consumer joined");
@@ -181,6 +303,9 @@ class SmallPodIT {
       load.start(codec + " producer", () -> clients.largeProducer(codec));
     }
     load.start("Kafka reader", clients::largeKafkaReader);
+  }
+
+  private void startDemandingClients(Clients clients) throws InterruptedException {
     load.start("gRPC reader", clients::largeGrpcReader);
     load.start("wide producer", clients::wideProducer);
     for (int i = 0; i < 2; i++) {
@@ -244,7 +369,6 @@ class SmallPodIT {
   }
 
   private static void assertFigures(Map<String, Long> figures) {
-    assertTrue(figures.get("peak anonymous MiB") < MAX_ANONYMOUS_MIB, figures::toString);
     for (String wait : List.of("send", "delivery", "commit", "sessionless fetch")) {
       assertTrue(figures.get("longest " + wait + " ms") <= MAX_WAIT_MS, figures::toString);
     }

@@ -1,2 +1,2 @@
-/** A long mixed workload against a broker with a real 256 MiB memory limit. */
+/** A long mixed workload against brokers with real memory limits, on few and many cores. */
 package io.minikafka.it.smallpod;
