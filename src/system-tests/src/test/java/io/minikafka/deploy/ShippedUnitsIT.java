@@ -2,6 +2,7 @@ package io.minikafka.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -14,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Installs and upgrades the archives under a real systemd, with the manual's commands. */
 @Shipped
@@ -95,10 +97,12 @@ class ShippedUnitsIT {
   }
 
   @Test
-  void anUpgradeInPlaceAndTheWayBackLoseNothingWhileClientsRun() throws Exception {
-    Path previousArchive = previousArchive();
-    String previous =
-        previousArchive.getFileName().toString().replaceAll("^minikafka-|\\.tar\\.gz$", "");
+  void anUpgradeInPlaceAndTheWayBackLoseNothingWhileClientsRun(@TempDir Path dir)
+      throws Exception {
+    // Both builds can have the same snapshot version, and so the same file name.
+    String previous = "previous";
+    Path previousArchive = Files.copy(previousArchive(), dir.resolve("minikafka-previous.tar.gz"));
+    assertNotEquals(-1, Files.mismatch(previousArchive, archive(BROKER)), "the same build twice");
     var machine = SystemdMachine.boot(docker, "broker", archive(BROKER), previousArchive);
     install(machine, previous);
     machine.run("minikafka topic create orders");
@@ -144,8 +148,23 @@ class ShippedUnitsIT {
 
   /** Waits until the consumer has a record that was created after this release had started. */
   private static void awaitTraffic(SystemdMachine machine, String release) throws Exception {
-    machine.awaitLog(BROKER, "minikafka " + release + " serves: ");
+    machine.awaitLog(BROKER, " serves: ");
+    assertInstalled(machine, release);
     machine.await("tail *.log; grep -x '0*" + machine.run("wc -l <sent") + "' received");
+  }
+
+  /** Compares the jars, because the version in the log does not identify a build. */
+  private static void assertInstalled(SystemdMachine machine, String release) throws Exception {
+    machine.run(
+        """
+        rm -rf unpacked; mkdir unpacked
+        tar xzf minikafka-%s.tar.gz -C unpacked --strip-components=1
+        cd unpacked
+        find libexec -name '*.jar' -exec sha256sum {} + >jars.sha256
+        cd /opt/minikafka
+        sha256sum --check --quiet "$OLDPWD/jars.sha256"
+        """
+            .formatted(release));
   }
 
   private static String mappedCaches(SystemdMachine machine) throws Exception {

@@ -69,7 +69,7 @@ class NewLeaderCostIT extends BrokersOnMinio {
       "-Dminikafka.cluster.snapshot-interval-ms=10000", "-Dminikafka.cluster.delete-delay-ms=1000"
     };
     String current = launcher;
-    // A cluster that this build creates has a format that the last release cannot open.
+    // A cluster that this build creates can have a format that the last release cannot open.
     launcher = System.getProperty("it.previous.launcher");
     new Broker("a", "--cluster", flags).serves().stop();
     launcher = current;

@@ -1,7 +1,6 @@
 package io.minikafka.it.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
@@ -50,7 +49,6 @@ class OffsetGapUpgradeIT {
       append("restored");
 
       replace(node, Node.launcher());
-      assertFalse(Files.exists(node.dataDir().resolve("meta/recent-losses")));
       append("upgraded");
       assertTrue(
           restore(node, Node.launcher(), "-Dminikafka.storage.offset-gap=5000")

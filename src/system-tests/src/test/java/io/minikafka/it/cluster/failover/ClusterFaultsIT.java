@@ -119,7 +119,6 @@ class ClusterFaultsIT {
     assertEquals(1, output.lines().filter("hello"::equals).count(), output);
   }
 
-  /** In release 0.7.0, both brokers have the address 127.0.1.1. */
   @ParameterizedTest
   @EnumSource
   @Upgrade
@@ -132,12 +131,15 @@ class ClusterFaultsIT {
       Node second = cluster.brokers.getLast();
       first.start().awaitOutput(" serves: ");
       writeThrough(cluster, first);
-      second.useLauncher(Node.launcher()).start().awaitOutput(" stands by: ");
+      second.start().awaitOutput(" stands by: ");
       for (Node node : cluster.storage) {
         cluster.operator(first).awaitHealthy();
         node.terminate();
         node.useLauncher(Node.launcher()).start().awaitOutput(" serves: ");
       }
+      cluster.operator(first).awaitHealthy();
+      second.terminate();
+      second.useLauncher(Node.launcher()).start().awaitOutput(" stands by: ");
       cluster.operator(first).awaitHealthy();
       first.terminate();
       second.awaitOutput(" serves: ");
