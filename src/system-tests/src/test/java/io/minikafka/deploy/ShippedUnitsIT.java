@@ -97,8 +97,7 @@ class ShippedUnitsIT {
   }
 
   @Test
-  void anUpgradeInPlaceAndTheWayBackLoseNothingWhileClientsRun(@TempDir Path dir)
-      throws Exception {
+  void anUpgradeInPlaceAndTheWayBackLoseNothingWhileClientsRun(@TempDir Path dir) throws Exception {
     // Both builds can have the same snapshot version, and so the same file name.
     String previous = "previous";
     Path previousArchive = Files.copy(previousArchive(), dir.resolve("minikafka-previous.tar.gz"));
