@@ -89,14 +89,18 @@ final class Admission implements FrameDecoder.Gate {
     }
     int first = Math.min(frameBytes, memory.isRoomy() ? FIRST_BYTES : LEAST_FIRST_BYTES);
     long least = (long) first + Request.OVERHEAD_BYTES;
-    long taken = hasRoomFor(frameBytes) ? room.begin(frameBytes, hereBytes, least) : 0;
+    // A frame that has queued must use its turn, because all others may be waiting for it.
+    long taken =
+        room.isQueued() || hasRoomFor(frameBytes) ? room.begin(frameBytes, hereBytes, least) : 0;
     return hold(taken > 0) ? (int) taken - Request.OVERHEAD_BYTES : 0;
   }
 
   private boolean hasRoomFor(int frameBytes) {
     long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;
-    return !client.takesNone()
-        && NetMemory.fits(client.busyBytes(), bytes, settings.connectionInFlightBytes());
+    long used = client.busyBytes();
+    long limit = settings.connectionInFlightBytes();
+    // Without the exception, a frame that is larger than the limit could never be served.
+    return !client.takesNone() && (used + bytes <= limit || used <= limit / 16);
   }
 
   @Override

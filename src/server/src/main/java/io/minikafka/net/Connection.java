@@ -79,6 +79,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private @Nullable WireProtocol protocol;
   private @Nullable Consumer<Request> handler;
   private @Nullable TlsWriter tlsWriter;
+  private @Nullable FrameReads reads;
   private long inFlightBytes;
   private int inFlight;
   private int largeResponses;
@@ -121,7 +122,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         new ResponseEncoder(socket.alloc(), memory, settings.sendfileMinBytes());
     this.answers = new Answers(socket, memory, encoder, this, port::watched);
     this.session = port.server.data.open(caller, endpoint, this);
-    this.watch = new Watch(settings, decoder, port.server.data.timers().nanoTime());
+    this.watch = new Watch(settings, decoder, room);
     this.peer = peer;
     this.seenFailedSpills = memory.failedSpills();
     this.authenticateByNanos =
@@ -133,7 +134,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** Takes its place in front of the handler that {@link #socket} belongs to. */
   void begin(Optional<Supplier<SSLEngine>> tls) {
     tls.ifPresent(engines -> startTls(engines.get()));
-    socket.channel().config().setRecvByteBufAllocator(new FrameReads(decoder, tlsWriter != null));
+    reads = new FrameReads(decoder, tlsWriter != null);
+    socket.channel().config().setRecvByteBufAllocator(reads);
     if (settings.sendBufferBytes() > 0) {
       socket.channel().config().setOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
     } else {
@@ -473,8 +475,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Closes it if it stands still for too long. */
-  void look(long nowNanos) {
+  /** Closes the connection if its client is too slow. See {@link Watch#check}. */
+  void check(long nowNanos, long intervalMs) {
     if (mustAuthenticate()) {
       useCertificate();
     }
@@ -482,7 +484,9 @@ final class Connection extends ChannelInboundHandlerAdapter
       close(CloseReason.AUTHENTICATION_TIMEOUT);
       return;
     }
-    boolean busy = inFlight > 0 || answers.unsentBytes() > 0 || decoder.unfinishedFrame() > 0;
+    boolean busy =
+        inFlight > 0 || answers.unsentBytes() > 0 || decoder.readPeriod() > 0 || decoder.isHeld();
+    boolean unread = reads != null && reads.pollUnreadInput();
     var unsent = socket.channel().unsafe().outboundBuffer();
     long held = inFlightBytes + answers.unsentMemoryBytes();
     long sent = tlsWriter == null ? answers.sentBytes() : tlsWriter.sentBytes();
@@ -492,22 +496,17 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (memory.heap().isContended()) {
       session.finishParkedFetches();
     }
-    Optional<CloseReason> reason =
-        watch.look(
-            nowNanos,
-            new Watch.Seen(
-                busy,
-                requests,
-                unsent,
-                sent,
-                held,
-                contended,
-                room.shouldHurry(),
-                memory.queueProgress()));
-    if (watch.isFrameSlow()) {
-      room.markSlow();
+    var seen = new Watch.Seen(busy, requests, unread, unsent, sent, held, contended);
+    watch.check(intervalMs, seen).ifPresent(this::closeSlowClient);
+  }
+
+  private void closeSlowClient(Watch.Close close) {
+    if (!closed && !close.advice().isEmpty()) {
+      String name = session.caller().clientName().replaceAll("\\p{Cntrl}", "?");
+      String client = name.isEmpty() ? peer : "'%s' at %s".formatted(name, peer);
+      port.server.wrongProtocol.log(close.reason(), client, close.advice());
     }
-    reason.ifPresent(this::close);
+    close(close.reason());
   }
 
   @Override

@@ -23,17 +23,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The share of the data port that one event loop serves: its connections, and the look at them now
- * and then. On that event loop, except where it says otherwise.
+ * The share of the data port that one event loop serves: its connections, and their periodic check.
+ * On that event loop, except where it says otherwise.
  */
 final class DataPort extends AbstractVerticle {
-  /** Looks come at least so often, and more often when time-outs are short. */
-  private static final long LONGEST_LOOK_MS = 1000;
+  /** Checks are more frequent if a timeout is short. */
+  private static final long MAX_CHECK_INTERVAL_MS = 1000;
 
-  private static final int LOOKS_PER_TIMEOUT = 8;
+  private static final int CHECKS_PER_TIMEOUT = 8;
 
   final DataServer server;
   private final Map<Listener, Integer> vertxPorts;
@@ -41,7 +42,7 @@ final class DataPort extends AbstractVerticle {
   private final Set<Connection> connections = new LinkedHashSet<>();
 
   private final Map<String, NetServer> sockets = new ConcurrentHashMap<>();
-  private Timers.@Nullable Timer nextLook;
+  private Timers.@Nullable Timer nextCheck;
   private boolean stopping;
 
   /**
@@ -60,7 +61,7 @@ final class DataPort extends AbstractVerticle {
                 .map(one -> listen(one.getKey(), one.getValue()))
                 .toList())
         .<Void>mapEmpty()
-        .onSuccess(listening -> scheduleLook())
+        .onSuccess(listening -> scheduleCheck())
         .onComplete(started);
   }
 
@@ -77,8 +78,8 @@ final class DataPort extends AbstractVerticle {
 
   @Override
   public void stop() {
-    if (nextLook != null) {
-      nextLook.cancel();
+    if (nextCheck != null) {
+      nextCheck.cancel();
     }
   }
 
@@ -145,33 +146,44 @@ final class DataPort extends AbstractVerticle {
     return (host.indexOf(':') < 0 ? "%s:%d" : "[%s]:%d").formatted(host, port);
   }
 
-  private void scheduleLook() {
-    long everyMs = LONGEST_LOOK_MS;
-    for (long timeoutMs :
-        new long[] {
-          server.settings.idleTimeoutMs(),
-          server.settings.frameTimeoutMs(),
-          server.settings.sendTimeoutMs()
-        }) {
-      if (timeoutMs > 0) {
-        everyMs = Math.min(everyMs, Math.max(1, timeoutMs / LOOKS_PER_TIMEOUT));
-      }
-    }
-    nextLook =
-        server
-            .data
-            .timers()
-            .after(
-                TimeUnit.MILLISECONDS.toNanos(everyMs),
-                () -> context.runOnContext(ignored -> look()));
+  private void scheduleCheck() {
+    NetSettings settings = server.settings;
+    long intervalMs =
+        LongStream.of(settings.idleTimeoutMs(), settings.frameTimeoutMs(), settings.sendTimeoutMs())
+            .filter(timeoutMs -> timeoutMs > 0)
+            .map(timeoutMs -> Math.max(1, timeoutMs / CHECKS_PER_TIMEOUT))
+            .reduce(MAX_CHECK_INTERVAL_MS, Math::min);
+    Timers timers = server.data.timers();
+    long delayNanos = TimeUnit.MILLISECONDS.toNanos(intervalMs);
+    long dueNanos = timers.nanoTime() + delayNanos;
+    nextCheck = timers.after(delayNanos, () -> afterNextRead(() -> check(intervalMs, dueNanos)));
   }
 
-  private void look() {
+  /**
+   * Runs work after the event loop has polled its sockets again. A plain task could run first, and
+   * miss what the clients sent while the broker was paused. Any thread.
+   */
+  private void afterNextRead(Runnable work) {
+    var loop = (ContextInternal) context;
+    loop.runOnContext(
+        _ -> {
+          var _ = loop.nettyEventLoop().schedule(() -> loop.dispatch(work), 0, TimeUnit.SECONDS);
+        });
+  }
+
+  /**
+   * Clients are timed in checks, so a pause of the broker adds nothing to their delay. Their
+   * network may have paused too, so a late check counts only half. That closes no client by itself,
+   * but a broker that is always late still finds stalled ones.
+   */
+  private void check(long intervalMs, long dueNanos) {
     long now = server.data.timers().nanoTime();
-    List.copyOf(connections).forEach(connection -> connection.look(now));
+    boolean late = TimeUnit.NANOSECONDS.toMillis(now - dueNanos) > intervalMs / 4;
+    long countedMs = late ? Math.ceilDiv(intervalMs, 2) : intervalMs;
+    List.copyOf(connections).forEach(connection -> connection.check(now, countedMs));
     server.memory.trim();
     if (!drained.isDone()) {
-      scheduleLook();
+      scheduleCheck();
     }
   }
 

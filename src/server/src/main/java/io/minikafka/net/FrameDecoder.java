@@ -82,6 +82,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private boolean lastWasLarge;
   private long framesBegun;
+  private long holds;
   private long receivedBytes;
 
   /** Who decides what comes in. */
@@ -143,9 +144,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     this.gate = gate;
   }
 
-  /** Number of the frame of which the client owes the rest, counted from 1; 0 if it owes none. */
-  long unfinishedFrame() {
-    return lengthBytes > 0 && !held ? framesBegun : 0;
+  /**
+   * Identifies a period in which the broker reads one frame without interruption; 0 if it does not
+   * wait for the rest of a frame.
+   */
+  long readPeriod() {
+    return lengthBytes > 0 && !held ? framesBegun + holds : 0;
   }
 
   /** Number of the frame that has been let in and is not whole; 0 if there is none. */
@@ -386,6 +390,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private void hold(ChannelHandlerContext socket) {
     held = true;
+    holds++;
     socket.channel().config().setAutoRead(false);
     if (hasOneWayRequests()) {
       socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);

@@ -41,6 +41,7 @@ final class FrameReads implements RecvByteBufAllocator {
   private final boolean tls;
 
   private final FrameDecoder decoder;
+  private boolean filledLastRead;
 
   FrameReads(FrameDecoder decoder, boolean tls) {
     this.tls = tls;
@@ -51,6 +52,16 @@ final class FrameReads implements RecvByteBufAllocator {
             : new AdaptiveRecvByteBufAllocator(LEAST_BYTES, FIRST_BYTES, MOST_BYTES)
                 .maxMessagesPerRead(READS_PER_BURST);
     this.decoder = decoder;
+  }
+
+  /**
+   * Whether the latest read since the previous call filled its buffer, so that the socket may hold
+   * more. Only a new read counts, because an empty socket may never be read again.
+   */
+  boolean pollUnreadInput() {
+    boolean unread = filledLastRead;
+    filledLastRead = false;
+    return unread;
   }
 
   @Override
@@ -79,6 +90,12 @@ final class FrameReads implements RecvByteBufAllocator {
       return (!tls && decoder.lastWasLarge()) || decoder.isMemoryShort()
           ? allocator.ioBuffer(LITTLE_BYTES)
           : handle.allocate(allocator);
+    }
+
+    @Override
+    public void lastBytesRead(int bytes) {
+      filledLastRead = bytes == attemptedBytesRead();
+      handle.lastBytesRead(bytes);
     }
 
     @Override

@@ -1,221 +1,184 @@
 package io.minikafka.net;
 
+import io.minikafka.net.memory.FrameRoom;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a connection stands still. It is looked at now and then; between two looks with nothing
- * changed it stood still, so a limit is never applied too early and at most one look too late.
- * Costs the connection nothing while it works. On the event loop.
+ * Decides in periodic checks whether a client's delay closes its connection. Event loop only.
+ *
+ * <p>Only the client's own delay counts: for a sender, an interval in which the broker never
+ * stopped reading and has emptied the socket; for a reader, one that ends with a full socket. The
+ * configured timeouts always apply. While others wait for memory, a minimum rate applies too.
+ *
+ * <p>A request that waits for memory is not read, so its client may have stalled unnoticed. Finding
+ * such clients one at a time could take minutes. As a last resort, a waiting request is therefore
+ * closed if the queue stays {@linkplain FrameRoom#queueProgress without progress}.
  */
 final class Watch {
-  /** While others wait for memory, a client may be slow for so long. */
-  private static final long SLOW_MS = 1000;
+  /** A small broker's receive buffer allows this rate up to a round trip of three seconds. */
+  private static final long MIN_SEND_BYTES_PER_S = 64 << 10;
 
-  /**
-   * While others wait for memory, an admitted frame must complete within this time. Its own wait
-   * for memory counts only since the queue last made progress. A waiting frame is not read, so
-   * without that limit stalled clients would be found only one at a time, and a deadlock never.
-   */
-  private static final long FRAME_MS = 10_000;
+  private static final long MIN_READ_BYTES_PER_S = 16 << 10;
 
-  /** Who gives or takes less in that time is slow; who holds less is in nobody's way. */
-  private static final long LEAST_BYTES = 16 << 10;
+  /** A sender below this rate is reported as paused instead of slow. */
+  private static final long PAUSED_BYTES_PER_S = 16 << 10;
+
+  /** Closing a reader that holds less would not help the waiting clients. */
+  private static final long MIN_HELD_BYTES = 16 << 10;
+
+  private static final long MAX_SLOW_MS = 1000;
+
+  /** For a request whose first parts are stored, which the client's retry would duplicate. */
+  private static final long MAX_SLOW_BETWEEN_PARTS_MS = 10_000;
+
+  private static final long MAX_BLOCKED_MS = 8000;
+
+  private static final String SENDER_ADVICE =
+      ("It sent a request at less than %d KiB/s while others waited for memory. Check the client"
+              + " and its network, or give the broker more memory.")
+          .formatted(MIN_SEND_BYTES_PER_S >> 10);
+  private static final String READER_ADVICE =
+      ("It read a response at less than %d KiB/s while others waited for memory. Check the client"
+              + " and its network, lower its fetch size, or give the broker more memory.")
+          .formatted(MIN_READ_BYTES_PER_S >> 10);
+  private static final String BLOCKED_ADVICE =
+      ("Its request waited %d s for memory behind stalled clients, and may have stalled too. Check"
+              + " the clients that were closed before it, or give the broker more memory.")
+          .formatted(MAX_BLOCKED_MS / 1000);
 
   private final NetSettings settings;
   private final FrameDecoder decoder;
+  private final FrameRoom room;
 
-  private long seenRequests;
-  private long idleSinceNanos;
-
-  private long seenFrame;
-  private long frameSinceNanos;
-
-  private long slowFrame;
-
+  // At the previous check. The first interval is not idle, as it began before the connection.
+  private long requestCount = -1;
+  private long readPeriod;
+  private long receivedBytes;
   private long admittedFrame;
-  private long lastLookNanos;
-  private long receivingNanos;
-  private long waitingNanos;
-  private long seenQueueProgress;
+  private long queueProgress;
+  private boolean hadUnsent;
+  private long takenBytes;
 
-  private long slowReceivedBytes;
-  private long pausedSinceNanos;
-
-  private @Nullable Object seenPart;
-  private long seenProgress;
-  private long seenPendingBytes;
-  private long sendingSinceNanos;
-
-  private boolean sending;
-  private long slowTakenBytes;
-  private long slowSinceNanos;
+  // How long each condition has lasted.
+  private long idleMs;
+  private long frameMs;
+  private long slowSenderMs;
+  private long blockedMs;
+  private long stalledReaderMs;
+  private long slowReaderMs;
 
   /**
-   * What is seen of a connection.
+   * The state of a connection at a check.
    *
-   * @param busy requests or answers are under way
-   * @param requestCount counts up with each request
+   * @param busy requests or responses are in flight
+   * @param unreadInput the socket may hold input that the broker had no time to read
    * @param unsent what the socket has not taken
-   * @param sentBytes counts up with what it has taken, but for the part it is at
-   * @param heldBytes of memory, for requests and answers
+   * @param sentBytes what it has taken in total, without the current part of {@code unsent}
+   * @param heldBytes memory of its requests and responses
    * @param memoryContended others wait for memory
-   * @param shouldHurry a frame that comes slowly is in their way
-   * @param queueProgress increases while the frames that wait for memory complete in turn
    */
   record Seen(
       boolean busy,
       long requestCount,
+      boolean unreadInput,
       @Nullable ChannelOutboundBuffer unsent,
       long sentBytes,
       long heldBytes,
-      boolean memoryContended,
-      boolean shouldHurry,
-      long queueProgress) {}
+      boolean memoryContended) {}
 
-  Watch(NetSettings settings, FrameDecoder decoder, long nowNanos) {
+  /**
+   * @param advice for the log; empty if this close is not logged
+   */
+  record Close(CloseReason reason, String advice) {}
+
+  Watch(NetSettings settings, FrameDecoder decoder, FrameRoom room) {
     this.settings = settings;
     this.decoder = decoder;
-    idleSinceNanos = nowNanos;
+    this.room = room;
   }
 
-  /** Why the connection should be closed; empty if it should not. */
-  Optional<CloseReason> look(long nowNanos, Seen seen) {
-    long frame = decoder.unfinishedFrame();
-    long idle = idleNanos(seen.busy, seen.requestCount, nowNanos);
-    long unfinished = unfinishedNanos(frame, nowNanos);
-    long inside = admittedNanos(decoder.admittedFrame(), seen.queueProgress, nowNanos);
-    slowFrame = unfinished >= nanos(SLOW_MS) ? frame : slowFrame;
-    long paused = pausedNanos(unfinished, decoder.receivedBytes(), nowNanos);
-    long unsent = unsentNanos(seen.unsent, nowNanos);
-    long slow = slowNanos(seen.unsent, seen.sentBytes, nowNanos);
-    if (settings.idleTimeoutMs() > 0 && idle >= nanos(settings.idleTimeoutMs())) {
-      return Optional.of(CloseReason.IDLE);
+  /**
+   * @param intervalMs the time that counts since the previous check
+   */
+  Optional<Close> check(long intervalMs, Seen seen) {
+    long bytesPerS = (decoder.receivedBytes() - receivedBytes) * 1000 / intervalMs;
+    receivedBytes = decoder.receivedBytes();
+    timeSender(intervalMs, bytesPerS, seen.unreadInput);
+    timeWait(intervalMs);
+    timeReader(intervalMs, seen);
+    idleMs = seen.busy || seen.requestCount != requestCount ? 0 : idleMs + intervalMs;
+    requestCount = seen.requestCount;
+
+    if (settings.idleTimeoutMs() > 0 && idleMs >= settings.idleTimeoutMs()) {
+      return close(CloseReason.IDLE, "");
     }
-    if (unfinished >= nanos(settings.frameTimeoutMs())) {
-      return Optional.of(CloseReason.FRAME_TIMEOUT);
+    if (frameMs >= settings.frameTimeoutMs()) {
+      return close(CloseReason.FRAME_TIMEOUT, "");
     }
-    if (unsent >= nanos(settings.sendTimeoutMs())) {
-      return Optional.of(CloseReason.SEND_TIMEOUT);
+    if (stalledReaderMs >= settings.sendTimeoutMs()) {
+      return close(CloseReason.SEND_TIMEOUT, "");
     }
     if (!seen.memoryContended) {
       return Optional.empty();
     }
     if (decoder.awaitsPart()) {
-      // The client's retry would duplicate the stored parts, so only its own long delay counts.
-      return unfinished >= nanos(FRAME_MS)
-          ? Optional.of(CloseReason.SLOW_SENDER)
+      return slowSenderMs >= MAX_SLOW_BETWEEN_PARTS_MS
+          ? close(CloseReason.SLOW_SENDER, SENDER_ADVICE)
           : Optional.empty();
     }
-    if (paused >= nanos(SLOW_MS)) {
-      return Optional.of(CloseReason.PAUSED);
+    if (slowSenderMs >= MAX_SLOW_MS) {
+      boolean paused = bytesPerS < PAUSED_BYTES_PER_S;
+      return close(paused ? CloseReason.PAUSED : CloseReason.SLOW_SENDER, SENDER_ADVICE);
     }
-    if (inside >= nanos(FRAME_MS) || (seen.shouldHurry && isFrameSlow())) {
-      return Optional.of(CloseReason.SLOW_SENDER);
+    if (blockedMs >= MAX_BLOCKED_MS) {
+      return close(CloseReason.SLOW_SENDER, BLOCKED_ADVICE);
     }
-    return seen.heldBytes >= LEAST_BYTES && slow >= nanos(SLOW_MS)
-        ? Optional.of(CloseReason.SLOW_READER)
+    return slowReaderMs >= MAX_SLOW_MS && seen.heldBytes >= MIN_HELD_BYTES
+        ? close(CloseReason.SLOW_READER, READER_ADVICE)
         : Optional.empty();
   }
 
-  /** Whether the frame that is coming in has taken longer than a second of its client's time. */
-  boolean isFrameSlow() {
-    return decoder.admittedFrame() != 0 && decoder.admittedFrame() == slowFrame;
+  private static Optional<Close> close(CloseReason reason, String advice) {
+    return Optional.of(new Close(reason, advice));
   }
 
-  private static long nanos(long ms) {
-    return TimeUnit.MILLISECONDS.toNanos(ms);
+  private void timeSender(long intervalMs, long bytesPerS, boolean unreadInput) {
+    long period = decoder.readPeriod();
+    if (period == 0 || period != readPeriod) {
+      readPeriod = period;
+      frameMs = 0;
+      slowSenderMs = 0;
+      return;
+    }
+    boolean slow = !unreadInput && bytesPerS < MIN_SEND_BYTES_PER_S;
+    frameMs += unreadInput ? 0 : intervalMs;
+    slowSenderMs = slow ? slowSenderMs + intervalMs : 0;
+    room.reportRate(slow);
   }
 
-  private long idleNanos(boolean busy, long requestCount, long nowNanos) {
-    if (busy || requestCount != seenRequests) {
-      seenRequests = requestCount;
-      idleSinceNanos = nowNanos;
+  private void timeWait(long intervalMs) {
+    long frame = decoder.admittedFrame();
+    long progress = room.queueProgress();
+    if (frame == 0 || frame != admittedFrame || progress != queueProgress) {
+      blockedMs = 0;
+    } else if (room.waitsForAnotherSender()) {
+      blockedMs += intervalMs;
     }
-    return nowNanos - idleSinceNanos;
+    admittedFrame = frame;
+    queueProgress = progress;
   }
 
-  /**
-   * @param frame number of the frame the client has begun and not ended; 0 for none
-   */
-  private long unfinishedNanos(long frame, long nowNanos) {
-    if (frame == 0 || frame != seenFrame) {
-      seenFrame = frame;
-      frameSinceNanos = nowNanos;
-    }
-    return nowNanos - frameSinceNanos;
-  }
-
-  /**
-   * How much of {@link #FRAME_MS} an admitted frame has used.
-   *
-   * @param frame its number; 0 for none
-   */
-  private long admittedNanos(long frame, long queueProgress, long nowNanos) {
-    if (frame == 0 || frame != admittedFrame) {
-      admittedFrame = frame;
-      receivingNanos = 0;
-      waitingNanos = 0;
-    } else if (decoder.isHeld()) {
-      waitingNanos += nowNanos - lastLookNanos;
-    } else {
-      receivingNanos += nowNanos - lastLookNanos;
-    }
-    lastLookNanos = nowNanos;
-    if (queueProgress != seenQueueProgress) {
-      seenQueueProgress = queueProgress;
-      waitingNanos = 0;
-    }
-    return receivingNanos + waitingNanos;
-  }
-
-  /**
-   * How long next to nothing has come of a frame that was begun.
-   *
-   * @param unfinishedNanos see there; 0 where there is none, or another than before
-   * @param receivedBytes counts up with each byte
-   */
-  private long pausedNanos(long unfinishedNanos, long receivedBytes, long nowNanos) {
-    if (unfinishedNanos == 0 || receivedBytes - slowReceivedBytes >= LEAST_BYTES) {
-      slowReceivedBytes = receivedBytes;
-      pausedSinceNanos = nowNanos;
-    }
-    return nowNanos - pausedSinceNanos;
-  }
-
-  /** How long the socket has taken nothing of what there is to send. */
-  private long unsentNanos(@Nullable ChannelOutboundBuffer buffer, long nowNanos) {
-    if (buffer == null || buffer.isEmpty()) {
-      seenPart = null;
-      sendingSinceNanos = nowNanos;
-      return 0;
-    }
-    Object part = buffer.current();
-    long progress = buffer.currentProgress();
-    long pendingBytes = buffer.totalPendingWriteBytes();
-    if (part != seenPart || progress != seenProgress || pendingBytes < seenPendingBytes) {
-      sendingSinceNanos = nowNanos;
-    }
-    seenPart = part;
-    seenProgress = progress;
-    seenPendingBytes = pendingBytes;
-    return nowNanos - sendingSinceNanos;
-  }
-
-  /** How long the socket has taken next to nothing of what there is to send. */
-  private long slowNanos(@Nullable ChannelOutboundBuffer buffer, long sentBytes, long nowNanos) {
-    if (buffer == null || buffer.isEmpty()) {
-      sending = false;
-      return 0;
-    }
-    long taken = sentBytes + buffer.currentProgress();
-    if (!sending || taken - slowTakenBytes >= LEAST_BYTES) {
-      sending = true;
-      slowTakenBytes = taken;
-      slowSinceNanos = nowNanos;
-    }
-    return nowNanos - slowSinceNanos;
+  private void timeReader(long intervalMs, Seen seen) {
+    ChannelOutboundBuffer unsent = seen.unsent;
+    boolean hasUnsent = unsent != null && !unsent.isEmpty();
+    long taken = seen.sentBytes + (unsent == null ? 0 : unsent.currentProgress());
+    boolean slow =
+        hadUnsent && hasUnsent && (taken - takenBytes) * 1000 / intervalMs < MIN_READ_BYTES_PER_S;
+    slowReaderMs = slow ? slowReaderMs + intervalMs : 0;
+    stalledReaderMs = slow && taken == takenBytes ? stalledReaderMs + intervalMs : 0;
+    hadUnsent = hasUnsent;
+    takenBytes = taken;
   }
 }

@@ -209,6 +209,13 @@ public abstract class DataPortHarness {
     return movedMs;
   }
 
+  /** Moves the clock by one check after the other, and waits for the last. */
+  final void advanceSeconds(int seconds) {
+    var elapsed = new AtomicInteger();
+    advanceUntil("the time has passed", () -> elapsed.getAndIncrement() == seconds);
+    await("the last check", () -> timers.waiting() >= settings().eventLoops());
+  }
+
   /** Else the next look could come in the same round, and take what nobody read for late. */
   private static void letLoopsRead() {
     AtomicInteger left = new AtomicInteger();

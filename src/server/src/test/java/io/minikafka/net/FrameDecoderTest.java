@@ -191,7 +191,7 @@ class FrameDecoderTest {
         assertArrayEquals(content, next(), "replay with -Dseed=" + (base + round));
       }
       assertEquals(0, next().length);
-      assertEquals(0, decoder.unfinishedFrame());
+      assertEquals(0, decoder.readPeriod());
     }
   }
 
@@ -289,7 +289,7 @@ class FrameDecoderTest {
   void announcedBytesTakeNoMemoryUntilTheyCome() {
     UnpooledByteBufAllocator allocator = announceTheLargest();
     assertEquals(List.of(MAX_FRAME_BYTES), gate.asked);
-    assertTrue(decoder.unfinishedFrame() > 0);
+    assertTrue(decoder.readPeriod() > 0);
     assertEquals(0, allocator.metric().usedDirectMemory());
     feedAllWatching(allocator, 2.5);
     assertEquals(0, allocator.metric().usedDirectMemory());
@@ -373,7 +373,7 @@ class FrameDecoderTest {
     feed(frame(first));
     assertEquals(0, next().length);
     assertTrue(decoder.isHeld());
-    assertEquals(0, decoder.unfinishedFrame(), "the client owes nothing");
+    assertEquals(0, decoder.readPeriod(), "the client owes nothing");
     assertFalse(channel.config().isAutoRead());
     gate.open = true;
     decoder.resume();
@@ -441,6 +441,19 @@ class FrameDecoderTest {
     usual.release();
     little.release();
     least.release();
+  }
+
+  @Test
+  void inputIsUnreadOnlyAfterANewReadThatFilledItsBuffer() {
+    var reads = new FrameReads(decoder, false);
+    var handle = reads.newHandle();
+    handle.attemptedBytesRead(1024);
+    handle.lastBytesRead(1024);
+    assertTrue(reads.pollUnreadInput());
+    assertFalse(reads.pollUnreadInput());
+    handle.lastBytesRead(1024);
+    handle.lastBytesRead(1023);
+    assertFalse(reads.pollUnreadInput());
   }
 
   @ParameterizedTest

@@ -1,13 +1,14 @@
 package io.minikafka.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.net.memory.FrameRoom;
+import io.minikafka.net.memory.RequestHeap;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,8 +61,7 @@ class MemoryWaitTest extends DataPortHarness {
   @Test
   void oneStalledFrameAheadDoesNotCloseTheProducer() throws Exception {
     completeOnePerSecond(15);
-    advanceSeconds(2);
-    ahead.remove().end();
+    stall(2);
     completeOnePerSecond(ahead.size());
 
     assertEquals(List.of(), observed.refused);
@@ -71,9 +71,8 @@ class MemoryWaitTest extends DataPortHarness {
   @Test
   void waitIsLimitedIfFramesAheadKeepStalling() {
     for (int i = 0; i < 4; i++) {
+      stall(1);
       completeOnePerSecond(2);
-      advanceSeconds(1);
-      ahead.remove().end();
     }
 
     assertEquals(List.of("slow sender"), observed.refused);
@@ -82,11 +81,63 @@ class MemoryWaitTest extends DataPortHarness {
   @Test
   void waitIsLimitedOnceNoFrameCompletes() {
     completeOnePerSecond(15);
-    advanceSeconds(9);
+    advanceSeconds(7);
     assertEquals(List.of(), observed.refused);
 
     advanceSeconds(3);
     assertEquals(List.of("slow sender"), observed.refused);
+  }
+
+  @Test
+  void producerWaitsBehindOneLongFrameThatKeepsItsRate() throws Exception {
+    stall(2);
+    for (int second = 0; second < 25; second++) {
+      advanceSeconds(1);
+      ahead.element().reportRate(false);
+    }
+    completeOnePerSecond(ahead.size());
+
+    assertEquals(List.of(), observed.refused);
+    assertEquals(0, producer.read().error());
+  }
+
+  @Test
+  void clientsThatDisconnectDoNotCountAsStalled() throws Exception {
+    while (!ahead.isEmpty()) {
+      completeOnePerSecond(1);
+      ahead.remove().end();
+    }
+
+    assertEquals(List.of(), observed.refused);
+    assertEquals(0, producer.read().error());
+  }
+
+  @Test
+  void producerWaitsAsLongAsTheBrokerWorksOnCompleteRequests() throws Exception {
+    long bytes = receiveNext();
+    advanceSeconds(90);
+    memory.release(bytes);
+    completeOnePerSecond(ahead.size());
+
+    assertEquals(List.of(), observed.refused);
+    assertEquals(0, producer.read().error());
+  }
+
+  @Test
+  void waitIsLimitedIfCompleteRequestsGetNoHeap() {
+    occupiedBytes += receiveNext();
+    assertTrue(memory.heap().tryReserve(RequestHeap.Kind.PROMPT, requestHeapBytes()));
+    memory.heap().reserveLater(RequestHeap.Kind.PROMPT, 1, () -> {});
+
+    advanceSeconds(10);
+
+    assertEquals(List.of("slow sender"), observed.refused);
+  }
+
+  private void stall(int seconds) {
+    advanceSeconds(seconds);
+    ahead.element().reportRate(true);
+    ahead.remove().end();
   }
 
   private void occupy(long bytes) {
@@ -97,14 +148,14 @@ class MemoryWaitTest extends DataPortHarness {
   private void completeOnePerSecond(int frames) {
     for (int i = 0; i < frames; i++) {
       advanceSeconds(1);
-      FrameRoom frame = ahead.remove();
-      frame.begin(FRAME_BYTES, 0, FRAME_BYTES);
-      memory.release(frame.handOver());
+      memory.release(receiveNext());
     }
   }
 
-  private void advanceSeconds(int seconds) {
-    var elapsed = new AtomicInteger();
-    advanceUntil("the time has passed", () -> elapsed.getAndIncrement() == seconds);
+  /** Returns the memory that the complete request holds. */
+  private long receiveNext() {
+    FrameRoom frame = ahead.remove();
+    frame.begin(FRAME_BYTES, 0, FRAME_BYTES);
+    return frame.handOver();
   }
 }

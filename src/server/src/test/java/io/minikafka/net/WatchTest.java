@@ -1,18 +1,17 @@
 package io.minikafka.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.net.WireProtocol.Framing;
+import io.minikafka.net.memory.FrameRoom;
+import io.minikafka.net.memory.NetMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(BufferLeaks.class)
 class WatchTest {
   private static final int LEAST_BYTES = 16 << 10;
+  private static final int SEND_BYTES = 64 << 10;
 
   private final NetSettings settings =
       new NetSettings(
@@ -28,13 +28,14 @@ class WatchTest {
   private final ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
   private final Open open = new Open();
   private final FrameDecoder decoder = new FrameDecoder(settings.maxFrameBytes(), open);
-  private final Watch watch = new Watch(settings, decoder, 0);
+  private final NetMemory memory = new NetMemory(1 << 20, 1 << 20, _ -> Optional.empty());
+  private final Watch watch =
+      new Watch(settings, decoder, new FrameRoom(memory, Runnable::run, () -> {}));
 
   private long sentBytes;
   private long heldBytes = LEAST_BYTES;
   private boolean contended = true;
-  private boolean shouldHurry;
-  private long queueProgress;
+  private boolean unreadInput;
 
   /** Lets everything in, until it does not. */
   private static final class Open implements FrameDecoder.Gate {
@@ -110,103 +111,101 @@ class WatchTest {
     unsent.addFlush();
   }
 
-  private Optional<CloseReason> look(int second) {
-    return watch.look(
-        TimeUnit.SECONDS.toNanos(second),
-        new Watch.Seen(
-            true, 1, unsent, sentBytes, heldBytes, contended, shouldHurry, queueProgress));
+  private Optional<CloseReason> check() {
+    var seen = new Watch.Seen(true, 1, unreadInput, unsent, sentBytes, heldBytes, contended);
+    return watch.check(1000, seen).map(Watch.Close::reason);
+  }
+
+  private void staysOpen(int seconds, Runnable eachSecond) {
+    for (int second = 1; second <= seconds; second++) {
+      eachSecond.run();
+      assertEquals(Optional.empty(), check(), "second " + second);
+    }
   }
 
   @Test
   void whoTakesNextToNothingForASecondIsClosedWhereOthersWaitForWhatItHolds() {
     answer(100_000);
-    assertEquals(Optional.empty(), look(1));
+    assertEquals(Optional.empty(), check());
     unsent.removeBytes(LEAST_BYTES - 1);
-    assertEquals(Optional.of(CloseReason.SLOW_READER), look(2));
+    assertEquals(Optional.of(CloseReason.SLOW_READER), check());
   }
 
   @Test
   void whoTakesEnoughIsNotClosedHoweverItIsCounted() {
     answer(100_000);
-    assertEquals(Optional.empty(), look(1));
+    assertEquals(Optional.empty(), check());
     unsent.removeBytes(LEAST_BYTES);
-    assertEquals(Optional.empty(), look(2));
+    assertEquals(Optional.empty(), check());
     sentBytes += LEAST_BYTES;
-    assertEquals(Optional.empty(), look(3));
-    assertEquals(Optional.of(CloseReason.SLOW_READER), look(4));
+    assertEquals(Optional.empty(), check());
+    assertEquals(Optional.of(CloseReason.SLOW_READER), check());
   }
 
   @Test
   void whoHoldsNothingThatOthersWaitForMayBeSlow() {
     answer(100_000);
-    assertEquals(Optional.empty(), look(1));
+    assertEquals(Optional.empty(), check());
     heldBytes = LEAST_BYTES - 1;
-    assertEquals(Optional.empty(), look(2));
+    assertEquals(Optional.empty(), check());
     heldBytes = LEAST_BYTES;
     contended = false;
-    assertEquals(Optional.empty(), look(3));
+    assertEquals(Optional.empty(), check());
     contended = true;
-    assertEquals(Optional.of(CloseReason.SLOW_READER), look(4));
+    assertEquals(Optional.of(CloseReason.SLOW_READER), check());
   }
 
   @Test
   void whoHasTakenAllIsNotSlow() {
-    assertEquals(Optional.empty(), look(1));
-    assertEquals(Optional.empty(), look(2));
+    assertEquals(Optional.empty(), check());
+    assertEquals(Optional.empty(), check());
     answer(100_000);
-    assertEquals(Optional.empty(), look(3));
+    assertEquals(Optional.empty(), check());
   }
 
   @Test
-  void frameThatTakesTenSecondsIsTooSlowWhereOthersWait() {
-    receive(100);
-    for (int second = 1; second <= 10; second++) {
-      assertEquals(Optional.empty(), look(second));
-      receive(LEAST_BYTES);
-    }
+  void anyProgressRestartsTheSendTimeout() {
     contended = false;
-    assertEquals(Optional.empty(), look(11));
-    contended = true;
-    receive(LEAST_BYTES);
-    assertEquals(Optional.of(CloseReason.SLOW_SENDER), look(12));
+    answer(100_000);
+    staysOpen(40, () -> unsent.removeBytes(1));
+    staysOpen(29, () -> {});
+    assertEquals(Optional.of(CloseReason.SEND_TIMEOUT), check());
   }
 
   @Test
-  void frameThatWaitsItselfIsTooSlowAsWell() {
-    receive(100);
+  void senderAtTheMinimumRateHasUntilTheFrameTimeout() {
+    staysOpen(30, () -> receive(SEND_BYTES));
+    receive(SEND_BYTES);
+    assertEquals(Optional.of(CloseReason.FRAME_TIMEOUT), check());
+  }
+
+  @Test
+  void slowerSenderIsClosedOnceOthersWait() {
+    contended = false;
+    staysOpen(5, () -> receive(100));
+    contended = true;
+    receive(SEND_BYTES - 1);
+    assertEquals(Optional.of(CloseReason.SLOW_SENDER), check());
+    receive(LEAST_BYTES - 1);
+    assertEquals(Optional.of(CloseReason.PAUSED), check());
+  }
+
+  @Test
+  void intervalInWhichTheBrokerStoppedReadingDoesNotCount() {
+    staysOpen(1, () -> receive(100));
     open.admits = false;
-    receive(LEAST_BYTES);
-    for (int second = 1; second <= 10; second++) {
-      assertEquals(Optional.empty(), look(second), "second " + second);
-    }
-    assertEquals(Optional.of(CloseReason.SLOW_SENDER), look(11));
+    receive(2000);
+    open.admits = true;
+    decoder.resume();
+    staysOpen(1, () -> {});
+    assertEquals(Optional.of(CloseReason.PAUSED), check());
   }
 
   @Test
-  void progressOfTheQueueDoesNotExcuseATricklingClient() {
-    receive(100);
-    for (int second = 1; second <= 10; second++) {
-      assertEquals(Optional.empty(), look(second));
-      receive(LEAST_BYTES);
-      queueProgress++;
-    }
-    assertEquals(Optional.of(CloseReason.SLOW_SENDER), look(11));
-  }
-
-  @Test
-  void frameThatTakesASecondIsTooSlowWhereItIsInTheWay() {
-    shouldHurry = true;
-    receive(100);
-    assertEquals(Optional.empty(), look(1));
-    assertFalse(watch.isFrameSlow());
-    receive(LEAST_BYTES);
-    assertEquals(Optional.of(CloseReason.SLOW_SENDER), look(2));
-    assertTrue(watch.isFrameSlow());
-    contended = false;
-    assertEquals(Optional.empty(), look(3));
-    shouldHurry = false;
-    contended = true;
-    receive(LEAST_BYTES);
-    assertEquals(Optional.empty(), look(4));
+  void senderIsNotTimedWhileTheBrokerLeavesItsInputUnread() {
+    unreadInput = true;
+    staysOpen(40, () -> receive(1000));
+    unreadInput = false;
+    assertEquals(Optional.of(CloseReason.PAUSED), check());
   }
 }

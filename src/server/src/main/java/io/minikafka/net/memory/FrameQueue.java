@@ -32,13 +32,12 @@ final class FrameQueue {
   private final SortedSet<Reservation> unproven = new TreeSet<>(SHORT_FIRST);
   private final AtomicLong progress = new AtomicLong();
 
-  private volatile @Nullable IncomingFrame overdrawing;
   private Turn turn = Turn.LONGEST_WAITING;
-  private long consecutiveCompleteFrames;
+  private int advancesUntilProgress;
 
   // Written under the lock.
   private volatile long overdrawnBytes;
-  private volatile boolean overdrawn;
+  private volatile @Nullable IncomingFrame overdrawing;
   private volatile boolean provenWait;
   private volatile boolean unprovenWait;
 
@@ -85,19 +84,15 @@ final class FrameQueue {
     return overdrawnBytes;
   }
 
-  /** Whether this frame is the one beyond the bound. */
-  boolean isOverdrawing(IncomingFrame frame) {
-    return overdrawing == frame;
-  }
-
   /** Some frame is beyond the bound, and grows. */
   boolean isOverdrawn() {
-    return overdrawn;
+    return overdrawing != null;
   }
 
   /**
-   * Increases when a frame beyond the limit completes and the latest frame of every other turn did
-   * too. That includes the longest waiting one, so fast clients cannot hide stalled ones.
+   * Increases when the frame beyond the limit advances: it completes, or keeps the minimum rate for
+   * an interval. After a slow one it takes as many advances as there are turns. The turns include
+   * the longest waiting frame, so fast clients cannot hide stalled ones.
    */
   long progress() {
     return progress.get();
@@ -145,7 +140,6 @@ final class FrameQueue {
           case LONGEST_WAITING -> longestWaiting();
         };
     overdrawing = next.frame();
-    overdrawn = true;
     overdrawnBytes += next.bytes();
     return taken(next);
   }
@@ -175,6 +169,24 @@ final class FrameQueue {
     return true;
   }
 
+  void reportRate(IncomingFrame frame, boolean slow) {
+    if (overdrawing != frame) {
+      return;
+    }
+    if (slow) {
+      advancesUntilProgress = Turn.values().length;
+    } else {
+      advance();
+    }
+  }
+
+  private void advance() {
+    advancesUntilProgress = Math.max(0, advancesUntilProgress - 1);
+    if (advancesUntilProgress == 0) {
+      progress.incrementAndGet();
+    }
+  }
+
   /**
    * A frame grows no more.
    *
@@ -184,13 +196,11 @@ final class FrameQueue {
     if (overdrawing != frame) {
       return 0;
     }
-    consecutiveCompleteFrames = complete ? consecutiveCompleteFrames + 1 : 0;
-    if (consecutiveCompleteFrames >= Turn.values().length) {
-      progress.incrementAndGet();
+    if (complete) {
+      advance();
     }
     long bytes = overdrawnBytes;
     overdrawing = null;
-    overdrawn = false;
     overdrawnBytes = 0;
     return bytes;
   }

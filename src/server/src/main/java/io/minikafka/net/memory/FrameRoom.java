@@ -19,7 +19,6 @@ public final class FrameRoom {
   private long bytes;
   private @Nullable Reservation reservation;
   private boolean granted;
-  private boolean slow;
 
   /**
    * @param eventLoop runs something there
@@ -55,7 +54,7 @@ public final class FrameRoom {
   private long take(IncomingFrame of, long wanted) {
     if (reservation == null) {
       if (memory.tryTake(of, wanted)) {
-        add(wanted);
+        bytes += wanted;
         return wanted;
       }
       reservation = memory.takeLater(of, bytes > 0, wanted, this::tell);
@@ -70,27 +69,34 @@ public final class FrameRoom {
     }
     reservation = null;
     granted = false;
-    add(asked.bytes());
+    bytes += asked.bytes();
     return asked.bytes();
   }
 
-  private void add(long more) {
-    bytes += more;
-    if (slow) {
-      memory.addSlow(more);
-    }
+  /** Whether the frame has asked for memory, and has not taken it yet. */
+  public boolean isQueued() {
+    return reservation != null;
   }
 
-  /** Whether that frame, if it comes slowly, is in the way of those who wait for room. */
-  public boolean shouldHurry() {
-    return frame != null && memory.shouldHurry(frame);
+  /**
+   * Whether the frame's wait for memory may depend on another client: one whose frame is beyond the
+   * limit, or whose split request holds the heap that complete requests need. Otherwise it waits
+   * only for the broker's own work, such as an fsync.
+   */
+  public boolean waitsForAnotherSender() {
+    return reservation != null
+        && (memory.isOverdrawn(reservation.frame()) || memory.heap().isContended());
   }
 
-  /** The frame that is coming in comes slowly. */
-  public void markSlow() {
-    if (!slow) {
-      slow = true;
-      memory.addSlow(bytes);
+  /** See {@link FrameQueue#progress}. */
+  public long queueProgress() {
+    return memory.queueProgress();
+  }
+
+  /** Reports how the client has sent the frame during a whole check interval. */
+  public void reportRate(boolean slow) {
+    if (frame != null) {
+      memory.reportRate(frame, slow);
     }
   }
 
@@ -116,10 +122,6 @@ public final class FrameRoom {
   private long endFrame(boolean complete) {
     long taken = bytes;
     bytes = 0;
-    if (slow) {
-      slow = false;
-      memory.addSlow(-taken);
-    }
     if (frame != null) {
       deliveredBytes += frame.bytes();
       memory.frameEnded(frame, complete);

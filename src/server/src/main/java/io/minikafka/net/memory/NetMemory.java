@@ -21,9 +21,8 @@ import java.util.function.Function;
  * the limit to those who should not have to wait for it: what is not proven to what is, and large
  * frames to small ones. So that frames cannot wait for each other for ever, one of either size at a
  * time may go beyond the limit; then none does until what it took is back within. So frames exceed
- * the limit by one large frame and one small one at most. A client that stands still while others
- * wait is closed soon ({@link #isContended}), and so is one that is slow where slow ones hold half
- * of the limit or its frame is beyond it ({@link #shouldHurry}).
+ * the limit by one large frame and one small one at most. While others wait ({@link #isContended}),
+ * slow clients are closed.
  *
  * <p><b>Answers</b> are refused ({@link #answerRoom}) or spilled ({@link #hasSpaceFor}) only if
  * large, but keep frames out of half of the limit at most: who takes no answers must not stop those
@@ -60,9 +59,6 @@ public final class NetMemory implements BufferPool {
   private final AtomicLong answers = new AtomicLong();
 
   private final AtomicLong backlog = new AtomicLong();
-
-  /** Of frames, how much is for slow ones. */
-  private final AtomicLong slowFrames = new AtomicLong();
 
   private final Object lock = new Object();
 
@@ -158,11 +154,8 @@ public final class NetMemory implements BufferPool {
     return small.somebodyWaits() || large.somebodyWaits();
   }
 
-  /**
-   * Keeps increasing while the frames that wait for memory complete in turn. Only large frames
-   * count, because a small one never waits once it is admitted.
-   */
-  public long queueProgress() {
+  /** Only large frames count, because a small one never waits once it is admitted. */
+  long queueProgress() {
     return large.progress();
   }
 
@@ -171,14 +164,15 @@ public final class NetMemory implements BufferPool {
     return answers.get() > limitBytes / 4;
   }
 
-  /** Whether this frame, if it comes slowly, is in the way of those who wait. */
-  boolean shouldHurry(IncomingFrame frame) {
-    return slowFrames.get() > limitBytes / 2 || queue(frame).isOverdrawing(frame);
+  /** Whether some frame in this frame's queue is being read beyond the limit. */
+  boolean isOverdrawn(IncomingFrame frame) {
+    return queue(frame).isOverdrawn();
   }
 
-  /** So much of what frames took is for slow ones, or no longer. */
-  void addSlow(long bytes) {
-    slowFrames.addAndGet(bytes);
+  void reportRate(IncomingFrame frame, boolean slow) {
+    synchronized (lock) {
+      queue(frame).reportRate(frame, slow);
+    }
   }
 
   /** Reserves room for a frame, unless there is none or somebody of its kind waits for some. */
@@ -294,10 +288,11 @@ public final class NetMemory implements BufferPool {
     }
   }
 
+  /** Strict, because an incomplete frame that exceeded the limit would prevent every overdraft. */
   private boolean takeWithin(long bytes, long limit) {
     while (true) {
       long now = frames.get();
-      if (!fits(now + answersLoad(), bytes, limit)) {
+      if (now + answersLoad() + bytes > limit) {
         return false;
       }
       if (frames.compareAndSet(now, now + bytes)) {
@@ -314,14 +309,6 @@ public final class NetMemory implements BufferPool {
   private long answersLoad() {
     long bytes = answers.get();
     return Math.min(bytes, limitBytes / 2) + Math.max(0, bytes - limitBytes);
-  }
-
-  /**
-   * Whether there is room for so many bytes. While little is in use there always is, or a single
-   * frame larger than the limit could never be served.
-   */
-  public static boolean fits(long used, long bytes, long limit) {
-    return used + bytes <= limit || used <= limit / 16;
   }
 
   @Override

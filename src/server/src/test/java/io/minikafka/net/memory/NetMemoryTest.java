@@ -66,10 +66,10 @@ class NetMemoryTest {
   }
 
   @Test
-  void frameLargerThanTheLimitIsServedWhileLittleIsInUse() {
-    assertTrue(memory.tryTake(small(), 1_000));
-    assertTrue(memory.tryTake(small(), 1_000_000));
-    assertFalse(memory.tryTake(small(), 1));
+  void frameThatBeginsLargerThanTheLimitCanGrow() {
+    FrameRoom room = new FrameRoom(memory, Runnable::run, () -> {});
+    assertEquals(2 * LIMIT, room.begin(1_000_000, 0, 2 * LIMIT));
+    assertTrue(room.grow(500_000));
   }
 
   @Test
@@ -322,9 +322,8 @@ class NetMemoryTest {
       begin(frames.get(i), i, 20_000);
     }
     for (int i : List.of(0, 5, 1, 2, 3, 4)) {
-      assertTrue(memory.shouldHurry(frames.get(i)));
+      assertEquals(i, granted.getLast());
       memory.frameEnded(frames.get(i), true);
-      assertFalse(memory.shouldHurry(frames.get(i)));
       memory.release(20_000);
     }
     assertEquals(List.of(0, 5, 1, 2, 3, 4), granted);
@@ -367,24 +366,15 @@ class NetMemoryTest {
   }
 
   @Test
-  void slowFramesShouldHurryWhereTheyHoldHalfOfTheLimit() {
-    FrameRoom one = new FrameRoom(memory, Runnable::run, () -> {});
-    FrameRoom other = new FrameRoom(memory, Runnable::run, () -> {});
-    one.begin(160_000, 0, 4_000);
-    other.begin(160_000, 0, 4_000);
-    one.markSlow();
-    one.markSlow();
-    other.markSlow();
-    assertFalse(other.shouldHurry());
-    assertTrue(other.grow(1));
-    assertTrue(other.shouldHurry(), "what it grows by counts too");
-    one.end();
-    assertFalse(other.shouldHurry());
-    memory.release(other.handOver());
-    other.begin(160_000, 0, 10_000);
-    assertFalse(other.shouldHurry(), "the next frame is not slow yet");
-    other.end();
-    assertEquals(0, memory.usedBytes());
+  void onlyTheRateOfTheFrameBeyondTheLimitDecidesTheQueuesProgress() {
+    IncomingFrame beyond = large();
+    fill(LIMIT);
+    growLater(beyond, 1, 5_000);
+    memory.reportRate(large(), false);
+    assertEquals(0, memory.queueProgress());
+    memory.reportRate(large(), true);
+    memory.reportRate(beyond, false);
+    assertEquals(1, memory.queueProgress());
   }
 
   @Test

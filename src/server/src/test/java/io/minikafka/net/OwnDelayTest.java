@@ -1,0 +1,233 @@
+package io.minikafka.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.LogLines;
+import io.minikafka.topic.SettingChange;
+import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** While memory is contended, a client is closed for its own delay and for nothing else. */
+class OwnDelayTest extends DataPortHarness {
+  private static final int TOTAL_BYTES = 1 << 20;
+  private static final int CHUNK_BYTES = 100_000;
+  private static final byte[] LARGE = produce(25);
+
+  private long occupiedBytes;
+  private int senders;
+
+  @Override
+  protected NetSettings settings() {
+    return new NetSettings(
+        "127.0.0.1", 0, 2, 8 << 20, 100, 60_000, 30_000, 30_000, 1 << 20, TOTAL_BYTES, 16 << 10, 0);
+  }
+
+  @BeforeEach
+  void createTopic() throws Exception {
+    create("t", 1);
+    var larger = List.of(SettingChange.set("max.message.bytes", "3000000"));
+    broker.topics.alter("t", larger, false).get();
+  }
+
+  @AfterEach
+  void releaseMemory() {
+    memory.release(occupiedBytes);
+  }
+
+  @Test
+  void requestLargerThanTheMemoryLimitCompletes() throws Exception {
+    var sender = new Sender();
+    sender.send(1000);
+    sender.send(2_200_000);
+    sender.finish();
+  }
+
+  @Test
+  void steadySenderAndTheOneBehindItFinishHoweverLongItTakes() throws Exception {
+    occupy(TOTAL_BYTES * 2 / 3);
+    var waiting = new Sender();
+    waiting.send(1000);
+    var steady = new Sender();
+    steady.send(3 * CHUNK_BYTES);
+    waiting.sendUnread(CHUNK_BYTES);
+
+    for (int second = 0; second < 20; second++) {
+      advanceSeconds(1);
+      assertEquals(List.of(), observed.refused);
+      steady.send(CHUNK_BYTES);
+    }
+
+    steady.finish();
+    waiting.finish();
+  }
+
+  @Test
+  void lateCheckClosesNobodyButThePunctualOneAfterItDoes() throws Exception {
+    contendedSender();
+
+    pause(60_000);
+    assertEquals(List.of(), observed.refused);
+
+    advanceSeconds(1);
+    assertEquals(List.of("paused in a frame"), observed.refused);
+  }
+
+  @Test
+  void brokerThatIsAlwaysLateStillFindsAStalledSender() throws Exception {
+    contendedSender();
+
+    pause(2000);
+    pause(2000);
+
+    assertEquals(List.of("paused in a frame"), observed.refused);
+  }
+
+  @Test
+  void checkSeesWhatArrivedWhileTheEventLoopsDidNotRun() throws Exception {
+    Sender sender = contendedSender();
+    var resumed = new CompletableFuture<Void>();
+    var running = new AtomicInteger();
+    for (EventExecutor loop : vertx.nettyEventLoopGroup()) {
+      running.incrementAndGet();
+      loop.execute(
+          () -> {
+            running.decrementAndGet();
+            resumed.join();
+          });
+    }
+    try {
+      await("blocked event loops", () -> running.get() == 0);
+      sender.write(CHUNK_BYTES);
+      timers.advanceMs(1000);
+    } finally {
+      resumed.complete(null);
+    }
+    advanceSeconds(0);
+
+    assertEquals(List.of(), observed.refused);
+    sender.finish();
+  }
+
+  @Test
+  void pauseOfTheBrokerDoesNotCountAgainstAReader() throws Exception {
+    WireClient reader = connect(4096);
+    for (int i = 0; i < 10; i++) {
+      assertEquals(0, reader.ask(produce(1)).error());
+    }
+    for (int id = 2; id < 40; id++) {
+      reader.send(Requests.fetch0(id, 0, "t", 0, 0, 1 << 20));
+    }
+    advanceSeconds(5);
+
+    pause(60_000);
+
+    assertEquals(List.of(), observed.refused);
+    advanceUntil("its own timeout", () -> observed.refused.equals(List.of("send timeout")));
+  }
+
+  @Test
+  void closeIsLoggedOnceWithTheClientAndTheRemedy() throws Exception {
+    try (var log = new LogLines(WrongProtocol.class.getName())) {
+      List<Sender> stalled = List.of(new Sender(), new Sender());
+      var waiting = new Sender();
+      occupy(TOTAL_BYTES / 2);
+      for (Sender sender : stalled) {
+        sender.send(1000);
+      }
+      occupy(TOTAL_BYTES);
+      waiting.sendUnread(1000);
+
+      advanceUntil("both are closed", () -> observed.refused.size() == 2);
+
+      assertEquals(1, log.lines().size(), log.lines()::toString);
+      String line = log.lines().getFirst();
+      assertTrue(line.matches(".* 'test' at 127.0.0.1:\\d+ .*64 KiB/s.*more memory.*"), line);
+    }
+  }
+
+  @Test
+  void requestThatWaitsToBeAdmittedIsNotIdle() throws Exception {
+    var sender = new Sender();
+    occupy(2 * TOTAL_BYTES);
+    sender.sendUnread(1000);
+
+    advanceSeconds(90);
+
+    assertEquals(List.of(), observed.refused);
+  }
+
+  /** A sender beyond the limit, which the last check has seen, while another request waits. */
+  private Sender contendedSender() throws Exception {
+    occupy(TOTAL_BYTES / 2);
+    var waiting = new Sender();
+    var sender = new Sender();
+    sender.send(3 * CHUNK_BYTES);
+    occupy(TOTAL_BYTES / 4);
+    waiting.sendUnread(1000);
+    advanceSeconds(1);
+    return sender;
+  }
+
+  private void pause(long ms) {
+    timers.stallMs(ms);
+    timers.advanceMs(0);
+    advanceSeconds(0);
+  }
+
+  private void occupy(long bytes) {
+    memory.addToFrames(bytes);
+    occupiedBytes += bytes;
+  }
+
+  private static byte[] produce(int chunks) {
+    byte[][] records = new byte[chunks][];
+    Arrays.fill(records, Wire.record(0, 1234, "k", new byte[CHUNK_BYTES]));
+    return Requests.produce0(1, "t", 0, records);
+  }
+
+  /** Sends {@link #LARGE} piece by piece. */
+  private final class Sender {
+    private final WireClient client = connect();
+    private final long id;
+    private final long helloBytes;
+    private int sentBytes;
+
+    Sender() throws IOException {
+      assertEquals(0, client.ask(Requests.hello(1)).error());
+      id = ++senders;
+      helloBytes = receivedBytes();
+    }
+
+    void write(int bytes) throws IOException {
+      client.send(Arrays.copyOfRange(LARGE, sentBytes, sentBytes + bytes));
+      sentBytes += bytes;
+    }
+
+    void send(int bytes) throws IOException {
+      write(bytes);
+      await("it is read", () -> receivedBytes() == helloBytes + sentBytes);
+    }
+
+    void sendUnread(int bytes) throws IOException {
+      write(bytes);
+      await("it waits", memory::isContended);
+    }
+
+    void finish() throws IOException {
+      write(LARGE.length - sentBytes);
+      assertEquals(0, client.read().error());
+    }
+
+    private long receivedBytes() {
+      return server.openConnections().describe(id).join().orElseThrow().receivedBytes();
+    }
+  }
+}
