@@ -19,7 +19,8 @@ import picocli.CommandLine.Command;
       ModelledRates.class,
       BucketClusterCosts.class,
       SlowBuckets.class,
-      NetworkFaults.class
+      NetworkFaults.class,
+      BackPressure.class
     })
 final class KafkaBench {
   private KafkaBench() {}
