@@ -29,7 +29,7 @@ record GcsErrors(String bucket, GcsEndpoint endpoint) {
       return RequestFailure.throttled("the server throttles requests" + reported);
     }
     if (status == 503) {
-      return RequestFailure.throttled("the server is overloaded or down" + reported);
+      return RequestFailure.overloaded("the server is overloaded or down" + reported);
     }
     if ((status >= 500 && status != 501)
         || TRANSIENT.contains(status)

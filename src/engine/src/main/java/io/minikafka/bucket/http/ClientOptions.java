@@ -4,6 +4,7 @@ import io.minikafka.bucket.RequestCounters;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
+import okhttp3.Dns;
 
 /**
  * What a client needs besides its location.
@@ -12,7 +13,19 @@ import java.util.Map;
  * @param idleTimeout how long a call's first attempt may go without progress
  */
 public record ClientOptions(
-    Map<String, String> environment, Clock clock, Duration idleTimeout, RequestCounters counters) {
+    Map<String, String> environment,
+    Clock clock,
+    Duration idleTimeout,
+    RequestCounters counters,
+    Dns resolver) {
+  public ClientOptions(
+      Map<String, String> environment,
+      Clock clock,
+      Duration idleTimeout,
+      RequestCounters counters) {
+    this(environment, clock, idleTimeout, counters, Dns.SYSTEM);
+  }
+
   public ClientOptions(Map<String, String> environment, Clock clock, Duration idleTimeout) {
     this(environment, clock, idleTimeout, new RequestCounters());
   }

@@ -6,7 +6,6 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.time.Duration;
@@ -23,7 +22,6 @@ import okhttp3.Connection;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.Dns;
-import okhttp3.EventListener;
 import okhttp3.HttpUrl;
 import okhttp3.Interceptor.Chain;
 import okhttp3.OkHttpClient;
@@ -60,7 +58,17 @@ final class Connections {
 
   private final Proxies proxies;
   private final LongSupplier nanoClock;
-  private final OkHttpClient client;
+  private final Addresses addresses;
+  private final AddressRanking ranking;
+  private final Sockets sockets;
+  private final ConnectionPool pool = new ConnectionPool(MAX_IDLE, MAX_IDLE_SECONDS, SECONDS);
+
+  /**
+   * Each call gets its own client, and they share the pool. A client would try an address last for
+   * ever once a new connection's request has failed there, whatever the ranking says.
+   */
+  private final OkHttpClient.Builder clients;
+
   private final Map<Connection, Long> firstUseNanos =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -71,32 +79,32 @@ final class Connections {
       Proxies proxies, SSLContext tls, X509TrustManager trust, Dns dns, LongSupplier nanoClock) {
     this.proxies = proxies;
     this.nanoClock = nanoClock;
-    Addresses addresses = new Addresses(dns);
+    addresses = new Addresses(dns);
+    ranking = new AddressRanking(nanoClock);
+    sockets = new Sockets(tls.getSocketFactory());
     ConnectionSpec javaDefaults =
         new ConnectionSpec.Builder(ConnectionSpec.MODERN_TLS)
             .allEnabledTlsVersions()
             .allEnabledCipherSuites()
             .build();
-    client =
+    clients =
         new OkHttpClient.Builder()
             .protocols(List.of(Protocol.HTTP_1_1))
-            .connectionPool(new ConnectionPool(MAX_IDLE, MAX_IDLE_SECONDS, SECONDS))
+            .connectionPool(pool)
             .retryOnConnectionFailure(false)
             .followRedirects(false)
             .connectTimeout(Duration.ZERO)
             .readTimeout(Duration.ZERO)
             .writeTimeout(Duration.ZERO)
-            .dns(addresses)
-            .eventListener(reportingFailuresTo(addresses))
-            .socketFactory(new Sockets.Plain())
+            .dns(host -> MappedAddresses.toOneFamily(ranking.choose(addresses.lookup(host))))
+            .eventListenerFactory(CallAddresses::of)
             .connectionSpecs(List.of(javaDefaults, ConnectionSpec.CLEARTEXT))
-            .sslSocketFactory(new Sockets.Tls(tls.getSocketFactory()), trust)
-            // The handshake of Sockets.Tls has checked the name.
+            .sslSocketFactory(sockets, trust)
+            // The handshake of Sockets has checked the name.
             .hostnameVerifier((_, _) -> true)
             .proxyAuthenticator(this::authorizeTunnel)
             .addInterceptor(this::sendOnAnyConnection)
-            .addNetworkInterceptor(this::sendOnConnection)
-            .build();
+            .addNetworkInterceptor(this::sendOnConnection);
   }
 
   Call newCall(Request request, @Nullable RequestBody body) throws RequestFailure {
@@ -110,13 +118,15 @@ final class Connections {
       throw RequestFailure.refused("a path must not contain /./ or /../");
     }
     boolean defaultPort = url.port() == HttpUrl.defaultPort(url.scheme());
+    Proxy proxy = proxies.select(uri);
     var builder =
         new okhttp3.Request.Builder()
             .url(url)
             .method(request.method(), body)
             // OkHttp respells hosts, but signatures and the choice of a proxy use them as written.
             .header("Host", uri.getHost() + (defaultPort ? "" : ":" + url.port()))
-            .tag(Proxy.class, proxies.select(uri))
+            .tag(Proxy.class, proxy)
+            .tag(CallAddresses.class, new CallAddresses(ranking, addresses, url.host(), proxy))
             .header("Accept-Encoding", "identity")
             .header("User-Agent", "minikafka");
     for (var header : request.headers().entrySet()) {
@@ -131,7 +141,7 @@ final class Connections {
     if (!url.isHttps()) {
       proxies.authorization(uri).ifPresent(value -> builder.header(PROXY_AUTHORIZATION, value));
     }
-    return client.newCall(builder.build());
+    return clients.build().newCall(builder.build());
   }
 
   /**
@@ -144,11 +154,12 @@ final class Connections {
 
   /** Whatever has broken one connection, such as a NAT's restart, has often broken them all. */
   void closeIdle() {
-    client.connectionPool().evictAll();
+    pool.evictAll();
   }
 
   private okhttp3.Response sendOnAnyConnection(Chain chain) throws IOException {
-    Chain routed = chain.withProxy(chain.request().tag(Proxy.class));
+    // The builder rejects an SSLSocketFactory as the factory of plain sockets.
+    Chain routed = chain.withProxy(chain.request().tag(Proxy.class)).withSocketFactory(sockets);
     while (true) {
       try {
         return rename(routed.proceed(chain.request()), HIDDEN_RETRY_AFTER, RETRY_AFTER);
@@ -160,11 +171,14 @@ final class Connections {
 
   private okhttp3.Response sendOnConnection(Chain chain) throws IOException {
     Connection connection = requireNonNull(chain.connection());
+    CallAddresses used = CallAddresses.of(chain.call());
     long now = nanoClock.getAsLong();
     Long firstUse = firstUseNanos.putIfAbsent(connection, now);
     // OkHttp checks a connection only after 10 idle seconds, but many servers close theirs earlier.
     if (firstUse != null
-        && (now - firstUse > MAX_AGE_NANOS || !Sockets.isOpenAndQuiet(connection.socket()))) {
+        && (now - firstUse > MAX_AGE_NANOS
+            || used.hasBetterAddress()
+            || !Sockets.isOpenAndQuiet(connection.socket()))) {
       throw new StaleException();
     }
     okhttp3.Response response;
@@ -173,6 +187,9 @@ final class Connections {
     } catch (IOException e) {
       if (chain.call().isCanceled() || Thread.currentThread().isInterrupted()) {
         throw e;
+      }
+      if (firstUse == null) {
+        used.onFailure();
       }
       closeIdle();
       // The server may have closed the connection while the request was on its way.
@@ -207,19 +224,5 @@ final class Connections {
         .authorization(requireNonNull(route).address().url().uri())
         .ifPresent(value -> connect.header(PROXY_AUTHORIZATION, value));
     return connect.build();
-  }
-
-  private static EventListener reportingFailuresTo(Addresses addresses) {
-    return new EventListener() {
-      @Override
-      public void connectFailed(
-          Call call,
-          InetSocketAddress to,
-          Proxy proxy,
-          @Nullable Protocol protocol,
-          IOException e) {
-        addresses.onFailure(to.getAddress());
-      }
-    };
   }
 }

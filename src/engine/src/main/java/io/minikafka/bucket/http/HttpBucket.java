@@ -57,7 +57,7 @@ public final class HttpBucket implements BucketClient {
       Environment settings,
       SettingNames names,
       Function<HttpTransport, StorageApi<C>> api) {
-    HttpTransport http = new HttpTransport(settings, names, options.idleTimeout());
+    HttpTransport http = new HttpTransport(settings, names, options);
     try {
       return new HttpBucket(location, options, http, api.apply(http));
     } catch (RuntimeException e) {

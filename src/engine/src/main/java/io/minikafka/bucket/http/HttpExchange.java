@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.minikafka.bucket.Bucket.Sink;
+import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.http.HttpTransport.SettingNames;
+import io.minikafka.bucket.http.RequestFailure.Retry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -38,10 +40,13 @@ final class HttpExchange implements AutoCloseable, Watchdog.Listener {
   private final HttpTransport http;
   private final URI uri;
   private final Call call;
+  private final CallAddresses addresses;
   private final Watchdog watchdog;
+  private final boolean expectsContinue;
   private final AtomicReference<@Nullable RequestFailure> aborted = new AtomicReference<>();
   private @Nullable IOException sourceFailure;
   private @Nullable ResponseBody responseBody;
+  private @Nullable Response document;
 
   HttpExchange(
       HttpTransport http,
@@ -53,13 +58,15 @@ final class HttpExchange implements AutoCloseable, Watchdog.Listener {
     this.http = http;
     uri = request.uri();
     call = http.connections().newCall(request, upload == null ? null : new Body(upload));
+    addresses = CallAddresses.of(call);
+    expectsContinue = request.headers().containsKey("Expect");
     watchdog =
         new Watchdog(limits, http.largeTransfers(), http.connections().stallNanos(), probe, this);
   }
 
   /** Returns when the response's headers have arrived. */
   Head send() throws IOException, RequestFailure {
-    watchdog.start();
+    watchdog.start(expectsContinue);
     okhttp3.Response response;
     try {
       response = execute();
@@ -93,6 +100,7 @@ final class HttpExchange implements AutoCloseable, Watchdog.Listener {
       sink.write(ByteBuffer.wrap(bytes), count);
       count += bytes.length;
     }
+    addresses.onSuccess();
     return count;
   }
 
@@ -101,25 +109,46 @@ final class HttpExchange implements AutoCloseable, Watchdog.Listener {
     try {
       return !body.exhausted();
     } catch (IOException e) {
+      if (!call.isCanceled() && !Thread.currentThread().isInterrupted()) {
+        addresses.onFailure();
+      }
       throw explain(e);
     } finally {
       watchdog.pause();
     }
   }
 
+  /** A further call returns the same response. */
   Response readAll(Head head) throws IOException, RequestFailure {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    read(MAX_DOCUMENT_BYTES, Sink.into(body));
-    return new Response(head.statusCode(), head.headers(), body.toByteArray());
+    if (document == null) {
+      ByteArrayOutputStream body = new ByteArrayOutputStream();
+      read(MAX_DOCUMENT_BYTES, Sink.into(body));
+      document = new Response(head.statusCode(), head.headers(), body.toByteArray());
+    }
+    return document;
+  }
+
+  /** Later requests prefer the host's other addresses. Call it after reading the response. */
+  void onServerError() {
+    addresses.onFailure();
   }
 
   @Override
   public void onStall() {
+    addresses.onStall();
     http.connections().closeIdle();
   }
 
   @Override
+  public void onContinueTimeout() {
+    abort(
+        new RequestFailure(
+            Kind.UNAVAILABLE, Retry.WITHOUT_EXPECT, "the server did not send 100 Continue"));
+  }
+
+  @Override
   public void onTimeout() {
+    addresses.onFailure();
     abort(RequestFailure.unavailable("timed out waiting for " + http.proxies().describe(uri)));
   }
 
@@ -223,6 +252,8 @@ final class HttpExchange implements AutoCloseable, Watchdog.Listener {
           sent += upload.fill(block, sent).remaining();
         } catch (IOException e) {
           sourceFailure = e;
+          // The address is not at fault, and an aborted call does not mark it.
+          call.cancel();
           throw e;
         }
         watchdog.resume(sent);

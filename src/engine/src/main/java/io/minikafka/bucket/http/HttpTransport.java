@@ -47,11 +47,13 @@ public final class HttpTransport implements AutoCloseable {
   private final Duration idleTimeout;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  HttpTransport(Environment settings, SettingNames names, Duration idleTimeout) {
+  HttpTransport(Environment settings, SettingNames names, ClientOptions options) {
     this.names = names;
-    this.idleTimeout = idleTimeout;
+    this.idleTimeout = options.idleTimeout();
     this.proxies = new Proxies(settings);
-    this.connections = openConnections(proxies, names.caBundle(), settings.file(names.caBundle()));
+    this.connections =
+        openConnections(
+            proxies, options.resolver(), names.caBundle(), settings.file(names.caBundle()));
   }
 
   Connections connections() {
@@ -90,7 +92,11 @@ public final class HttpTransport implements AutoCloseable {
     Upload upload =
         request.method().equals("GET") ? null : new Upload(Source.of(bytes), 0, bytes.length);
     try (HttpExchange exchange = exchange(request, upload, limits, () -> {})) {
-      return exchange.readAll(exchange.send());
+      Response response = exchange.readAll(exchange.send());
+      if (response.isServerError()) {
+        exchange.onServerError();
+      }
+      return response;
     } catch (IOException e) {
       throw new AssertionError("only a source or sink throws this", e);
     }
@@ -141,7 +147,7 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   private static Connections openConnections(
-      Proxies proxies, String variable, Optional<Path> bundle) {
+      Proxies proxies, Dns resolver, String variable, Optional<Path> bundle) {
     try {
       SSLContext tls;
       TrustManagerFactory trust;
@@ -155,11 +161,7 @@ public final class HttpTransport implements AutoCloseable {
         tls = SSLContext.getDefault();
       }
       return new Connections(
-          proxies,
-          tls,
-          (X509TrustManager) trust.getTrustManagers()[0],
-          Dns.SYSTEM,
-          System::nanoTime);
+          proxies, tls, (X509TrustManager) trust.getTrustManagers()[0], resolver, System::nanoTime);
     } catch (IOException | GeneralSecurityException e) {
       throw Environment.unreadable(bundle.isPresent() ? variable : "Java's trust store", e);
     }

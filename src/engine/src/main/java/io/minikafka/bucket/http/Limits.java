@@ -36,6 +36,11 @@ final class Limits {
     return idleNanos;
   }
 
+  /** How long an upload waits for 100 Continue: by default, 5 s in the second attempt. */
+  long continueNanos() {
+    return idleNanos / 4;
+  }
+
   long remainingNanos() {
     return deadlineNanos - System.nanoTime();
   }

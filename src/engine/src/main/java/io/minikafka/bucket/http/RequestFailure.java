@@ -13,8 +13,12 @@ public final class RequestFailure extends Exception {
   public enum Retry {
     NEVER,
     SOON,
-    /** The server asked for fewer requests. */
+    /** The server is overloaded or down. */
     LATER,
+    /** The server asked for fewer requests. */
+    THROTTLED,
+    /** The server ignores the Expect header, and has not received the body. */
+    WITHOUT_EXPECT,
     WITH_NEW_KEYS
   }
 
@@ -45,6 +49,10 @@ public final class RequestFailure extends Exception {
   }
 
   public static RequestFailure throttled(String message) {
+    return new RequestFailure(Kind.UNAVAILABLE, Retry.THROTTLED, message);
+  }
+
+  public static RequestFailure overloaded(String message) {
     return new RequestFailure(Kind.UNAVAILABLE, Retry.LATER, message);
   }
 

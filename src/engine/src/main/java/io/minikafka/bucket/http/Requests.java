@@ -96,7 +96,11 @@ final class Requests<C extends Credential> {
       try {
         counters.addRequest(call.operation());
         keys = credentials.get(limits);
-        return attempt(call, reader, keys, limits, attempt);
+        // A server that refuses an upload may close the connection before its error can be read.
+        // Later attempts do not ask, because some proxies never send 100 Continue.
+        return attempt == 2 && call.upload() != null && call.upload().length() > 0
+            ? attemptWithExpect(call, reader, keys, limits)
+            : attempt(call, reader, keys, limits, Map.of());
       } catch (RequestFailure failure) {
         if (failure.kind != Kind.MISSING) {
           counters.addFailure(call.operation());
@@ -107,8 +111,8 @@ final class Requests<C extends Credential> {
         }
         switch (failure.retry) {
           case NEVER -> throw failure;
-          case SOON -> backOff(failure, attempt, limits.idleNanos() / 100, limits);
-          case LATER -> backOff(failure, attempt, limits.idleNanos() / 10, limits);
+          case SOON, WITHOUT_EXPECT -> backOff(failure, attempt, limits.idleNanos() / 100, limits);
+          case LATER, THROTTLED -> backOff(failure, attempt, limits.idleNanos() / 10, limits);
           case WITH_NEW_KEYS -> {
             if (reloadedKeys || credentials.replace(keys, limits).equals(keys)) {
               throw failure;
@@ -125,8 +129,10 @@ final class Requests<C extends Credential> {
   private Duration retryAfter(Call call, RequestFailure failure, Response error, Limits limits) {
     boolean writes = call.operation() == Operation.PUT || call.operation() == Operation.DELETE;
     // A throttled write may have followed another client's write of the same key.
-    long turnMs =
-        writes && failure.retry == RequestFailure.Retry.LATER ? PacedBucket.INTERVAL_MS : 0;
+    boolean busy =
+        failure.retry == RequestFailure.Retry.LATER
+            || failure.retry == RequestFailure.Retry.THROTTLED;
+    long turnMs = writes && busy ? PacedBucket.INTERVAL_MS : 0;
     long askedMs =
         Math.min(
             error.retryAfterMs(serverTimeMs()), TimeUnit.NANOSECONDS.toMillis(limits.idleNanos()));
@@ -147,24 +153,38 @@ final class Requests<C extends Credential> {
     http.pause(Math.max(minNanos, ThreadLocalRandom.current().nextLong(maxNanos)));
   }
 
-  private <T> T attempt(Call call, Reader<T> reader, C keys, Limits limits, int attempt)
+  /** OkHttp cannot send the body without 100 Continue, so that takes a new request. */
+  private <T> T attemptWithExpect(Call call, Reader<T> reader, C keys, Limits limits)
+      throws IOException, RequestFailure {
+    try {
+      return attempt(call, reader, keys, limits, Map.of("Expect", "100-continue"));
+    } catch (RequestFailure e) {
+      if (e.retry != RequestFailure.Retry.WITHOUT_EXPECT) {
+        throw e;
+      }
+    }
+    counters.addRequest(call.operation());
+    return attempt(call, reader, keys, limits, Map.of());
+  }
+
+  private <T> T attempt(
+      Call call, Reader<T> reader, C keys, Limits limits, Map<String, String> unsignedHeaders)
       throws IOException, RequestFailure {
     Request unsigned = call.request().get();
     Upload upload = call.upload();
     for (int redirects = 0; ; redirects++) {
-      Request signed = api.authorize(unsigned, upload == null ? 0 : upload.length(), keys);
-      // A server that refuses an upload may close the connection before its error can be read.
-      // Later attempts do not ask, because some proxies never send 100 Continue.
-      if (attempt == 2 && upload != null && upload.length() > 0) {
-        signed = signed.with(Map.of("Expect", "100-continue"));
-      }
+      Request signed =
+          api.authorize(unsigned, upload == null ? 0 : upload.length(), keys).with(unsignedHeaders);
       try (HttpExchange exchange = http.exchange(signed, upload, limits, this::probe)) {
         long sentMs = monotonicMs();
         Head response = exchange.send();
         int status = response.statusCode();
         if (status / 100 == 2 || (status == 416 && call.operation() == Operation.GET)) {
           sampleClock(response, sentMs);
-          return reader.read(response, exchange);
+          if (call.operation() == Operation.GET
+              || !api.hasErrorDocument(exchange.readAll(response))) {
+            return reader.read(response, exchange);
+          }
         }
         Response error = exchange.readAll(response);
         if (call.conditional() && api.isFailedCondition(error)) {
@@ -175,6 +195,11 @@ final class Requests<C extends Credential> {
           RequestFailure failure = api.failure(call.operation(), call.conditional(), error, keys);
           if (failure.kind == Kind.UNAVAILABLE) {
             failure.retryAfter = retryAfter(call, failure, error, limits);
+          }
+          // Throttling concerns the bucket or the key, so another address would not help.
+          if ((error.isServerError() || status / 100 == 2)
+              && failure.retry != RequestFailure.Retry.THROTTLED) {
+            exchange.onServerError();
           }
           throw failure;
         }

@@ -20,6 +20,11 @@ public record Response(int status, HttpHeaders headers, byte[] body) {
     return headers.firstValue(name).orElse("");
   }
 
+  /** Status 501 is not a failure: the server lacks a feature. */
+  public boolean isServerError() {
+    return status >= 500 && status != 501;
+  }
+
   public String text() {
     return new String(body, UTF_8);
   }

@@ -57,6 +57,11 @@ public interface StorageApi<C extends Credential> {
    */
   Page page(Response response);
 
+  /** Whether a response with a successful status reports a failure. Not called for a download. */
+  default boolean hasErrorDocument(Response response) {
+    return false;
+  }
+
   /** Whether this error of {@link #putIf} proves that its condition did not hold. */
   boolean isFailedCondition(Response response);
 

@@ -37,6 +37,9 @@ final class Watchdog implements AutoCloseable {
     /** The connection may be dead. Called at most once. */
     void onStall();
 
+    /** The server has not asked for the body, and none of it has been sent. */
+    void onContinueTimeout();
+
     void onTimeout();
 
     void abort(RequestFailure reason);
@@ -62,6 +65,7 @@ final class Watchdog implements AutoCloseable {
   private boolean waiting = true;
   private boolean probing;
   private boolean stalled;
+  private boolean awaitsContinue;
 
   Watchdog(
       Limits limits,
@@ -76,7 +80,8 @@ final class Watchdog implements AutoCloseable {
     this.listener = listener;
   }
 
-  synchronized void start() {
+  synchronized void start(boolean expectsContinue) {
+    awaitsContinue = expectsContinue;
     if (limits.isLarge()) {
       largeTransfers.incrementAndGet();
     }
@@ -94,6 +99,7 @@ final class Watchdog implements AutoCloseable {
   /** The exchange runs the caller's source or sink, whose delays say nothing about the server. */
   synchronized void pause() {
     waiting = false;
+    awaitsContinue = false;
   }
 
   @Override
@@ -122,6 +128,8 @@ final class Watchdog implements AutoCloseable {
     boolean idle = silentNanos >= limits.idleNanos();
     if (limits.remainingNanos() <= 0 || (idle && drainNanos <= 0)) {
       listener.onTimeout();
+    } else if (awaitsContinue && silentNanos >= limits.continueNanos()) {
+      listener.onContinueTimeout();
     } else if (idle) {
       probing = true;
       long sinceNanos = silentSinceNanos;

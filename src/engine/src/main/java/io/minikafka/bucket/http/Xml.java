@@ -18,11 +18,9 @@ import javax.xml.stream.XMLStreamReader;
 public record Xml(Map<String, List<String>> elements) {
   /** Has no elements unless the whole document is well-formed. */
   public static Xml parse(byte[] document) {
-    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     Map<String, List<String>> elements = new HashMap<>();
     try {
-      XMLStreamReader reader = factory.createXMLStreamReader(characters(document));
+      XMLStreamReader reader = open(document);
       List<String> path = new ArrayList<>();
       StringBuilder text = new StringBuilder();
       while (reader.hasNext()) {
@@ -46,6 +44,23 @@ public record Xml(Map<String, List<String>> elements) {
       elements.clear();
     }
     return new Xml(elements);
+  }
+
+  /** Reads only the document's start. Empty if that is not XML. */
+  public static String rootName(byte[] document) {
+    try {
+      XMLStreamReader reader = open(document);
+      reader.nextTag();
+      return reader.getLocalName();
+    } catch (XMLStreamException e) {
+      return "";
+    }
+  }
+
+  private static XMLStreamReader open(byte[] document) throws XMLStreamException {
+    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+    return factory.createXMLStreamReader(characters(document));
   }
 
   /**

@@ -164,6 +164,12 @@ public final class S3Api implements StorageApi<Keys> {
     return new Page(objects, directories, truncated.equals("true") ? next : null);
   }
 
+  /** S3 can send the status 200 before it knows the outcome. */
+  @Override
+  public boolean hasErrorDocument(Response response) {
+    return response.body().length > 0 && Xml.rootName(response.body()).equals("Error");
+  }
+
   @Override
   public boolean isFailedCondition(Response response) {
     return S3Errors.isFailedCondition(response.status(), Xml.parse(response.body()));

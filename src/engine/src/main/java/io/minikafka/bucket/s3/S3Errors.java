@@ -30,9 +30,12 @@ record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
       return RequestFailure.throttled("the server throttles requests (" + reported + ")");
     }
     if (status == 503) {
-      return RequestFailure.throttled("the server is overloaded or down (" + reported + ")");
+      return RequestFailure.overloaded("the server is overloaded or down (" + reported + ")");
     }
-    if ((status >= 500 && status != 501) || status == 408 || TRANSIENT.contains(code)) {
+    if (response.isServerError()
+        || status / 100 == 2
+        || status == 408
+        || TRANSIENT.contains(code)) {
       return RequestFailure.unavailable("the server failed (" + reported + ")");
     }
     String region =

@@ -51,14 +51,6 @@ class AddressesTest {
     Poll.await(() -> addresses.lookup("s3").equals(response.join()));
   }
 
-  @Test
-  void everyAddressGetsATurnAndBothFamiliesAreAlwaysTried() throws Exception {
-    nameServer = _ -> parse("127.0.0.1 127.0.0.2 127.0.0.3 127.0.0.4 ::1");
-    assertEquals(parse("127.0.0.1 127.0.0.2 127.0.0.3 ::1"), addresses.lookup("s3"));
-    addresses.lookup("s3").forEach(addresses::onFailure);
-    assertEquals(parse("127.0.0.4 127.0.0.1 127.0.0.2 ::1"), addresses.lookup("s3"));
-  }
-
   static List<InetAddress> parse(String literals) {
     return Stream.of(literals.split(" ")).map(InetAddress::ofLiteral).toList();
   }

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,13 +27,15 @@ class ConnectionsTest {
   private final Request request =
       new Request("DELETE", URI.create("http://s3.test:" + server.port()));
 
+  private volatile String addresses = "127.0.0.3 127.0.0.2 127.0.0.1";
+
   @AutoClose("closeIdle")
   private final Connections connections =
       new Connections(
           new Proxies(new Environment(Map.of("no_proxy", "*"))),
           SSLContext.getDefault(),
           Objects.requireNonNull(new OkHttpClient().x509TrustManager()),
-          _ -> AddressesTest.parse("::1 127.0.0.2 127.0.0.1"),
+          _ -> AddressesTest.parse(addresses),
           nanos::get);
 
   ConnectionsTest() throws Exception {}
@@ -44,6 +49,22 @@ class ConnectionsTest {
     send();
     assertEquals(3, server.received.size());
     assertEquals(2, server.received.stream().map(one -> one.socket()).distinct().count());
+  }
+
+  @Test
+  void aStalePooledConnectionDoesNotMarkItsAddress() throws Exception {
+    try (var other =
+        new SocketServer(new ServerSocket(server.port(), 50, SocketServer.local("127.0.0.2")))) {
+      addresses = "127.0.0.1 127.0.0.2";
+      send();
+      server.closeConnections();
+      send();
+      server.handler = received -> received.socket().close();
+      assertThrows(IOException.class, this::send);
+      server.handler = SocketServer.Received::succeed;
+      send();
+      assertEquals(List.of(), other.received);
+    }
   }
 
   @Test

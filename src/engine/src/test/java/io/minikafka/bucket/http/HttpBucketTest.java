@@ -183,6 +183,24 @@ class HttpBucketTest {
   }
 
   @Test
+  void aRetriedUploadDoesNotTimeOutOnAServerThatIgnoresExpect() throws IOException {
+    idleTimeout = Buckets.IDLE_TIMEOUT;
+    reopen();
+    server.handler =
+        request -> {
+          request.skipBody();
+          int status = server.received.size() == 1 ? 500 : 200;
+          request.write("HTTP/1.1 " + status + " X\r\nETag: 1\r\nContent-Length: 0\r\n\r\n");
+        };
+    bucket.put("key", CONTENT);
+    assertEquals(
+        List.of("", "100-continue", ""),
+        server.received.stream().map(request -> request.header("Expect")).toList());
+    assertEquals(1, bucket.requests().failures(Operation.PUT));
+    assertEquals(3, bucket.requests().requests(Operation.PUT));
+  }
+
+  @Test
   void decompressesNothing() throws IOException {
     String body = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
     server.handler =

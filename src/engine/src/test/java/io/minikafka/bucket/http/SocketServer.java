@@ -1,6 +1,7 @@
 package io.minikafka.bucket.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -59,6 +60,15 @@ final class SocketServer implements AutoCloseable {
   SocketServer(ServerSocket listener) {
     this.listener = listener;
     Thread.ofPlatform().daemon().start(this::accept);
+  }
+
+  /** Skips the test if this machine lacks the loopback address, such as that of IPv6. */
+  static InetAddress local(String literal) {
+    try (var probe = new ServerSocket(0, 1, InetAddress.ofLiteral(literal))) {
+      return probe.getInetAddress();
+    } catch (IOException e) {
+      return abort("this machine lacks the address " + literal);
+    }
   }
 
   int port() {

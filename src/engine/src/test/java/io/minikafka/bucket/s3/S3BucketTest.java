@@ -51,6 +51,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The failures and responses that AWS documents and Garage cannot be made to give. */
 @Timeout(120)
@@ -71,6 +72,7 @@ class S3BucketTest {
   @ParameterizedTest
   @CsvSource({
     "500,InternalError",
+    "200,InternalError",
     "502,''",
     "503,SlowDown",
     "400,RequestTimeout",
@@ -92,6 +94,9 @@ class S3BucketTest {
   @ParameterizedTest
   @CsvSource({
     "500,InternalError,UNAVAILABLE,the server failed",
+    "200,InternalError,UNAVAILABLE,the server failed",
+    "200,NoSuchKey,UNAVAILABLE,the server failed",
+    "200,SlowDown,UNAVAILABLE,throttles",
     "503,SlowDown,UNAVAILABLE,throttles",
     "503,ServiceUnavailable,UNAVAILABLE,overloaded",
     "401,Unauthorized,REFUSED,does not accept the keys",
@@ -181,6 +186,27 @@ class S3BucketTest {
     assertArrayEquals(object.getBytes(UTF_8), content);
     // The client may allocate its own buffers on this thread too.
     assertTrue(allocated < 3L * object.length(), allocated + " bytes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<Error><Code>InternalError</Code></Error>",
+        " \n<?xml version=\"1.0\"?>\n<Error><Code>NoSuchKey</Code></Error>",
+        "<Error><Code>Inter"
+      })
+  void anErrorDocumentWithStatus200IsRetriedUnlessItIsTheObject(String document)
+      throws IOException {
+    HttpHandler failed = respond(200, document, "ETag", "1");
+    server.script(failed, listing("<IsTruncated>false</IsTruncated>"));
+    assertFalse(bucket.hasObjects(""));
+    server.script(failed, respond(204, ""));
+    bucket.delete("key");
+    assertEquals(2, server.received.size());
+
+    server.script(failed);
+    assertFails(Kind.UNAVAILABLE, "the server failed (HTTP 200", () -> bucket.delete("key"));
+    assertEquals(document, new String(bucket.get("key", 999), UTF_8));
   }
 
   @Test
