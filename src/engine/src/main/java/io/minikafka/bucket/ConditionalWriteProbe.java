@@ -75,6 +75,17 @@ public final class ConditionalWriteProbe {
     return new ConditionalWriteProbe(bucket, key).race(etag);
   }
 
+  /** Whether a new object rejects a write with its own ETag. */
+  static boolean rejectsOwnEtag(ConditionalBucket bucket) throws IOException {
+    var probe = new ConditionalWriteProbe(bucket, PREFIX + UUID.randomUUID());
+    try {
+      Optional<String> etag = probe.write(null);
+      return etag.isPresent() && probe.write(etag.get()).isEmpty();
+    } finally {
+      probe.delete();
+    }
+  }
+
   private void delete() {
     try {
       bucket.delete(key);

@@ -2,6 +2,7 @@ package io.minikafka.bucket.provider;
 
 import io.minikafka.bucket.BucketClient;
 import io.minikafka.bucket.BucketLocation;
+import io.minikafka.bucket.IfMatchBucket;
 import io.minikafka.bucket.PacedBucket;
 import io.minikafka.bucket.RequestCounters;
 import io.minikafka.bucket.azure.AzureApi;
@@ -32,11 +33,13 @@ public final class Buckets {
   /** A further client of one process, which adds its requests to the counters of the first. */
   public static BucketClient open(
       String url, Map<String, String> environment, Duration idleTimeout, RequestCounters counters) {
-    return new PacedBucket(
-        open(url, new ClientOptions(environment, Clock.systemUTC(), idleTimeout, counters)));
+    BucketClient client =
+        open(url, new ClientOptions(environment, Clock.systemUTC(), idleTimeout, counters));
+    boolean isS3 = BucketLocation.parse(url).provider() == BucketLocation.Provider.S3;
+    return new PacedBucket(isS3 ? new IfMatchBucket(client) : client);
   }
 
-  /** The provider's client alone, which unlike the others is not a {@link PacedBucket}. */
+  /** The provider's client alone, without {@link PacedBucket} and {@link IfMatchBucket}. */
   public static BucketClient open(String url, ClientOptions options) {
     BucketLocation location = BucketLocation.parse(url);
     return switch (location.provider()) {
