@@ -8,6 +8,7 @@ import io.minikafka.bucket.http.ClientOptions;
 import io.minikafka.bucket.provider.Buckets;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -24,7 +25,7 @@ public abstract class BucketServer implements AutoCloseable {
 
   final Path directory;
   private final int port = FreePorts.next();
-  private Process process;
+  private final List<Process> processes = new ArrayList<>();
 
   BucketServer(Path directory) throws IOException {
     this.directory = Files.createDirectories(directory);
@@ -56,6 +57,11 @@ public abstract class BucketServer implements AutoCloseable {
     return port;
   }
 
+  /** The port for a client's next connection. A server with several gateways varies it. */
+  public int nextPort() {
+    return port;
+  }
+
   /** Without the second between two writes of a key, which would only slow a test down. */
   public ConditionalBucket open(String prefix) {
     return Buckets.open(
@@ -65,18 +71,18 @@ public abstract class BucketServer implements AutoCloseable {
 
   @Override
   public void close() {
-    if (process != null) {
-      process.destroyForcibly().onExit().join();
-    }
+    processes.forEach(process -> process.destroyForcibly().onExit().join());
   }
 
   void launch(List<String> command) throws IOException {
-    process = builder(command, "server.out").start();
+    Redirect output = Redirect.appendTo(directory.resolve("server.out").toFile());
+    processes.add(builder(command, output).start());
   }
 
   /** Runs a command until it succeeds, because the server may still be starting. */
   void configure(List<String> command) throws IOException, InterruptedException {
-    await(() -> builder(command, "commands.out").start().waitFor() == 0);
+    Redirect output = Redirect.to(directory.resolve("commands.out").toFile());
+    await(() -> builder(command, output).start().waitFor() == 0);
   }
 
   void awaitWritable() throws IOException, InterruptedException {
@@ -102,7 +108,8 @@ public abstract class BucketServer implements AutoCloseable {
   void await(Condition condition) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + SECONDS.toNanos(START_LIMIT_S);
     while (!condition.holds()) {
-      if (process.waitFor(50, MILLISECONDS) || System.nanoTime() > deadline) {
+      MILLISECONDS.sleep(50);
+      if (!processes.stream().allMatch(Process::isAlive) || System.nanoTime() > deadline) {
         close();
         throw new IOException(
             "the server did not start:\n"
@@ -112,12 +119,12 @@ public abstract class BucketServer implements AutoCloseable {
     }
   }
 
-  private ProcessBuilder builder(List<String> command, String output) {
+  private ProcessBuilder builder(List<String> command, Redirect output) {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(directory.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(output).toFile());
+            .redirectOutput(output);
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().put("RUST_LOG", "warn");
     builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");

@@ -37,6 +37,7 @@ public final class BucketProxy implements AutoCloseable {
   public record Speed(Duration delay, double bytesPerSecond) {}
 
   private static final Pattern WRITE = Pattern.compile("(?:PUT|DELETE) (/[^? ]+)");
+  private static final Pattern CONTENT_LENGTH = Pattern.compile("(?i)\nContent-Length: (\\d+)");
 
   /** R2 has no error code of its own for this. */
   private static final String THROTTLED =
@@ -46,6 +47,8 @@ public final class BucketProxy implements AutoCloseable {
 
   /** The connections of a limited uplink take turns of this size. */
   private static final int UPLINK_BLOCK_BYTES = 16 << 10;
+
+  private static final String UNAVAILABLE = "<html><body>No server is available</body></html>";
 
   private enum State {
     FORWARDING,
@@ -66,6 +69,8 @@ public final class BucketProxy implements AutoCloseable {
   private volatile State state = State.FORWARDING;
   private volatile Function<String, Speed> speeds = _ -> new Speed(Duration.ZERO, UNLIMITED);
   private volatile boolean hidesDates;
+  private volatile boolean unavailable;
+  private volatile boolean stallsHandshakes;
   private volatile Predicate<String> fails = _ -> false;
   private volatile double uplinkBytesPerSecond = UNLIMITED;
   private final AtomicLong uplinkFreeNanos = new AtomicLong(System.nanoTime());
@@ -91,7 +96,12 @@ public final class BucketProxy implements AutoCloseable {
 
   /** The addresses of one name need the same port. */
   public BucketProxy(BucketServer server, InetAddress address, int port) throws IOException {
-    listener = new ServerSocket(port, 128, address);
+    this(server, new ServerSocket(port, 128, address));
+  }
+
+  /** With a TLS listener, the proxy ends TLS. */
+  public BucketProxy(BucketServer server, ServerSocket listener) {
+    this.listener = listener;
     target = server;
     Thread.ofPlatform().daemon().name("bucket-proxy").start(this::accept);
   }
@@ -169,6 +179,20 @@ public final class BucketProxy implements AutoCloseable {
   }
 
   /**
+   * Responds with HTTP 503 to every request and keeps the connection open, as a load balancer
+   * without servers does.
+   */
+  public void respondUnavailable() {
+    unavailable = true;
+  }
+
+  /** Closes every connection. It accepts new ones, but does not read from them. */
+  public void stallHandshakes() {
+    stallsHandshakes = true;
+    sockets.keySet().forEach(this::disconnect);
+  }
+
+  /**
    * Lets the requests of all new connections share one link. The sockets' buffers hide the progress
    * of an upload from its sender.
    */
@@ -197,10 +221,17 @@ public final class BucketProxy implements AutoCloseable {
 
   /** Ends every fault and the delay. */
   public void resume() {
+    delay(Duration.ZERO);
+    recover();
+  }
+
+  /** Ends every fault, but keeps the delay. */
+  public void recover() {
+    unavailable = false;
+    stallsHandshakes = false;
     fails = _ -> false;
     hangs = _ -> false;
     losesResponse = () -> false;
-    delay(Duration.ZERO);
     state = State.FORWARDING;
   }
 
@@ -234,7 +265,7 @@ public final class BucketProxy implements AutoCloseable {
   }
 
   private void connect(Socket client) throws IOException {
-    Socket server = new Socket(InetAddress.getLoopbackAddress(), target.port());
+    Socket server = new Socket(InetAddress.getLoopbackAddress(), target.nextPort());
     Exchange exchange = new Exchange();
     for (Socket from : Set.of(client, server)) {
       sockets.put(from, exchange);
@@ -250,6 +281,9 @@ public final class BucketProxy implements AutoCloseable {
     String kind = "";
     try {
       to.setTcpNoDelay(true);
+      while (stallsHandshakes && !from.isClosed()) {
+        Thread.sleep(20);
+      }
       InputStream in = from.getInputStream();
       for (int count = in.read(block); count >= 0; count = in.read(block)) {
         if (exchange.dropped) {
@@ -272,6 +306,11 @@ public final class BucketProxy implements AutoCloseable {
           String start = new String(block, 0, Math.min(count, 2_000), ISO_8859_1);
           kind = count(start);
           headerBytes = start.indexOf("\r\n\r\n") + 4;
+          if (unavailable) {
+            respondUnavailable(start, count - headerBytes, from);
+            exchange.responded.set(true);
+            continue;
+          }
           if (hangs.test(kind) || rejects(kind, start, from)) {
             in.transferTo(OutputStream.nullOutputStream());
             return;
@@ -315,6 +354,18 @@ public final class BucketProxy implements AutoCloseable {
     long earliest = System.nanoTime() - Duration.ofMillis(20).toNanos();
     long sentNanos = uplinkFreeNanos.updateAndGet(free -> Math.max(free, earliest) + nanos);
     Thread.sleep(Duration.ofNanos(sentNanos - System.nanoTime()));
+  }
+
+  private static void respondUnavailable(String start, int bodyBytesRead, Socket client)
+      throws IOException {
+    Matcher length = CONTENT_LENGTH.matcher(start);
+    if (length.find() && !start.contains("100-continue")) {
+      client.getInputStream().skipNBytes(Long.parseLong(length.group(1)) - bodyBytesRead);
+    }
+    String response =
+        "HTTP/1.1 503 Service Unavailable\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(UNAVAILABLE.length(), UNAVAILABLE);
+    client.getOutputStream().write(response.getBytes(ISO_8859_1));
   }
 
   private boolean rejects(String kind, String start, Socket client) throws IOException {

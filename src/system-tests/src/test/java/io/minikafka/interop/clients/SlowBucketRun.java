@@ -43,7 +43,7 @@ public final class SlowBucketRun implements AutoCloseable {
 
   public SlowBucketRun(NetworkFault fault, BucketServer server, String launcher, Path dir)
       throws IOException {
-    this(SlowBucket.NORMAL, new FaultyNetwork(fault, server), server, launcher, dir);
+    this(SlowBucket.NORMAL, new FaultyNetwork(fault, server, dir), server, launcher, dir);
   }
 
   private SlowBucketRun(
