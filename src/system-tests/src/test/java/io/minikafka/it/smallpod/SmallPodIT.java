@@ -53,7 +53,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SmallPodIT {
   private static final Duration DURATION =
       Duration.ofSeconds(Long.getLong("smallpod.seconds", 900));
-  private static final Duration FIRST_BURSTS_LIMIT = Duration.ofMinutes(15);
   private static final long MAX_WAIT_MS = 5_000;
 
   private final Workload load = new Workload();
@@ -81,6 +80,7 @@ class SmallPodIT {
 
   /** The short case. The number of producers ends it, and it has no limit on waits. */
   @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void survivesBurstsOnSixteenCores() throws Exception {
     try (var pods = new Pods(1024, 16);
         var broker = BrokerProcess.startBy(pods.add("broker"), dir.resolve("data"))) {
@@ -122,7 +122,7 @@ class SmallPodIT {
     var ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
     try (var pods = new Pods(1024, 64);
         var cluster = newCluster(pods, List.of())) {
-      cluster.tls(ca, ca.issue("node", 1)).bootstrap();
+      cluster.patient().tls(ca, ca.issue("node", 1)).bootstrap();
       runCluster(pods, cluster::addBroker, cluster.storage());
     }
   }
@@ -184,7 +184,7 @@ class SmallPodIT {
         name ->
             new Machine(
                 "127.0.0.1", Stream.concat(environment.stream(), pods.add(name).stream()).toList());
-    return new TestCluster(dir, name -> machines.computeIfAbsent(name, inPod)).patient();
+    return new TestCluster(dir, name -> machines.computeIfAbsent(name, inPod));
   }
 
   /** All nodes share this machine, so the load is lighter and its waits have no limit. */
@@ -223,7 +223,6 @@ class SmallPodIT {
       Duration elapsed = Duration.ZERO;
       while (load.pause(20) && (elapsed.compareTo(duration) < 0 || !areFirstBurstsVerified())) {
         pods.sample(elapsed);
-        assertTrue(elapsed.compareTo(FIRST_BURSTS_LIMIT) < 0 || areFirstBurstsVerified());
         elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
       }
     } finally {
