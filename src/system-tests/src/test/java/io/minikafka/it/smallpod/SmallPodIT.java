@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -111,8 +110,14 @@ class SmallPodIT {
   void largeNodeClusterOnBucket() throws Exception {
     try (var bucket = startBucket();
         var pods = new Pods(512, 64);
-        var cluster = newCluster(pods, BucketServer.env(bucket.environment()))) {
-      runCluster(pods, () -> cluster.addBrokerOn(bucket.location("pod"), List.of()), List.of());
+        var cluster = newCluster(pods, "broker")) {
+      Supplier<Broker> addBroker =
+          () -> {
+            Broker broker = cluster.addBrokerOn(bucket.location("pod"), List.of());
+            broker.node().environment(bucket.environment());
+            return broker;
+          };
+      runCluster(pods, addBroker, List.of());
     }
   }
 
@@ -121,7 +126,7 @@ class SmallPodIT {
   void largeNodeClusterWithStorageNodesAndTls() throws Exception {
     var ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
     try (var pods = new Pods(1024, 64);
-        var cluster = newCluster(pods, List.of())) {
+        var cluster = newCluster(pods, "")) {
       cluster.patient().tls(ca, ca.issue("node", 1)).bootstrap();
       runCluster(pods, cluster::addBroker, cluster.storage());
     }
@@ -178,12 +183,14 @@ class SmallPodIT {
     return BrokerProcess.launchBy(prefix, dir.resolve("data"), all.toArray(String[]::new));
   }
 
-  private TestCluster newCluster(Pods pods, List<String> environment) throws IOException {
+  /**
+   * @param nodes the start of the names of the nodes that will run
+   */
+  private TestCluster newCluster(Pods pods, String nodes) throws IOException {
     Map<String, Machine> machines = new HashMap<>();
     Function<String, Machine> inPod =
         name ->
-            new Machine(
-                "127.0.0.1", Stream.concat(environment.stream(), pods.add(name).stream()).toList());
+            name.startsWith(nodes) ? new Machine("127.0.0.1", pods.add(name)) : Machine.LOOPBACK;
     return new TestCluster(dir, name -> machines.computeIfAbsent(name, inPod));
   }
 
