@@ -11,6 +11,7 @@ import com.google.common.base.Stopwatch;
 import io.minikafka.bucket.Azurite;
 import io.minikafka.bucket.BucketProxy;
 import io.minikafka.bucket.BucketServer;
+import io.minikafka.bucket.Ceph;
 import io.minikafka.bucket.Minio;
 import io.minikafka.it.cluster.CheckedQueue;
 import io.minikafka.it.cluster.CheckedTopic;
@@ -56,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The properties {@code seed}, {@code faults} and {@code bucket.stopped-s} change a run, and
  * {@code faults.only=PAUSE,WIPE_BOTH} gives its faults in order. The seed decides the faults, but
- * not the timing of the processes.
+ * not the timing of the processes. With {@code bucket.ceph=true}, the bucket is on {@link Ceph}.
  */
 @Chaos
 @Timeout(3600)
@@ -159,7 +160,9 @@ class BucketClusterChaosIT {
   private void start() throws Exception {
     CLIENT_LOG.setLevel(Level.SEVERE);
     network = new PrivateNetwork(List.of("broker1", "broker2"));
-    server = Azurite.startIfSelected(root.resolve("bucket"), Minio::start);
+    server =
+        Azurite.startIfSelected(
+            root.resolve("bucket"), Ceph.isSelected() ? Ceph::start : Minio::start);
     cluster = new SupervisedBucketCluster(root, server, Optional.of(network));
     cluster.restart();
     awaitRoles();
