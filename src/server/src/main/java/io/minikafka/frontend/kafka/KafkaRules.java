@@ -19,6 +19,7 @@ import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -133,6 +134,7 @@ record KafkaRules(Access access) {
           cluster(access.checkCluster(DESCRIBE));
       case CreateAclsRequestData _,
           DeleteAclsRequestData _,
+          AlterPartitionReassignmentsRequestData _,
           AlterUserScramCredentialsRequestData _ ->
           cluster(access.checkCluster(ALTER));
       case ListConfigResourcesRequestData _, DescribeClientQuotasRequestData _ ->

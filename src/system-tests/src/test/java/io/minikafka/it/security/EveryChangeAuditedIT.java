@@ -92,6 +92,8 @@ public class EveryChangeAuditedIT {
               "native (HELLO|AUTHENTICATE|METADATA|LIST_OFFSETS|PRODUCE|INIT_PRODUCER|FETCH)",
               "native (OFFSET_FETCH|JOIN_GROUP|HEARTBEAT|LEAVE_GROUP)",
               "kafka (ApiVersions|SaslHandshake|SaslAuthenticate|FindCoordinator|Produce|Fetch)",
+              // It accepts only the assignment that a partition already has.
+              "kafka AlterPartitionReassignments",
               "kafka (AddPartitionsToTxn|AddOffsetsToTxn|EndTxn)",
               "kafka (OffsetForLeaderEpoch|OffsetFetch|JoinGroup|SyncGroup|Heartbeat)",
               "kafka ((Consumer|Share)Group(Heartbeat|Describe)|ShareFetch|ShareAcknowledge)"));

@@ -3,6 +3,7 @@ package io.minikafka.frontend.kafka.admin;
 import io.minikafka.frontend.kafka.ApiTable;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -37,6 +38,7 @@ public final class AdminApis {
     table.add(ListConfigResourcesRequestData::new, 0, 1, cluster::listConfigResources);
     table.add(DescribeClusterRequestData::new, 0, 2, cluster::describe);
     table.add(DescribeLogDirsRequestData::new, 1, 5, new DescribeLogDirsHandler(broker));
+    table.add(AlterPartitionReassignmentsRequestData::new, 0, 1, new ReassignmentHandler(broker));
     // kafka-topics --describe sends this. With one broker, no partition is ever being moved.
     table.add(
         ListPartitionReassignmentsRequestData::new,

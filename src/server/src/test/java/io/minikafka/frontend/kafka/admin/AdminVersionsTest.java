@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -62,6 +65,7 @@ class AdminVersionsTest extends AdminFixture {
               .setIncludeDocumentation(version >= 3);
       var replace = new AlterConfigsRequestData();
       var alter = new IncrementalAlterConfigsRequestData();
+      var reassign = new AlterPartitionReassignmentsRequestData();
       var trim = new DeleteRecordsRequestData();
       var delete = new DeleteTopicsRequestData();
       for (String name : List.of("t", "twice", "__consumer_offsets")) {
@@ -82,6 +86,12 @@ class AdminVersionsTest extends AdminFixture {
                 new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                     .setResourceType(TOPIC)
                     .setResourceName(name));
+        reassign
+            .topics()
+            .add(
+                new ReassignableTopic()
+                    .setName(name)
+                    .setPartitions(List.of(new ReassignablePartition().setReplicas(List.of(1)))));
         trim.topics()
             .add(
                 new DeleteRecordsTopic()
@@ -101,7 +111,7 @@ class AdminVersionsTest extends AdminFixture {
               new ListPartitionReassignmentsRequestData())) {
         expect(request, version, Errors.NONE);
       }
-      for (ApiMessage request : List.of(grow, describe, replace, alter, trim, delete)) {
+      for (ApiMessage request : List.of(grow, describe, replace, alter, reassign, trim, delete)) {
         expect(request, version, Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
       }
     }

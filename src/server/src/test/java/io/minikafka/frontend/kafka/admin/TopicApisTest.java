@@ -7,12 +7,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +92,37 @@ class TopicApisTest extends AdminFixture {
     assertEquals(Errors.NONE, grow(NewPartitions.increaseTo(9), true));
     assertEquals(Errors.NONE, grow(NewPartitions.increaseTo(3, List.of(List.of(1))), false));
     assertEquals(3, partitions("grow"));
+  }
+
+  /** Terraform's provider replaces a topic whose factor differs, unless it can reassign it. */
+  @Test
+  void reassignsOnlyToTheOneBroker() throws Exception {
+    assertEquals(Errors.NONE, create(new NewTopic("moved", 1, (short) 3), false));
+    assertEquals(Errors.NONE, reassign("moved", 0, 1));
+    assertEquals(Errors.INVALID_REPLICA_ASSIGNMENT, reassign("moved", 0, 1, 2, 3));
+    assertEquals(Errors.INVALID_REPLICA_ASSIGNMENT, reassign("moved", 0, 1, 1));
+    assertEquals(Errors.INVALID_REPLICA_ASSIGNMENT, reassign("moved", 0, 2));
+    assertEquals(Errors.NO_REASSIGNMENT_IN_PROGRESS, reassign("moved", 0));
+    assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, reassign("moved", 1, 1));
+    assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, reassign("absent", 0, 1));
+    assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, reassign("__consumer_offsets", 0, 1));
+    assertEquals(Map.of(), admin.listPartitionReassignments().reassignments().get());
+    assertEquals(1, partitions("moved"));
+  }
+
+  /** Cancels the reassignment if there are no replicas. */
+  private Errors reassign(String topic, int partition, Integer... replicas)
+      throws InterruptedException {
+    var target =
+        Optional.of(List.of(replicas))
+            .filter(list -> !list.isEmpty())
+            .map(NewPartitionReassignment::new);
+    var options = new AlterPartitionReassignmentsOptions().allowReplicationFactorChange(false);
+    return error(
+        admin
+            .alterPartitionReassignments(
+                Map.of(new TopicPartition(topic, partition), target), options)
+            .all());
   }
 
   @Test
