@@ -686,6 +686,8 @@ public final class LogDirectory implements PartitionStores {
       context
           .failure()
           .report("the data directory", new NoSuchFileException(LogFiles.lock(data).toString()));
+    } else {
+      logs.values().forEach(PartitionLog::goOfflineIfDeleted);
     }
   }
 

@@ -81,6 +81,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
   private final LogCompactor compactor;
   private final LogCleaner cleaner;
   private final LogRepair repair;
+  private final DeletedSegmentCheck deletedSegments;
   private final Runnable onClosed;
   private final StorageMode mode;
 
@@ -108,6 +109,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
     this.times = new LogTimes(log);
     this.trimmer = new LogTrimmer(log);
     this.remoteRetention = new RemoteRetention(log, trimmer, times);
+    this.deletedSegments = new DeletedSegmentCheck(log);
     this.onClosed = onClosed;
     this.mode = log.context().mode();
     log.transactions().load(kafkaBatches.isSet(), new TransactionReplay(log));
@@ -430,6 +432,11 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
     if (log.settings().cleanup().compacts()) {
       cleaner.request(compactor);
     }
+  }
+
+  /** See {@link DeletedSegmentCheck}. */
+  void goOfflineIfDeleted() {
+    deletedSegments.run();
   }
 
   void applyTrim() throws IOException {

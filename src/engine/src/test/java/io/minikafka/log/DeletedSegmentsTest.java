@@ -1,0 +1,193 @@
+package io.minikafka.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.PartitionId;
+import io.minikafka.disk.ForwardingDisk;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.StoreOfflineException;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Another program deletes the segments of a running broker. */
+class DeletedSegmentsTest {
+  private static final int SEGMENT_BYTES = 1024;
+
+  @TempDir Path data;
+  private final List<Path> measured = new ArrayList<>();
+  private WatchedDisk.Fault beforeStat = (_, _) -> {};
+  private LogBench bench;
+  private PartitionStore store;
+
+  @BeforeEach
+  void open() throws IOException {
+    bench =
+        new LogBench(
+            data,
+            new ForwardingDisk(new LocalDisk()) {
+              @Override
+              public long size(Path file) throws IOException {
+                measured.add(file);
+                beforeStat.before("stat", file);
+                return super.size(file);
+              }
+            });
+    store = bench.open(LogBench.segments(SEGMENT_BYTES));
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    store.close();
+    bench.close();
+  }
+
+  @Test
+  void onlyThatPartitionStopsAndARepairReopensIt() throws IOException {
+    bench.append(store, "before");
+    bench.directory.failIfDeleted();
+    Files.delete(bench.logFile(0));
+    bench.append(store, "after");
+    store.flush(2);
+
+    bench.directory.failIfDeleted();
+
+    assertOffline(0);
+    assertEquals(List.of("before", "after"), LogBench.readAll(store, 0, LogBench.MIB));
+    bench.writeAs = new PartitionId(LogBench.ID.topicId(), 1);
+    PartitionStore other = bench.directory.open(bench.writeAs, LogBench.storeSettings());
+    bench.append(other, "served");
+    bench.directory.failIfDeleted();
+    assertEquals("", other.snapshot().offline());
+    other.close();
+
+    bench.writeAs = LogBench.ID;
+    bench.restart(store);
+    store = bench.open();
+    assertFalse(store.snapshot().offline().isEmpty());
+    assertInstanceOf(RepairResult.Done.class, store.repair(RepairAction.SKIP, 0, false));
+    bench.append(store, "repaired");
+    bench.directory.failIfDeleted();
+    assertEquals("", store.snapshot().offline());
+    assertEquals(List.of("repaired"), LogBench.readAll(store, 2, LogBench.MIB));
+  }
+
+  @Test
+  void aSegmentThatHasRolledSinceItsLastWriteIsChecked() throws IOException {
+    bench.append(store, "before");
+    bench.directory.failIfDeleted();
+    Files.delete(bench.logFile(0));
+    fillSegments(3);
+
+    bench.directory.failIfDeleted();
+
+    assertOffline(0);
+  }
+
+  @Test
+  void aSegmentThatLogRotationHasReplacedCountsAsDeleted() throws IOException {
+    bench.append(store, "before");
+    Files.move(bench.logFile(0), data.resolve("rotated"));
+    Files.createFile(bench.logFile(0));
+
+    bench.directory.failIfDeleted();
+
+    assertOffline(0);
+  }
+
+  @Test
+  void onlySegmentsWrittenSinceTheLastCheckAreChecked() throws IOException {
+    fillSegments(3);
+    bench.directory.failIfDeleted();
+    measured.clear();
+    bench.directory.failIfDeleted();
+    assertEquals(List.of(), measured);
+
+    bench.append(store, "small");
+    bench.directory.failIfDeleted();
+    assertEquals(List.of(bench.logFile(2)), measured);
+  }
+
+  @Test
+  void aFailedStatIsRepeatedAndStopsNothing() throws IOException {
+    bench.append(store, "a");
+    Files.delete(bench.logFile(0));
+    beforeStat =
+        (_, _) -> {
+          throw new IOException("Input/output error");
+        };
+    bench.directory.failIfDeleted();
+    assertEquals("", store.snapshot().offline());
+
+    beforeStat = (_, _) -> {};
+    bench.directory.failIfDeleted();
+    assertOffline(0);
+  }
+
+  @Test
+  void retentionDuringTheCheckStopsNothing() throws IOException {
+    fillSegments(3);
+    checkDuring((_, _) -> store.trimTo(2));
+    assertEquals(List.of(2L), bench.bases());
+  }
+
+  @Test
+  void aRepairDuringTheCheckStopsNothing() throws IOException {
+    fillSegments(3);
+    RepairRig.flip(bench.logFile(1), 300);
+    RepairRig.verified(store);
+    checkDuring((_, _) -> store.repair(RepairAction.CUT, 1, false));
+    assertFalse(Files.exists(bench.logFile(2)));
+  }
+
+  @Test
+  void deletingTheTopicDuringTheCheckReportsNothing() throws IOException {
+    fillSegments(1);
+    checkDuring(
+        (_, _) -> {
+          store.close();
+          bench.directory.deleteTopic(LogBench.ID.topicId());
+        });
+    assertFalse(Files.exists(bench.partition()));
+  }
+
+  /** Runs a change after the check has chosen its segments, and before it looks at them. */
+  private void checkDuring(WatchedDisk.Fault change) {
+    beforeStat =
+        (action, file) -> {
+          beforeStat = (_, _) -> {};
+          change.before(action, file);
+        };
+    bench.directory.failIfDeleted();
+    assertEquals("", store.snapshot().offline());
+  }
+
+  /** One record in each. */
+  private void fillSegments(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      bench.append(store, 1, SEGMENT_BYTES * 2 / 3);
+    }
+    store.flush(count);
+  }
+
+  private void assertOffline(long baseOffset) {
+    String reason =
+        assertThrows(StoreOfflineException.class, () -> bench.append(store, "refused"))
+            .getMessage();
+    assertTrue(reason.contains(bench.logFile(baseOffset).getFileName() + " was deleted"), reason);
+    assertEquals(List.of(), bench.fatal);
+  }
+}
