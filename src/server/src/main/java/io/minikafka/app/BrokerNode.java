@@ -26,11 +26,13 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.frontend.grpc.BrokerAccess;
 import io.minikafka.frontend.grpc.ResponseMemory;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.monitoring.NodeStatus;
 import io.minikafka.net.http.HttpBounds;
 import io.minikafka.net.relay.Routing;
 import io.minikafka.text.Printable;
+import io.minikafka.text.output.ProcessOutput;
 import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.runtime.ShutdownEvent;
@@ -134,6 +136,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     NearbyData.of(settings.dataDir(), config)
         .warning()
         .ifPresent(line -> LOG.log(Level.WARNING, line));
+    EngineGauges.registerDroppedLines(registry, ProcessOutput::droppedLines);
     var changed = ChangedSettings.of(config);
     if (settings.cluster().peers().isPresent()) {
       var candidate = ClusterCandidate.of(settings, version, changed, kafkaEnv);
@@ -332,6 +335,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
                       version,
                       settings.dataDir().toAbsolutePath().normalize(),
                       stopped.hasEndedClean())));
+      ProcessOutput.drain();
     }
   }
 

@@ -22,7 +22,7 @@ public final class Main {
     // By default, Java drops the password of HTTPS_PROXY. Its first HTTP client reads this
     // property.
     System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
-    PrintWriter err = new PrintWriter(System.err, true, System.err.charset());
+    PrintWriter err = new PrintWriter(new StandardError(), true, System.err.charset());
     Optional<String> undecodable = Encoding.argumentError(args);
     if (undecodable.isPresent()) {
       err.println("minikafka: " + undecodable.get());

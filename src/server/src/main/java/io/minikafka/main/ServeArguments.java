@@ -13,6 +13,8 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.app.tls.TlsSetup;
 import io.minikafka.text.Printable;
+import io.minikafka.text.output.ProcessOutput;
+import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.Quarkus;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -188,6 +190,10 @@ record ServeArguments(
   }
 
   private static int run(BrokerSettings settings, Config config, Consumer<String> report) {
+    // Dev mode has a console of its own, and gets here again at each reload.
+    if (!LaunchMode.current().isDev()) {
+      ProcessOutput.install();
+    }
     EventLoopPool.prepare(settings, config);
     TlsSetup.prepare(settings);
     AtomicInteger exitCode = new AtomicInteger();

@@ -81,6 +81,10 @@ public record EngineGauges(
     new Meters(registry).gauge(MeterNames.SCHEMA_REGISTRY_USAGE, usage);
   }
 
+  public static void registerDroppedLines(MeterRegistry registry, DoubleSupplier lines) {
+    new Meters(registry).counter(MeterNames.OUTPUT_DROPPED_LINES, lines);
+  }
+
   /** Counts the partitions that reject appends. */
   public static long offline(List<Topic> topics) {
     return partitions(topics).filter(partition -> partition.snapshot().isOffline()).count();

@@ -507,6 +507,11 @@ public enum MeterNames {
 
   ALLOCATED_BYTES(
       "allocated", Kind.COUNTER, "bytes", "Heap bytes allocated since the process started."),
+  OUTPUT_DROPPED_LINES(
+      "output.dropped.lines",
+      Kind.COUNTER,
+      "",
+      "Log lines dropped because the output stalled or failed."),
 
   LOG_SIZE_BYTES(
       "log.size",

@@ -23,6 +23,7 @@ final class OneOfEach {
     EngineGauges.registerClientCaExpiry(registry, () -> Instant.EPOCH);
     EngineGauges.registerSchemaRegistry(registry, () -> 0);
     EngineGauges.registerStaleOAuthKeys(registry, () -> 0);
+    EngineGauges.registerDroppedLines(registry, () -> 0);
     MetricsObserver observer = new MetricsObserver(registry);
     observer.onRequest("FETCH", 1, 2, 1000);
     observer.onConnectionRefused("idle");

@@ -1,6 +1,7 @@
 package io.minikafka.storagenode;
 
 import io.minikafka.bookkeeper.peer.PeerTls;
+import io.minikafka.text.output.ProcessOutput;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -40,6 +41,9 @@ final class NodeMetrics {
     out.family(PREFIX + "write_seconds", "summary", "Time from receiving an entry to its fsync")
         .sample(PREFIX + "write_seconds_count", writes.entries().sum())
         .sample(PREFIX + "write_seconds_sum", writes.nanos().sum() / 1e9);
+    String dropped = PREFIX + "output_dropped_lines_total";
+    out.family(dropped, "counter", "Log lines dropped because the output stalled or failed")
+        .sample(dropped, ProcessOutput.droppedLines());
     Runtime jvm = Runtime.getRuntime();
     out.family("jvm_memory_used_bytes", "gauge", "Used memory")
         .sample("jvm_memory_used_bytes{area=\"heap\"}", jvm.totalMemory() - jvm.freeMemory());

@@ -5,6 +5,7 @@ import io.minikafka.cli.storage.StorageCommand;
 import io.minikafka.text.Printable;
 import io.minikafka.text.ProcessLocale;
 import io.minikafka.text.UserPath;
+import io.minikafka.text.output.ProcessOutput;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.Security;
@@ -45,13 +46,14 @@ public final class StorageMain {
     Security.setProperty("networkaddress.cache.ttl", "5");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     PoolSizes.ofThisProcess().install();
+    ProcessOutput.install();
     NodeLog.install(flags.verbose);
     run(config);
   }
 
   private static void run(NodeConfig config) {
     StorageNode node = new StorageNode(config, reason -> exit(ExitCode.SOFTWARE, reason));
-    Runtime.getRuntime().addShutdownHook(new Thread(node::stop));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node)));
     try {
       node.run(() -> System.out.println(readyLine(config)));
     } catch (NodeFailure e) {
@@ -60,6 +62,11 @@ public final class StorageMain {
       System.getLogger(StorageMain.class.getName()).log(Level.DEBUG, "The node failed", e);
       exit(ExitCode.SOFTWARE, NodeLog.rootCause(e) + "; --verbose shows details");
     }
+  }
+
+  private static void stop(StorageNode node) {
+    node.stop();
+    ProcessOutput.drain();
   }
 
   private static String readyLine(NodeConfig config) {
@@ -75,6 +82,7 @@ public final class StorageMain {
   /** Skips the orderly stop, which could block on what has failed. Both engines survive a crash. */
   private static void exit(int code, String reason) {
     System.err.println("minikafka storage: " + Printable.of(reason));
+    ProcessOutput.drain();
     Runtime.getRuntime().halt(code);
   }
 }

@@ -1,5 +1,6 @@
 package io.minikafka.app.process;
 
+import io.minikafka.text.output.ProcessOutput;
 import io.quarkus.runtime.Quarkus;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,6 +25,7 @@ public final class FatalExit {
 
   /** Halts the process when a clean shutdown cannot finish. */
   public static void now() {
+    ProcessOutput.drain();
     Runtime.getRuntime().halt(FAILED);
   }
 
