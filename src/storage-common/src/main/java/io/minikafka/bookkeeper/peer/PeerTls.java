@@ -1,14 +1,12 @@
 package io.minikafka.bookkeeper.peer;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-
 import io.minikafka.membership.node.Certificates;
 import io.minikafka.membership.node.Certificates.Use;
 import io.minikafka.protocol.Pem;
 import io.minikafka.protocol.StorePasswords;
 import io.minikafka.text.PasswordFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -37,10 +35,11 @@ import javax.net.ssl.X509KeyManager;
  */
 public final class PeerTls {
   private static final System.Logger LOG = System.getLogger(PeerTls.class.getName());
-  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final int CHECKS_PER_RELOAD = 10;
 
   private final Sources sources;
-  private final Path keyStore;
+  private final KeyStoreFile keyStore;
   private final String password = UUID.randomUUID().toString();
   private volatile Loaded loaded;
 
@@ -76,7 +75,7 @@ public final class PeerTls {
 
   private PeerTls(Sources sources, Path keyStore) throws IOException {
     this.sources = sources;
-    this.keyStore = keyStore;
+    this.keyStore = new KeyStoreFile(keyStore);
     loaded = load(sources.read());
   }
 
@@ -92,12 +91,15 @@ public final class PeerTls {
     for (String use : List.of("keyPbe", "certPbe", "mac")) {
       System.setProperty("keystore.pkcs12.%sIterationCount".formatted(use), "1");
     }
-    PeerTls tls = new PeerTls(sources, keyStore.toAbsolutePath());
+    Path file = keyStore.toAbsolutePath();
+    // With the umask's mode, because a storage node's UID can change between starts.
+    Files.createDirectories(file.getParent());
+    PeerTls tls = new PeerTls(sources, file);
     System.setProperty("zookeeper.client.secure", "true");
     System.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
     for (String prefix : List.of("zookeeper.ssl.", "zookeeper.ssl.quorum.")) {
       for (String store : List.of("keyStore", "trustStore")) {
-        System.setProperty(prefix + store + ".location", tls.keyStore.toString());
+        System.setProperty(prefix + store + ".location", file.toString());
         System.setProperty(prefix + store + ".type", "PKCS12");
         System.setProperty(prefix + store + ".password", tls.password);
       }
@@ -142,19 +144,19 @@ public final class PeerTls {
     for (X509Certificate ca : cas) {
       store.setCertificateEntry("ca" + store.size(), ca);
     }
-    Files.createDirectories(keyStore.getParent());
-    Path next = Files.createTempFile(keyStore.getParent(), "next", ".p12");
-    try (OutputStream out = Files.newOutputStream(next)) {
-      store.store(out, password.toCharArray());
-    }
-    Files.move(next, keyStore, ATOMIC_MOVE);
+    var bytes = new ByteArrayOutputStream();
+    store.store(bytes, password.toCharArray());
+    keyStore.write(bytes.toByteArray());
   }
 
   private void reloadForever() {
     String lastFailure = "";
     while (true) {
       try {
-        Thread.sleep(RELOAD_INTERVAL);
+        for (int i = 0; i < CHECKS_PER_RELOAD; i++) {
+          Thread.sleep(CHECK_INTERVAL);
+          keyStore.restore();
+        }
         Content next = sources.read();
         if (!next.equals(loaded.content)) {
           loaded = load(next);
