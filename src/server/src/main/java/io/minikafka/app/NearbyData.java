@@ -18,8 +18,8 @@ import java.util.Optional;
  *
  * @param directory the data directory; all paths are absolute
  * @param isDefault whether no setting names it
- * @param replacesDefault whether the environment or the settings file names it, for a single
- *     broker. The unit of 0.7.0 and the image of 0.2.0 ignored both, and used their own directory.
+ * @param replacesDefault whether the environment or the settings file names it, for a single broker
+ *     under systemd. The unit of 0.7.0 ignored both, and used its own directory.
  * @param imageDefault the default data directory of the container image or the systemd unit
  */
 public record NearbyData(
@@ -33,12 +33,16 @@ public record NearbyData(
   private static final List<String> USUAL_NAMES = List.of("data", DEFAULT_NAME);
   private static final long NEVER = -1;
 
+  /** systemd sets it for every service. A container does not inherit it. */
+  private static final String SYSTEMD_VARIABLE = "INVOCATION_ID";
+
   public static NearbyData of(Path directory, SmallRyeConfig config) {
     ConfigValue setting = config.getConfigValue(SettingNormalizer.DATA_DIR);
     return new NearbyData(
         directory.toAbsolutePath().normalize(),
         SettingNormalizer.isDefault(setting),
         SettingNormalizer.isFromEnvironmentOrFile(setting)
+            && config.getOptionalValue(SYSTEMD_VARIABLE, String.class).isPresent()
             && config.getOptionalValue(ClusterMode.PEERS, String.class).isEmpty(),
         config.getOptionalValue(SettingNormalizer.IMAGE_DATA_DIR, String.class).map(Path::of),
         Path.of("").toAbsolutePath(),
@@ -67,26 +71,28 @@ public record NearbyData(
   }
 
   private Optional<String> dataLeftInDefault(long usedMs) {
-    // A copy made with tar keeps only whole seconds.
-    return imageDefault
-        .filter(other -> replacesDefault && lastUsedMs(other) >= usedMs + 1_000)
+    return newerDefault(usedMs)
+        .filter(_ -> replacesDefault)
         .map(
             other ->
                 "%s; remove the setting (MINIKAFKA_DATA_DIR) to serve %s, or move that directory"
-                    .formatted(
-                        usedMs == NEVER
-                            ? hasNoData(other)
-                            : other
-                                + " was used more recently than the data directory "
-                                + directory,
-                        other));
+                    .formatted(usedMs == NEVER ? hasNoData(other) : isNewer(other), other));
   }
 
-  /** A flag can name an empty directory on purpose, as in a restore drill. */
+  /** A flag or a container can name another directory on purpose, as in a restore drill. */
   Optional<String> warning() {
-    return imageDefault
-        .filter(other -> lastUsedMs(directory) == NEVER && lastUsedMs(other) != NEVER)
-        .map(other -> "Starting empty: " + hasNoData(other));
+    long usedMs = lastUsedMs(directory);
+    return newerDefault(usedMs)
+        .map(other -> usedMs == NEVER ? "Starting empty: " + hasNoData(other) : isNewer(other));
+  }
+
+  private Optional<Path> newerDefault(long usedMs) {
+    // A copy made with tar keeps only whole seconds.
+    return imageDefault.filter(other -> lastUsedMs(other) >= usedMs + 1_000);
+  }
+
+  private String isNewer(Path other) {
+    return other + " was used more recently than the data directory " + directory;
   }
 
   private String hasNoData(Path other) {

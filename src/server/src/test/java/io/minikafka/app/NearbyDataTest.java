@@ -88,12 +88,35 @@ class NearbyDataTest {
     assertEquals(refused, setToOther(300, "").error().isPresent());
   }
 
+  @Test
+  void anImageStartsInAnotherDirectoryWithAWarning() throws IOException {
+    NearbyData image = setToOther(300, "", "");
+    data("volume/data", 5_000);
+    assertEquals(Optional.empty(), image.error());
+    assertTrue(image.warning().orElseThrow().contains("has no data, but"));
+    data("other", 1_000);
+    assertEquals(Optional.empty(), image.error());
+    assertTrue(image.warning().orElseThrow().contains("more recently"));
+    data("other", 9_000);
+    assertEquals(Optional.empty(), image.warning());
+  }
+
+  /** Under systemd. */
   private NearbyData setToOther(int ordinal, String peers) {
+    return setToOther(ordinal, peers, "4d2c");
+  }
+
+  private NearbyData setToOther(int ordinal, String peers, String invocationId) {
     var values =
         Map.of(
-            "minikafka.data-dir", dir.resolve("other").toString(),
-            "minikafka.cluster.peers", peers,
-            "MINIKAFKA_DEFAULT_DATA_DIR", dir.resolve("volume/data").toString());
+            "minikafka.data-dir",
+            dir.resolve("other").toString(),
+            "minikafka.cluster.peers",
+            peers,
+            "INVOCATION_ID",
+            invocationId,
+            "MINIKAFKA_DEFAULT_DATA_DIR",
+            dir.resolve("volume/data").toString());
     var source = new PropertiesConfigSource(values, "test", ordinal);
     return NearbyData.of(
         dir.resolve("other"), new SmallRyeConfigBuilder().withSources(source).build());
@@ -112,6 +135,6 @@ class NearbyDataTest {
   private void data(String directory, long usedMs) throws IOException {
     Path meta = Files.createDirectories(dir.resolve(directory).resolve("meta"));
     Files.setLastModifiedTime(
-        Files.createFile(meta.resolveSibling("checkpoint")), FileTime.fromMillis(usedMs));
+        Files.writeString(meta.resolveSibling("checkpoint"), ""), FileTime.fromMillis(usedMs));
   }
 }
