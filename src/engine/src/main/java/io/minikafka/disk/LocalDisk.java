@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -154,7 +155,7 @@ public final class LocalDisk implements Disk {
       if (parent != null && Files.isRegularFile(parent)) {
         return Optional.empty();
       }
-      throw e;
+      throw classify(path, e);
     }
   }
 
@@ -311,6 +312,16 @@ public final class LocalDisk implements Disk {
     }
     if (Errno.EMFILE.caused(e) || Errno.ENFILE.caused(e)) {
       return new OpenFileLimitException(path + ": " + message, e);
+    }
+    if (e instanceof AccessDeniedException denied && denied.getReason() == null) {
+      // Its message would be only the path.
+      var explained =
+          new AccessDeniedException(
+              denied.getFile(),
+              denied.getOtherFile(),
+              "permission denied; check the owner (chown -R) and the mode");
+      explained.initCause(e);
+      return explained;
     }
     return e;
   }

@@ -41,6 +41,7 @@ import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
+import java.nio.file.AccessDeniedException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -262,6 +263,9 @@ final class Engine {
       if (phase != Phase.RECOVERING) {
         LOG.log(Level.INFO, () -> "recovery was stopped: " + e.getCause());
         return false;
+      }
+      if (e.getCause() instanceof AccessDeniedException cause) {
+        throw DataDirectory.refused(resources.directory(), cause);
       }
       throw e.getCause() instanceof IOException cause
           ? new StartRefused(String.valueOf(cause.getMessage()), cause)

@@ -212,6 +212,38 @@ class StartStopIT {
         result.err().startsWith(expected.formatted(closed.resolve(data))), () -> result.err());
   }
 
+  /** As after one start with sudo. */
+  @Test
+  void aSegmentThatTheUserMayNotWriteIsToldWithTheCommandThatFixesIt() throws Exception {
+    List<String> user = asNobody();
+    Files.setPosixFilePermissions(
+        Files.createDirectory(data), PosixFilePermissions.fromString("rwxrwxrwx"));
+    try (BrokerProcess broker = BrokerProcess.startBy(user, data)) {
+      createTopic(broker, 1);
+      produceOneEach(broker, 1);
+      broker.terminate();
+    }
+    Path segment;
+    try (Stream<Path> files = Files.walk(data)) {
+      segment = files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
+    }
+    Files.setPosixFilePermissions(segment, PosixFilePermissions.fromString("r--r--r--"));
+
+    Result result = serve(user, "--port", "0");
+
+    assertEquals(1, result.exitCode());
+    assertTrue(result.err().contains(segment + " in the data directory cannot be"), result::err);
+    assertTrue(result.err().contains("chown -R "), result::err);
+
+    // Recovery reads the segment first, and takes only its partition offline.
+    Files.setPosixFilePermissions(segment, PosixFilePermissions.fromString("---------"));
+    try (BrokerProcess broker = BrokerProcess.startBy(user, data)) {
+      String output = broker.output();
+      assertTrue(output.contains(segment + ": permission denied"), output);
+      assertTrue(output.contains("chown -R"), output);
+    }
+  }
+
   @Test
   void aDataDirectoryThatIsRemovedUnderTheBrokerIsToldAsGone() throws Exception {
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
