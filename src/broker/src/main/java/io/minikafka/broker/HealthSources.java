@@ -43,6 +43,9 @@ public interface HealthSources {
   /** Why producers are refused for lack of space. May block. */
   Optional<String> whyFull() throws IOException;
 
+  /** Why an append has failed recently, unless its partition has been written since. */
+  Optional<String> writeFailure();
+
   /** The space on a single broker's volume that producers cannot use. */
   long reservedBytes(long volumeBytes);
 

@@ -59,6 +59,11 @@ record EngineHealth(
   }
 
   @Override
+  public Optional<String> writeFailure() {
+    return resources.observers().writeFailure().reason();
+  }
+
+  @Override
   public long reservedBytes(long volumeBytes) {
     long configured = resources.settings().storage().reservedDiskBytes();
     return configured < 0 ? FreeSpace.defaultReserve(volumeBytes) : configured;

@@ -16,6 +16,7 @@ import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.disk.SpillFiles;
 import io.minikafka.monitoring.BrokerObserver;
 import io.minikafka.monitoring.EventLog;
+import io.minikafka.monitoring.LastWriteFailure;
 import io.minikafka.monitoring.PartitionMeters;
 import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.net.ClusterPorts;
@@ -80,6 +81,7 @@ final class Resources {
             around.registry(),
             new EventLog(threads.timers(), topicName),
             topicMeters,
+            new LastWriteFailure(threads.timers()),
             FatalExit::outOfMemory);
     this.partitionMeters =
         new PartitionMeters(

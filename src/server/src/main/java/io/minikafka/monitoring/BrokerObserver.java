@@ -11,12 +11,18 @@ import java.util.function.Consumer;
 public final class BrokerObserver extends MetricsObserver {
   private final EventLog log;
   private final TopicMeters traffic;
+  private final LastWriteFailure writeFailure;
   private final Consumer<String> outOfMemory;
   private final RecoveryStats tally = new RecoveryStats();
 
   public BrokerObserver(
-      MeterRegistry registry, EventLog log, TopicMeters traffic, Consumer<String> outOfMemory) {
+      MeterRegistry registry,
+      EventLog log,
+      TopicMeters traffic,
+      LastWriteFailure writeFailure,
+      Consumer<String> outOfMemory) {
     super(registry);
+    this.writeFailure = writeFailure;
     this.outOfMemory = outOfMemory;
     this.log = log;
     this.traffic = traffic;
@@ -26,10 +32,15 @@ public final class BrokerObserver extends MetricsObserver {
     return tally;
   }
 
+  public LastWriteFailure writeFailure() {
+    return writeFailure;
+  }
+
   @Override
   public void onWrite(PartitionId partition, int batches, long records, long bytes, long nanos) {
     super.onWrite(partition, batches, records, bytes, nanos);
     traffic.produced(partition.topicId(), records, bytes);
+    writeFailure.onWrite(partition);
   }
 
   @Override
@@ -41,6 +52,7 @@ public final class BrokerObserver extends MetricsObserver {
   public void onWriteFailed(PartitionId partition, boolean full, String reason) {
     super.onWriteFailed(partition, full, reason);
     log.onWriteFailed(partition, full, reason);
+    writeFailure.onFailure(partition, reason);
   }
 
   @Override

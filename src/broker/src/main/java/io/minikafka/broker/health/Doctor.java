@@ -12,6 +12,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.broker.SingleNodeAdministration;
 import io.minikafka.caller.Caller;
+import io.minikafka.membership.ClusterStatus;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
@@ -19,6 +20,7 @@ import io.minikafka.security.Operation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -128,7 +130,7 @@ public final class Doctor {
     if (cluster.isPresent()) {
       add(Check.CLUSTER, status, StorageChecks::cluster);
     }
-    add(Check.DISK, status, found -> StorageChecks.disk(found, whyFull()));
+    add(Check.DISK, status, this::disk);
     add(
         Check.RETENTION,
         status,
@@ -145,6 +147,15 @@ public final class Doctor {
                             (probe ? bucket.probe() : completedFuture(bucket.status()))
                                 .thenApply(Result::done)),
                     found -> StorageChecks.bucket(found, sources, access)));
+  }
+
+  private List<Finding> disk(ClusterStatus status) throws IOException {
+    Optional<String> whyFull = whyFull();
+    List<Finding> found = new ArrayList<>(StorageChecks.disk(status, whyFull));
+    if (whyFull.isEmpty()) {
+      sources.writeFailure().ifPresent(why -> found.add(StorageChecks.failedWrite(why, access)));
+    }
+    return found;
   }
 
   /** The reason quotes a setting. */

@@ -1,6 +1,7 @@
 package io.minikafka.broker.health;
 
 import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 
 import io.minikafka.Counted;
 import io.minikafka.broker.BucketStatus;
@@ -136,6 +137,14 @@ final class StorageChecks {
                 "Only %s (%d%%) of the disk is free. Producers fail when it is full."
                     .formatted(Amounts.size(space.freeBytes()), percent),
                 fix));
+  }
+
+  /** Free space does not show a lack of inodes, a quota, wrong permissions or a failing disk. */
+  static Finding failedWrite(String reason, Access access) {
+    return Check.DISK.broken(
+        "A write failed in the last five minutes%s."
+            .formatted(access.allowsCluster(DESCRIBE_CONFIGS) ? ": " + reason : ""),
+        "Check the volume's free space and inodes (df -i), and the broker's log.");
   }
 
   static List<Finding> bucket(BucketStatus status, HealthSources sources, Access access) {

@@ -33,10 +33,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -149,6 +152,51 @@ class DoctorTest {
     try (var _ = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
       EngineBench.await(() -> !findings(Check.LIMITS).isEmpty());
       assertFinds(BROKEN, Check.LIMITS, "1 of 1 connections");
+    }
+  }
+
+  @Test
+  void writesThatFailDespiteFreeSpaceAreReportedUntilOneSucceeds() throws Exception {
+    broker = EmbeddedBroker.start(data);
+    Path segment = segment(broker.createTopic("orders", 1));
+    broker.createTopic("other", 1);
+    // As on a volume without free inodes.
+    broker.noSpaceFor(segment::equals);
+    try (var producer = broker.producer()) {
+      var sent = producer.send(new ProducerRecord<>("orders", new byte[1]));
+      try {
+        EngineBench.await(() -> findings(Check.DISK).toString().contains("A write failed"));
+        produce("other", 1);
+        assertFinds(BROKEN, Check.DISK, "A write failed");
+      } finally {
+        broker.noSpaceFor(_ -> false);
+      }
+      sent.get();
+    }
+    assertFalse(findings(Check.DISK).toString().contains("A write failed"));
+  }
+
+  @Test
+  void aDeletedSegmentTakesItsPartitionOffline() throws Exception {
+    broker = EmbeddedBroker.start(data);
+    Path segment = segment(broker.createTopic("orders", 1));
+    broker.createTopic("other", 1);
+    produce("orders", 1);
+    Files.delete(segment);
+    try (var producer = broker.producer("retries", "0", "enable.idempotence", "false")) {
+      EngineBench.await(() -> isRefused(producer.send(new ProducerRecord<>("orders", null))));
+    }
+    broker.awaitGauge("minikafka.offline.partitions", 1);
+    assertFinds(BROKEN, Check.PARTITIONS, segment.getFileName() + " was deleted");
+    produce("other", 1);
+  }
+
+  private static boolean isRefused(Future<?> sent) throws InterruptedException {
+    try {
+      sent.get();
+      return false;
+    } catch (ExecutionException e) {
+      return e.getCause() instanceof KafkaStorageException;
     }
   }
 

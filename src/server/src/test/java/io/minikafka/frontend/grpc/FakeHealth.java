@@ -27,6 +27,11 @@ record FakeHealth(List<Topic> topics, Executor reader, Timers timers, Instant no
   }
 
   @Override
+  public Optional<String> writeFailure() {
+    return Optional.empty();
+  }
+
+  @Override
   public long reservedBytes(long volumeBytes) {
     return 0;
   }
