@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -44,6 +45,9 @@ record AddressCheck(Optional<Tls> tls, Connections connections) {
 
   private static final int TIMEOUT_MS = 3_000;
   private static final int MAX_RESPONSE_BYTES = 1 << 16;
+
+  private static final Outcome NO_HELLO =
+      new Outcome(State.WRONG, "it accepts connections, but does not respond as this listener");
 
   private enum State {
     WORKS,
@@ -71,12 +75,20 @@ record AddressCheck(Optional<Tls> tls, Connections connections) {
               "",
               Report.UNCHECKED_PAGE));
     }
-    var probes = listeners.stream().map(this::probe).toList();
+    var probes =
+        listeners.stream().map(one -> probe(one, mayHaveTlsProxy(one, listeners))).toList();
     boolean allFail = probes.stream().allMatch(probe -> probe.join().isFailure());
     return IntStream.range(0, listeners.size())
         .filter(i -> probes.get(i).join().state != State.WORKS)
         .mapToObj(i -> finding(listeners.get(i), probes.get(i).join(), allFail))
         .toList();
+  }
+
+  /** On the port of a TLS listener, the broker itself would accept the handshake. */
+  private static boolean mayHaveTlsProxy(
+      AdvertisedListener listener, List<AdvertisedListener> all) {
+    String port = listener.getAddress().replaceFirst(".*:", ":");
+    return all.stream().noneMatch(one -> one.getTls() && one.getAddress().endsWith(port));
   }
 
   /** While one listener works from here, the others may be meant for other networks. */
@@ -113,44 +125,58 @@ record AddressCheck(Optional<Tls> tls, Connections connections) {
         "operate/listeners.md#advertised-address");
   }
 
-  private CompletableFuture<Outcome> probe(AdvertisedListener listener) {
-    return probe(listener, listener.getAddress())
+  private CompletableFuture<Outcome> probe(AdvertisedListener listener, boolean mayHaveTlsProxy) {
+    return probe(() -> connect(listener, listener.getAddress(), false))
+        .thenCompose(
+            direct ->
+                mayHaveTlsProxy && direct.equals(NO_HELLO)
+                    ? probeTlsProxy(listener)
+                    : probeLoopback(listener, direct));
+  }
+
+  private CompletableFuture<Outcome> probeTlsProxy(AdvertisedListener listener) {
+    return probe(() -> connect(listener, listener.getAddress(), true))
         .thenCompose(
             outcome ->
-                !outcome.isFailure() || listener.getLoopbackAddress().isEmpty()
-                    ? CompletableFuture.completedFuture(outcome)
-                    : probe(listener, listener.getLoopbackAddress())
-                        .thenApply(
-                            local ->
-                                local.isFailure()
-                                    ? outcome
-                                    : new Outcome(
-                                        State.ONLY_LOOPBACK,
-                                        outcome.reason
-                                            + "; clients that connect over loopback are not"
-                                            + " affected")));
+                outcome.equals(NO_HELLO)
+                    ? probeLoopback(listener, outcome)
+                    : CompletableFuture.completedFuture(outcome));
+  }
+
+  /** A failure of the advertised address does not affect clients that are sent to loopback. */
+  private CompletableFuture<Outcome> probeLoopback(AdvertisedListener listener, Outcome outcome) {
+    if (!outcome.isFailure() || listener.getLoopbackAddress().isEmpty()) {
+      return CompletableFuture.completedFuture(outcome);
+    }
+    String reason = outcome.reason + "; clients that connect over loopback are not affected";
+    return probe(() -> connect(listener, listener.getLoopbackAddress(), false))
+        .thenApply(local -> local.isFailure() ? outcome : new Outcome(State.ONLY_LOOPBACK, reason));
   }
 
   /** The outer timeout covers the name lookup, which has none of its own. */
-  private CompletableFuture<Outcome> probe(AdvertisedListener listener, String address) {
-    return CompletableFuture.supplyAsync(
-            () -> connect(listener, address), task -> Thread.ofPlatform().daemon().start(task))
+  private static CompletableFuture<Outcome> probe(Supplier<Outcome> attempt) {
+    return CompletableFuture.supplyAsync(attempt, task -> Thread.ofPlatform().daemon().start(task))
         .completeOnTimeout(
             new Outcome(State.UNREACHABLE, "no response"), 4L * TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }
 
-  private Outcome connect(AdvertisedListener listener, String text) {
+  private Outcome connect(AdvertisedListener listener, String text, boolean throughTlsProxy) {
     try (var socket = new Socket()) {
       ServerAddress address = ServerAddress.parse(text);
       socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MS);
-      Outcome outcome = identify(listener, address, socket);
+      Outcome outcome =
+          throughTlsProxy
+              ? identifyThroughTlsProxy(listener, address, socket)
+              : identify(listener, address, socket);
       String loopback = listener.getLoopbackAddress();
       boolean redirects =
           socket.getInetAddress().isLoopbackAddress()
               && !loopback.isEmpty()
               && !loopback.equals(text);
       Outcome next =
-          redirects && outcome.state == State.WORKS ? connect(listener, loopback) : outcome;
+          redirects && outcome.state == State.WORKS
+              ? connect(listener, loopback, throughTlsProxy)
+              : outcome;
       return outcome.isFailure() || !next.isFailure()
           ? outcome
           : new Outcome(
@@ -173,22 +199,43 @@ record AddressCheck(Optional<Tls> tls, Connections connections) {
                 .withServerName(name)
                 .handshake(connected, address, TIMEOUT_MS)
             : connected) {
-      String client = "minikafka-doctor-" + UUID.randomUUID();
-      String clusterId = hello(socket, client).clusterId();
-      return clusterId.equals(listener.getClusterId())
-          ? findConnection(client)
-          : new Outcome(State.WRONG, "it belongs to the cluster '%s'".formatted(clusterId));
+      return identify(listener, socket);
     } catch (IOException | MalformedException e) {
       if (listener.getClientCertificateRequired()
           && !(e.getCause() instanceof CertificateException)) {
         return new Outcome(State.NEEDS_CERTIFICATE, "it requires a client certificate");
       }
-      return new Outcome(
-          State.WRONG,
-          TlsException.from(address, e)
-              .map(Throwable::getMessage)
-              .orElse("it accepts connections, but does not respond as this listener"));
+      return listener.getTls() ? tlsFailure(address, e) : NO_HELLO;
     }
+  }
+
+  private Outcome identify(AdvertisedListener listener, Socket socket) throws IOException {
+    String client = "minikafka-doctor-" + UUID.randomUUID();
+    String clusterId = hello(socket, client).clusterId();
+    return clusterId.equals(listener.getClusterId())
+        ? findConnection(client)
+        : new Outcome(State.WRONG, "it belongs to the cluster '%s'".formatted(clusterId));
+  }
+
+  private Outcome identifyThroughTlsProxy(
+      AdvertisedListener listener, ServerAddress address, Socket connected) {
+    var proxy = new ProxyHandshake();
+    try (Socket socket = proxy.tls().handshake(connected, address, TIMEOUT_MS)) {
+      return identify(listener, socket);
+    } catch (IOException | MalformedException e) {
+      if (e.getCause() instanceof CertificateException) {
+        return tlsFailure(address, e);
+      }
+      return proxy.askedForCertificate()
+          ? new Outcome(State.UNIDENTIFIED, "a proxy there requires a client certificate")
+          : NO_HELLO;
+    }
+  }
+
+  private static Outcome tlsFailure(ServerAddress address, Exception failure) {
+    return TlsException.from(address, failure)
+        .map(explained -> new Outcome(State.WRONG, String.valueOf(explained.getMessage())))
+        .orElse(NO_HELLO);
   }
 
   private Outcome findConnection(String client) {

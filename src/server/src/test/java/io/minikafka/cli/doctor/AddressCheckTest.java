@@ -7,10 +7,13 @@ import io.minikafka.FreePorts;
 import io.minikafka.admin.v1.AdvertisedListener;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.result.Result;
+import io.minikafka.security.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +52,33 @@ class AddressCheckTest {
             throw new IOException("not allowed");
           };
       assertFinds("UNCHECKED .*not allowed", at(broker.address()));
+    }
+  }
+
+  @Test
+  void aProxyMayEndTlsInFrontOfAPlaintextListener(@TempDir Path data) throws Exception {
+    TestCertificate ca = TestCertificate.ca(data, "ca", TestCertificate.EC);
+    SSLContext named = ca.issue("proxy", 1).context(ca);
+    SSLContext misnamed = ca.issue("misnamed", 1, List.of("127.0.0.2")).context(ca);
+    try (var broker = EmbeddedBroker.start(data.resolve("a"));
+        var other = EmbeddedBroker.start(data.resolve("b"));
+        var proxy = new TlsProxy(named, false, broker.port());
+        var toOther = new TlsProxy(named, false, other.port());
+        var forOtherHost = new TlsProxy(misnamed, false, broker.port());
+        var mutual = new TlsProxy(named, true, broker.port())) {
+      connections = connectionsOf(broker);
+      assertEquals("", check(at(proxy.address())));
+      assertFinds("BROKEN .*leads to another broker.*", at(toOther.address()));
+      assertFinds("BROKEN .*another host name.*", at(forOtherHost.address()));
+      assertFinds("UNCHECKED .*client certificate.*", at(mutual.address()));
+      assertFinds(
+          "BROKEN .*advertise-loopback.*",
+          at(proxy.address()).setLoopbackAddress(broker.address()));
+      // A plaintext listener that advertises the port of a TLS listener is a mistake.
+      assertFinds(
+          "(?s)BROKEN .*does not respond as this listener.*",
+          at(proxy.address()),
+          at(proxy.address()).setTls(true));
     }
   }
 
