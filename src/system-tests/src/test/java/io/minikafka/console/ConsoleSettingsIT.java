@@ -5,8 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.client.Admin;
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.Producer;
+import io.minikafka.client.ProducerRecord;
+import io.minikafka.client.ProducerSettings;
+import io.minikafka.client.ServerAddress;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Strace;
+import io.minikafka.log.RepairRig;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
@@ -15,7 +22,10 @@ import java.net.Socket;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +93,44 @@ class ConsoleSettingsIT {
         strace.destroy();
       }
     }
+  }
+
+  /** By default nginx uses HTTP/1.0, in which an aborted response looks like a complete one. */
+  @Test
+  void aDownloadThatFailsEndsWithAnErrorLine() throws Exception {
+    String request = "GET /ui/topics/t/records/download HTTP/1.0\r\nHost: localhost\r\n\r\n";
+    int records = 3000;
+    try (var broker = BrokerProcess.start(dir.resolve("data"))) {
+      var client = ClientSettings.builder(new ServerAddress("127.0.0.1", broker.port())).build();
+      try (var admin = Admin.open(client);
+          var producer = Producer.open(ProducerSettings.builder(client).build())) {
+        admin.createTopic("t", 1, Map.of());
+        for (int i = 1; i <= records; i++) {
+          var sent = producer.send(ProducerRecord.of("t", "x".repeat(1000).getBytes(UTF_8)));
+          if (i % 100 == 0) {
+            sent.get();
+          }
+        }
+      }
+      List<String> whole = bodyLines(send(request, broker));
+      assertEquals(records, whole.size());
+      assertTrue(whole.getLast().endsWith("}"), whole.getLast());
+
+      try (Stream<Path> files = Files.walk(dir.resolve("data"))) {
+        RepairRig.flip(
+            files
+                .filter(file -> file.toString().endsWith(".log"))
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow(),
+            records * 900);
+      }
+      String last = bodyLines(send(request, broker)).getLast();
+      assertTrue(last.startsWith("ERROR: This download is incomplete."), last);
+    }
+  }
+
+  private static List<String> bodyLines(String response) {
+    return response.substring(response.indexOf("\r\n\r\n") + 4).lines().toList();
   }
 
   private static String getAs(String host, BrokerProcess broker) throws IOException {

@@ -158,6 +158,11 @@ final class Responder {
 
   void fail(Problem problem) throws IOException {
     if (exchange.hasStarted() && !sendsUpdates) {
+      // A proxy that uses HTTP/1.0, as nginx does by default, cannot see the abort.
+      byte[] line =
+          ("\nERROR: This download is incomplete. " + Printable.of(problem.message()) + "\n")
+              .getBytes(UTF_8);
+      exchange.write(line, 0, line.length);
       exchange.abort();
       return;
     }

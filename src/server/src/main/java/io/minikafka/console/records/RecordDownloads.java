@@ -32,7 +32,7 @@ final class RecordDownloads {
 
   /**
    * The lines of {@code search --output json}, for one record or all committed matches. At
-   * corruption the download fails, because the file could not show that it is incomplete.
+   * corruption the download fails, so that no record is silently missing.
    */
   static Response lines(Request request) {
     String name = request.name();

@@ -23,7 +23,7 @@ public sealed interface Response
    */
   record Updates(Writer<Sink> writer) implements Response {}
 
-  /** A file. A failure after the first byte aborts the download. */
+  /** A file. A failure after the first byte appends an error line, and aborts the download. */
   record Download(String fileName, Writer<OutputStream> writer) implements Response {}
 
   /**
