@@ -65,6 +65,17 @@ class ContainerfileTest {
     }
   }
 
+  /** Without the module, Java exits if a platform injects {@code -javaagent}. */
+  @Test
+  void bothImagesCanLoadAJavaAgent() throws IOException {
+    for (String name : List.of("Containerfile", "Containerfile.storage")) {
+      assertTrue(
+          Files.readAllLines(CONTAINERFILE.resolveSibling(name)).stream()
+              .anyMatch(line -> line.matches(".*--add-modules \\S*\\bjava\\.instrument\\b.*")),
+          name);
+    }
+  }
+
   private static String mountOf(String volume, Container container) {
     return container.getVolumeMounts().stream()
         .filter(mount -> mount.getName().equals(volume))
