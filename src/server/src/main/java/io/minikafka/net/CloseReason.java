@@ -12,6 +12,7 @@ public enum CloseReason {
   HTTP_CLIENT("http client"),
   GRPC_CLIENT("grpc client"),
   TLS_CLIENT("tls client"),
+  PROXY_HEADER("proxy header"),
   PLAINTEXT_CLIENT("plaintext client"),
   TLS_FAILED("tls failed"),
   FRAME_TIMEOUT("frame timeout"),

@@ -194,7 +194,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (reason.isPresent() && fifth >= 0) {
       wrong.log(reason.get(), peer);
       // Any plaintext lets a TLS client report the mismatch instead of a lost connection.
-      if (reason.get() != CloseReason.GRPC_CLIENT) {
+      if (reason.get() == CloseReason.HTTP_CLIENT || reason.get() == CloseReason.TLS_CLIENT) {
         var _ = socket.writeAndFlush(wrong.httpResponse());
       }
       close(reason.get());

@@ -47,7 +47,12 @@ final class TlsHandler extends SslHandler {
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
     if (!recognized) {
-      if (in.readableBytes() < Short.BYTES) {
+      if (in.readableBytes() < Integer.BYTES) {
+        return;
+      }
+      if (WrongProtocol.isProxyHeader(in.getInt(in.readerIndex()))) {
+        in.skipBytes(in.readableBytes());
+        refuse.accept(CloseReason.PROXY_HEADER, WrongProtocol.PROXY_ADVICE);
         return;
       }
       if (in.getShort(in.readerIndex()) != HANDSHAKE_RECORD) {

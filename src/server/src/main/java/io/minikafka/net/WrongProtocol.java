@@ -12,9 +12,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
-/** Recognizes HTTP, gRPC and TLS clients on the data port and explains the mistake. Any thread. */
+/** Recognizes other protocols on the data port and explains the mistake. Any thread. */
 final class WrongProtocol {
   private static final System.Logger LOG = System.getLogger(WrongProtocol.class.getName());
+
+  static final String PROXY_ADVICE =
+      "The data port does not support the PROXY protocol. Turn it off in the load balancer.";
 
   private final IntSupplier httpPort;
   private final int maxFrameBytes;
@@ -37,6 +40,9 @@ final class WrongProtocol {
     if (firstFour >>> 8 >= 0x160301 && firstFour >>> 8 <= 0x160303) {
       return Optional.of(CloseReason.TLS_CLIENT);
     }
+    if (isProxyHeader(firstFour)) {
+      return Optional.of(CloseReason.PROXY_HEADER);
+    }
     byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(firstFour).array();
     return switch (new String(bytes, StandardCharsets.US_ASCII)) {
       case "PRI " -> Optional.of(CloseReason.GRPC_CLIENT);
@@ -44,6 +50,11 @@ final class WrongProtocol {
           Optional.of(CloseReason.HTTP_CLIENT);
       default -> Optional.empty();
     };
+  }
+
+  /** Version 1 of the PROXY protocol starts with "PROX", and version 2 with two CRLFs. */
+  static boolean isProxyHeader(int firstFour) {
+    return firstFour == 0x50524f58 || firstFour == 0x0d0a0d0a;
   }
 
   void log(CloseReason reason, String peer) {
@@ -76,9 +87,12 @@ final class WrongProtocol {
   }
 
   private String advice(CloseReason reason) {
-    return reason == CloseReason.TLS_CLIENT
-        ? "The data port does not use TLS. Configure the client for plaintext."
-        : "This is the minikafka data port. Use port %s for gRPC, health checks and metrics."
-            .formatted(httpPort.getAsInt());
+    return switch (reason) {
+      case TLS_CLIENT -> "The data port does not use TLS. Configure the client for plaintext.";
+      case PROXY_HEADER -> PROXY_ADVICE;
+      default ->
+          "This is the minikafka data port. Use port %s for gRPC, health checks and metrics."
+              .formatted(httpPort.getAsInt());
+    };
   }
 }

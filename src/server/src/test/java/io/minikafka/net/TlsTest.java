@@ -59,6 +59,15 @@ class TlsTest extends DataPortHarness {
   }
 
   @Test
+  void proxyHeaderIsNotTakenForAPlaintextClient() throws Exception {
+    try (var client = new WireClient("127.0.0.1", port)) {
+      client.send(Wire.hex("0d 0a")).send(Wire.hex("0d 0a 00 0d 0a"));
+      await("a reason", () -> !observed.refused.isEmpty());
+      assertEquals(List.of("proxy header"), observed.refused);
+    }
+  }
+
+  @Test
   void connectionsCountBeforeTheirHandshake() throws Exception {
     try (var _ = new WireClient("127.0.0.1", port)) {
       await("counted", () -> server.connections() == 1);

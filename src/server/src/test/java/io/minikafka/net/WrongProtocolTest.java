@@ -41,6 +41,13 @@ class WrongProtocolTest extends DataPortHarness {
   }
 
   @Test
+  void proxyHeaderIsClosedWithANamedReasonAndNoResponse() throws Exception {
+    assertTrue(connect().send(ascii("PROXY TCP4 192.0.2.1 192.0.2.2 50000 9092\r\n")).isClosed());
+    assertTrue(connect().send(ascii("\r\n\r\n\0\r\nQUIT\n \0\0\0")).isClosed());
+    assertEquals(List.of("proxy header", "proxy header"), observed.refused);
+  }
+
+  @Test
   void nativeFrameWhoseLengthLooksLikeTlsIsServed() throws Exception {
     byte[] frame = Wire.body().str("t").raw(new byte[0x010316 - 11]).frame(2, 0, 1);
     assertEquals(ErrorCode.UNKNOWN_TOPIC.code(), connect().ask(frame).error());
