@@ -311,6 +311,23 @@ class LedgerScrubTest {
   }
 
   @Test
+  void aDeletedCacheDoesNotCountAsADeletedSegment(@TempDir Path unused) throws IOException {
+    LogDirectory logs = logs(new SimExecutor(1), EngineObserver.NONE);
+    PartitionStore log = logs.open(ID, LogBench.storeSettings());
+    try (LogBench batches = new LogBench(unused)) {
+      batches.append(log, "first");
+    }
+    Disk local = disk.replication().orElseThrow().localDisk();
+    Path cache = DATA.resolve(LedgerReplica.CACHE_DIRECTORY);
+    assertTrue(local.exists(cache));
+    Disk.deleteTree(local, cache);
+
+    logs.failIfDeleted();
+
+    assertEquals("", log.snapshot().offline());
+  }
+
+  @Test
   void losingTheStorageNodesIsNotReportedForEachPartition(@TempDir Path unused) throws IOException {
     List<PartitionId> reported = new ArrayList<>();
     SimExecutor threads = new SimExecutor(1);

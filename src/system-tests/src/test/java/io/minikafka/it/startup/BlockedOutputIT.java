@@ -3,6 +3,7 @@ package io.minikafka.it.startup;
 import static io.minikafka.suite.Poll.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.BrokerProcess;
@@ -10,7 +11,7 @@ import io.minikafka.it.fixture.FullPipe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -49,14 +50,9 @@ class BlockedOutputIT {
               .lines()
               .anyMatch(line -> line.matches("minikafka_output_dropped_lines_total [1-9].*")));
 
-      List<String> lines = new ArrayList<>();
-      try (var reader = Files.newBufferedReader(pipe)) {
-        reader
-            .lines()
-            .filter(line -> !line.isEmpty())
-            .takeWhile(line -> !line.matches(".*Dropped \\d+ lines .*"))
-            .forEach(lines::add);
-      }
+      List<String> lines =
+          assertTimeoutPreemptively(
+              Duration.ofSeconds(BrokerProcess.LIMIT_S), () -> readUntilDropIsReported(pipe));
       assertTrue(lines.getFirst().contains(" serves: "), lines.getFirst());
       assertEquals(143, broker.terminate());
     }
@@ -83,6 +79,17 @@ class BlockedOutputIT {
       Files.delete(dir.resolve("data/lock"));
       assertEquals(1, broker.exitCode());
       assertTrue(broker.output().contains("has lost its lock file"), broker.output());
+    }
+  }
+
+  /** Without the lines about topics, which a client can cause before the ready line is printed. */
+  private static List<String> readUntilDropIsReported(Path pipe) throws IOException {
+    try (var reader = Files.newBufferedReader(pipe)) {
+      return reader
+          .lines()
+          .filter(line -> !line.isEmpty() && !line.contains("ttt"))
+          .takeWhile(line -> !line.matches(".*Dropped \\d+ lines .*"))
+          .toList();
     }
   }
 

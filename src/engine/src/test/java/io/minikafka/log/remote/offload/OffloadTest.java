@@ -61,6 +61,13 @@ class OffloadTest {
   }
 
   @Test
+  void offloadedSegmentsDoNotCountAsDeleted() throws IOException {
+    startWithThreeRemoteSegments();
+    rig.bench.directory.failIfDeleted();
+    assertEquals("", rig.store.snapshot().offline());
+  }
+
+  @Test
   void sealedSegmentsMergeIntoOneRemoteSegment() throws IOException {
     startWithThreeRemoteSegments();
     UUID id = rig.remote().getFirst().id();
