@@ -165,6 +165,16 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     }
   }
 
+  /**
+   * How one partition's entries get into the response.
+   *
+   * @param verbatim they are copied unchanged, without the encoder
+   * @param sparse they may lack some of the offsets that they span
+   * @param spills the pool has no space for their copy, which goes to a temporary file
+   * @param needsWorker the copy is too slow for the event loop that has read them
+   */
+  private record CopyPlan(boolean verbatim, boolean sparse, boolean spills, boolean needsWorker) {}
+
   private final DataPlane data;
   private final Session session;
   private final List<Position> positions;
@@ -394,7 +404,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     // Saves an index lookup and a file read for each of the remaining partitions.
     boolean deferred = full && now.readable() && at.offset >= now.start() && at.offset < at.seenEnd;
     if (paused || atEnd || deferred) {
-      return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
+      return noRecords(at, partition);
     }
     try (ScratchMemory scratch = ScratchMemory.open()) {
       if (at.offset < 0) {
@@ -406,7 +416,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
           : readRecords(at, partition, scratch);
     } catch (DownloadPendingException e) {
       at.awaitsBucket = true;
-      return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
+      return noRecords(at, partition);
     } catch (BucketException e) {
       at.awaitsBucket = true;
       return failed(partition, BrokerError.BUCKET_UNAVAILABLE);
@@ -431,50 +441,21 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     while (left > 0 || !firstEntryOfEach) {
       CommittedRead read = readLog(partition, at.offset, maxBytes, scratch);
       switch (read.result()) {
-        case ReadResult.Entries(Blob stored, long next) -> {
-          boolean inMemory = encoder.converts(partition) || stored instanceof ExpandedRecords;
-          // Entries with a gap are copied, so that their records can be counted.
-          boolean sparse = FetchedRecords.isSparse(stored, next - at.offset);
-          boolean copies = inMemory || cold || sparse;
-          boolean spills = copies && !data.pool().hasSpaceFor(stored.length());
-          if (!onWorker && (spills || (copies && bytes + stored.length() > MANY_BYTES))) {
-            stored.release();
+        case ReadResult.Entries entries -> {
+          CopyPlan plan = planCopy(at, partition, entries, cold);
+          if (plan.needsWorker) {
+            entries.blob().release();
             needsWorker = true;
-            return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
+            return noRecords(at, partition);
           }
-          if (spills) {
+          if (plan.spills) {
             scratch.acquire();
           }
-          // Before the copy, so that it does not count against itself.
-          boolean exhausted = spills && data.pool().isExhausted();
-          Blob out = stored;
-          at.records = 0;
-          if (stored.length() > 0) {
-            // Cold data is copied here, or sendfile would block the event loop on the disk.
-            out =
-                cold || (sparse && !inMemory)
-                    ? data.pool().copy(stored, ByteBuffer::limit)
-                    : encoder.encode(stored, partition, at.offset, read.aborted());
-            if (out.length() == 0) {
-              out.release();
-              at.offset = next;
-              continue;
-            }
-            if (limits.api.isKafka()) {
-              at.records = FetchedRecords.inKafkaBatches(out, at.offset, at.wantedEnd);
-            } else {
-              at.records = sparse ? FetchedRecords.inEntries(out, at.offset) : next - at.offset;
-            }
-            out = spills ? spill(out, exhausted) : pooled(out);
-            if (out.length() == 0) {
-              return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
-            }
+          Optional<PartitionData> response = copy(at, partition, entries, read.aborted(), plan);
+          if (response.isPresent()) {
+            return response.get();
           }
-          // What does not fit now will not fit later: no reason to wait.
-          complete |= next < at.seenEnd;
-          full |= limits.api.isKafka() && out.length() > 0 && next < at.seenEnd && maxBytes == left;
-          records += at.records;
-          return result(partition, BrokerError.NONE, 0, next, out);
+          at.offset = entries.nextOffset();
         }
         case ReadResult.Damaged(long from, long to) -> {
           return result(partition, BrokerError.DAMAGED_RANGE, from, to, Bytes.EMPTY);
@@ -487,7 +468,73 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
         }
       }
     }
-    return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
+    return noRecords(at, partition);
+  }
+
+  /** Decides how the entries get into the response, and changes nothing. */
+  private CopyPlan planCopy(
+      Position at, Partition partition, ReadResult.Entries entries, boolean cold) {
+    Blob stored = entries.blob();
+    boolean converted = encoder.converts(partition) || stored instanceof ExpandedRecords;
+    // Entries with a gap are copied, so that their records can be counted.
+    boolean sparse = FetchedRecords.isSparse(stored, entries.nextOffset() - at.offset);
+    // Cold data is copied too, or sendfile would block the event loop on the disk.
+    boolean verbatim = cold || (sparse && !converted);
+    boolean copies = converted || verbatim;
+    boolean spills = copies && !data.pool().hasSpaceFor(stored.length());
+    boolean slow = spills || (copies && bytes + stored.length() > MANY_BYTES);
+    return new CopyPlan(verbatim, sparse, spills, slow && !onWorker);
+  }
+
+  /**
+   * Puts the entries into the response, or releases them.
+   *
+   * @return empty if the encoder omitted all of them, so that the read continues after them
+   */
+  private Optional<PartitionData> copy(
+      Position at,
+      Partition partition,
+      ReadResult.Entries entries,
+      Predicate<BatchMarker> aborted,
+      CopyPlan plan)
+      throws IOException {
+    Blob stored = entries.blob();
+    long next = entries.nextOffset();
+    at.records = 0;
+    if (stored.length() == 0) {
+      return Optional.of(accept(at, partition, stored, next));
+    }
+    // Before the copy, so that it does not count against itself.
+    boolean exhausted = plan.spills && data.pool().isExhausted();
+    Blob encoded =
+        plan.verbatim
+            ? data.pool().copy(stored, ByteBuffer::limit)
+            : encoder.encode(stored, partition, at.offset, aborted);
+    if (encoded.length() == 0) {
+      encoded.release();
+      return Optional.empty();
+    }
+    at.records = countRecords(at, encoded, next, plan.sparse);
+    Blob out = plan.spills ? spill(encoded, exhausted) : pooled(encoded);
+    return Optional.of(
+        out.length() == 0 ? noRecords(at, partition) : accept(at, partition, out, next));
+  }
+
+  private long countRecords(Position at, Blob encoded, long next, boolean sparse) {
+    if (limits.api.isKafka()) {
+      return FetchedRecords.inKafkaBatches(encoded, at.offset, at.wantedEnd);
+    }
+    return sparse ? FetchedRecords.inEntries(encoded, at.offset) : next - at.offset;
+  }
+
+  /** Counts a partition's records toward the current read. */
+  private PartitionData accept(Position at, Partition partition, Blob out, long next) {
+    boolean hasMore = next < at.seenEnd;
+    // What does not fit now will not fit later: no reason to wait.
+    complete |= hasMore;
+    full |= limits.api.isKafka() && out.length() > 0 && hasMore && at.maxBytes(left) == left;
+    records += at.records;
+    return result(partition, BrokerError.NONE, 0, next, out);
   }
 
   /** Kafka consumers keep one fetch in flight, so they get a double share while memory is free. */
@@ -569,6 +616,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       expanded.release();
       in.release();
     }
+  }
+
+  private PartitionData noRecords(Position at, Partition partition) {
+    return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
   }
 
   private PartitionData failed(Partition partition, BrokerError error) {
