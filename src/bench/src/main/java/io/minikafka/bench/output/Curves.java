@@ -79,9 +79,20 @@ public final class Curves {
     return new Chart(
         experiment + "-" + client,
         experiment + ", " + client,
-        x.title(),
-        y.title(),
+        axisTitle(x),
+        axisTitle(y),
         series(rows, experiment, x, y, row -> name(row, settings)));
+  }
+
+  private static String axisTitle(Column column) {
+    return switch (column) {
+      case BATCH_RECORDS -> "records per batch";
+      case FETCH_BYTES -> "fetch size (bytes)";
+      case PRODUCERS -> "producers";
+      case MB_PER_S -> "throughput (MB/s)";
+      case RECORDS_PER_S -> "throughput (records/s)";
+      default -> throw new IllegalArgumentException("no axis title for " + column);
+    };
   }
 
   private static Map<String, Series> series(
@@ -146,7 +157,11 @@ public final class Curves {
       }
     }
     return new Chart(
-        "latency", "end-to-end latency", "percentile (100 = p99, 1000 = p99.9)", "µs", series);
+        "latency",
+        "end-to-end latency",
+        "percentile (100 = p99, 1000 = p99.9)",
+        "latency (µs)",
+        series);
   }
 
   private static String name(Row row, List<Column> settings) {

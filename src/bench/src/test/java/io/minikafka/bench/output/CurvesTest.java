@@ -26,8 +26,8 @@ class CurvesTest {
             new Chart(
                 "produce-raw",
                 "produce, raw",
-                "batch_records",
-                "mb_per_s",
+                "records per batch",
+                "throughput (MB/s)",
                 Map.of(
                     "record_bytes 100, in_flight 1",
                     new Series(List.of(10.0, 1000.0), List.of(5.0, 9.0)),
