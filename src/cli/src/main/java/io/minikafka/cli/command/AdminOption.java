@@ -40,6 +40,7 @@ import io.minikafka.client.Tls;
 import io.minikafka.client.TlsException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.URLEncoder;
@@ -55,9 +56,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Which broker a command administers, and the way to its control plane. */
 public final class AdminOption {
@@ -68,6 +72,9 @@ public final class AdminOption {
   private static final int MAX_TOKEN_CHARS = 65_000;
 
   private static final int PROBE_MS = 2_000;
+
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)(localhost|127\\.[\\d.]+|\\[::1])(:\\d+)?");
 
   /** The codes with which gRPC reports a peer that does not speak HTTP/2. */
   private static final Set<Status.Code> DROPPED =
@@ -93,6 +100,12 @@ public final class AdminOption {
 
   @Mixin public CredentialsOption credentials = new CredentialsOption();
   @Mixin public TlsOption tls = new TlsOption();
+
+  /** Null if a command has created this object itself, with an address of its choice. */
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
+  private final AtomicBoolean hasCalled = new AtomicBoolean();
 
   /** By server; null unless {@link #keepConnections} is in effect. */
   private @Nullable Map<String, ManagedChannel> kept;
@@ -257,6 +270,9 @@ public final class AdminOption {
 
   /** A standby refuses a call before it starts, so the call can be repeated at the leader. */
   private <T> T atLeader(Function<Channel, T> call) {
+    if (!hasCalled.getAndSet(true)) {
+      warnOfOtherHost();
+    }
     try {
       return at(address.toString(), tls.serverName(), call);
     } catch (StatusRuntimeException refusal) {
@@ -268,6 +284,23 @@ public final class AdminOption {
         throw isOfConnecting(e) ? refusal : e;
       }
     }
+  }
+
+  /** Whoever sets only the data port's variable probably expects it to apply to all commands. */
+  private void warnOfOtherHost() {
+    String broker = System.getenv().getOrDefault("MINIKAFKA_BROKER", "");
+    if (broker.isEmpty()
+        || LOOPBACK.matcher(broker).matches()
+        || System.getenv("MINIKAFKA_ADMIN") != null
+        || command == null
+        || command.commandLine().getParseResult().hasMatchedOption("--admin")) {
+      return;
+    }
+    PrintWriter err = command.commandLine().getErr();
+    err.println(
+        "warning: MINIKAFKA_BROKER is %s, but this command connects to %s; set MINIKAFKA_ADMIN or --admin"
+            .formatted(broker, address));
+    err.flush();
   }
 
   private <T> T at(String server, Optional<String> serverName, Function<Channel, T> call) {
