@@ -36,8 +36,12 @@ class ClusterGuideIT {
             .replaceAll("([ :])8081\\b", "$1" + FreePorts.next())
             .replaceFirst("peers=\\S+", "peers=" + Peer.join(new TestCluster(dir).voters()));
     Path log = dir.resolve("output.txt");
+    // The page must stop its own processes, and leave the reader's other job running.
+    String session =
+        "sleep 600 & other=$!\n%s[ \"$(jobs -rp)\" = $other ]; alone=$?; kill $other; exit $alone"
+            .formatted(script);
     ProcessBuilder builder =
-        new ProcessBuilder("bash", "-c", script + "wait")
+        new ProcessBuilder("bash", "-c", session)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     builder.environment().put("TMPDIR", dir.toString());
@@ -49,6 +53,7 @@ class ClusterGuideIT {
       boolean ended = shell.waitFor(300, SECONDS);
       String output = Files.readString(log);
       assertTrue(ended, output);
+      assertEquals(0, shell.exitValue(), output);
       assertEquals(1, output.lines().filter("hello"::equals).count(), output);
     } finally {
       shell.descendants().forEach(ProcessHandle::destroyForcibly);

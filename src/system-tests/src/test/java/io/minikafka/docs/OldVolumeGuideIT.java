@@ -74,7 +74,7 @@ class OldVolumeGuideIT {
             }
           }
         }
-        shell.run("kill %1");
+        shell.run("kill $!; wait $!");
         assertEquals(run(shell, "seq 1080"), run(shell, "minikafka consume orders | sort -n"));
         run(shell, "minikafka bucket status --check");
 

@@ -52,7 +52,7 @@ class OperationsIT {
   @BeforeEach
   void startBroker() throws IOException, InterruptedException {
     broker = BrokerProcess.start(temp.resolve("minikafka-data"));
-    shell = new PageShell(temp, broker.port(), broker.httpPort(), Map.of());
+    shell = new PageShell(temp, broker.port(), broker.httpPort(), Map.of()).withOtherJob();
   }
 
   @AfterEach
@@ -153,8 +153,6 @@ class OperationsIT {
   }
 
   private String grpcurl(String line) throws IOException, InterruptedException {
-    String command = line.replace("localhost:8080", "127.0.0.1:" + broker.httpPort());
-    // A stream that -max-time ends reports its deadline on standard error.
-    return shell.run(line.contains(" -max-time ") ? command + " 2>/dev/null" : command);
+    return shell.run(line.replace("localhost:8080", "127.0.0.1:" + broker.httpPort()));
   }
 }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.FreePorts;
 import io.minikafka.docs.Transcript.Step;
 import io.minikafka.suite.Slow;
-import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -61,23 +59,11 @@ class OwnBrokerGuidesIT {
             "QUARKUS_HTTP_PORT",
             "" + httpPort));
     Likeness likeness = new Likeness();
-    try (PageShell shell = new PageShell(dir, port, httpPort, variables)) {
+    try (PageShell shell = new PageShell(dir, port, httpPort, variables).withOtherJob()) {
       for (Step step : new Transcript(Files.readString(page)).steps()) {
         String output = shell.run(step.line());
         assertTrue(likeness.alike(step.answer(), output), "$ " + step.line() + "\n" + output);
-        while (step.line().endsWith("&") && !isReady(httpPort)) {
-          Thread.sleep(100);
-        }
       }
-    }
-  }
-
-  private static boolean isReady(int httpPort) {
-    try (var _ =
-        URI.create("http://127.0.0.1:" + httpPort + "/q/health/ready").toURL().openStream()) {
-      return true;
-    } catch (IOException stillStarting) {
-      return false;
     }
   }
 }

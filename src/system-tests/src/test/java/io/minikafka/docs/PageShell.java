@@ -1,19 +1,24 @@
 package io.minikafka.docs;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
-/** Runs the lines that a page tells the reader to type, each in a shell of its own. */
+/**
+ * Runs the lines that a page tells the reader to type, all in one bash. Variables, the working
+ * directory and background jobs carry over as they do for the reader, and nothing waits for a
+ * process unless the page does.
+ */
 final class PageShell implements AutoCloseable {
   private static final long LIMIT_S = 60;
 
@@ -22,79 +27,70 @@ final class PageShell implements AutoCloseable {
 
   private static final String FUNCTIONS =
       """
-      minikafka() { "$LAUNCHER" "$@"; }
       java() { "$TEST_JAVA" -XX:TieredStopAtLevel=1 "$@"; }
       python3() { "$TEST_PYTHON" "$@"; }
       """;
 
+  /** Bash reports a job that a signal has ended. The pages omit that. */
+  private static final Pattern JOB_NOTICE =
+      Pattern.compile("(?m)^\\S+: line \\d+: +\\d+ (Killed|Terminated) .*\n");
+
   private final Path directory;
-  private final Map<String, String> environment;
-  private final List<Process> inBackground = new ArrayList<>();
+  private final Process bash;
+  private Optional<ProcessHandle> otherJob = Optional.empty();
 
   /** Commands connect to these ports instead of the default ones. */
-  PageShell(Path directory, int port, int httpPort, Map<String, String> variables) {
+  PageShell(Path directory, int port, int httpPort, Map<String, String> variables)
+      throws IOException {
     this.directory = directory;
-    environment = new HashMap<>(variables);
-    environment.put("LAUNCHER", Path.of("target/minikafka").toAbsolutePath().toString());
+    ProcessBuilder builder =
+        new ProcessBuilder("bash")
+            .directory(directory.toFile())
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    Map<String, String> environment = builder.environment();
+    environment.putAll(variables);
+    environment.put("PATH", Path.of("target").toAbsolutePath() + ":" + environment.get("PATH"));
+    environment.put("LANGUAGE", "C");
     environment.put("TEST_JAVA", System.getProperty("java.home") + "/bin/java");
     environment.put("TEST_PYTHON", PYTHON);
     environment.put("MINIKAFKA_BROKER", "127.0.0.1:" + port);
     environment.put("MINIKAFKA_ADMIN", "127.0.0.1:" + httpPort);
+    bash = builder.start();
+    bash.outputWriter().write(FUNCTIONS);
   }
 
-  /** Returns the line's output, or nothing if it ends with {@code &}. */
+  /** Starts a job of the reader's own, which takes the number 1. No later line may stop it. */
+  PageShell withOtherJob() throws IOException, InterruptedException {
+    long pid = Long.parseLong(run("sleep 3600 & echo $!"));
+    otherJob = Optional.of(ProcessHandle.of(pid).orElseThrow());
+    return this;
+  }
+
+  /** Returns what the line has printed when the prompt would return. */
   String run(String line) throws IOException, InterruptedException {
-    if (line.equals("kill %1")) {
-      endFirstJob(false);
-      return "";
-    }
-    if (line.startsWith("kill -9 %1;")) {
-      endFirstJob(true);
-      return run(line.split(";", 2)[1]);
-    }
-    boolean background = line.endsWith("&");
+    Path script = Files.writeString(Files.createTempFile(directory, "line", ".sh"), line + "\n");
     Path out = Files.createTempFile(directory, "out", ".txt");
-    ProcessBuilder builder =
-        new ProcessBuilder("bash", "-c", FUNCTIONS + line + (background ? " wait" : ""))
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(out.toFile());
-    builder.environment().putAll(environment);
-    Process process = builder.start();
-    process.getOutputStream().close();
-    if (background) {
-      inBackground.add(process);
-      return "";
+    bash.outputWriter().write(". '%s' >'%s' 2>&1 </dev/null; echo\n".formatted(script, out));
+    bash.outputWriter().flush();
+    FutureTask<Boolean> prompt = new FutureTask<>(() -> bash.inputReader().readLine() != null);
+    Thread.ofPlatform().daemon().start(prompt);
+    try {
+      assertTrue(prompt.get(LIMIT_S, SECONDS), "has ended the reader's shell: " + line);
+    } catch (ExecutionException | TimeoutException e) {
+      close();
+      throw new IOException("has not ended: " + line + "\n" + Files.readString(out), e);
     }
-    if (!process.waitFor(LIMIT_S, SECONDS)) {
-      kill(process);
-      throw new IOException("has not ended: " + line);
-    }
-    return Files.readString(out, StandardCharsets.UTF_8).strip();
-  }
-
-  /** Also waits for what the job's shell started, which may first disconnect from the broker. */
-  private void endFirstJob(boolean forcibly) throws InterruptedException, IOException {
-    Process shell = inBackground.getFirst();
-    List<ProcessHandle> started = shell.descendants().toList();
-    started.forEach(forcibly ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
-    shell.waitFor(LIMIT_S, SECONDS);
-    for (ProcessHandle each : started) {
-      try {
-        each.onExit().get(LIMIT_S, SECONDS);
-      } catch (ExecutionException | TimeoutException e) {
-        throw new IOException("has not ended: " + each.info(), e);
-      }
-    }
-  }
-
-  private static void kill(Process process) {
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly();
+    otherJob.ifPresent(
+        job ->
+            assertTrue(job.isAlive(), "the page has stopped another job, at or before: " + line));
+    return JOB_NOTICE.matcher(Files.readString(out)).replaceAll("").strip();
   }
 
   @Override
   public void close() {
-    inBackground.forEach(PageShell::kill);
+    // Bash goes first, so that a loop cannot start another process.
+    List<ProcessHandle> started = bash.descendants().toList();
+    bash.destroyForcibly();
+    started.forEach(ProcessHandle::destroyForcibly);
   }
 }

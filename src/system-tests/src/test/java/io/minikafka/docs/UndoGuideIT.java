@@ -57,7 +57,8 @@ class UndoGuideIT {
       try (var broker =
               BrokerProcess.startBy(
                   S3Server.env(variables), dir.resolve("data"), "--bucket", S3Server.url("prod"));
-          var shell = new PageShell(dir, broker.port(), broker.httpPort(), variables)) {
+          var shell =
+              new PageShell(dir, broker.port(), broker.httpPort(), variables).withOtherJob()) {
         for (String line :
             List.of(
                 "minikafka topic create orders",
