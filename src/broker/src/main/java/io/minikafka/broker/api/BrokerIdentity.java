@@ -1,5 +1,6 @@
 package io.minikafka.broker.api;
 
+import io.minikafka.text.HostPort;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,7 +26,7 @@ public record BrokerIdentity(
 
     /** Returns {@code host:port}, with an IPv6 address in brackets. */
     public String address() {
-      return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+      return HostPort.format(host, port);
     }
   }
 }

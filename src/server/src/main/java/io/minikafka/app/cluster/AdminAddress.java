@@ -9,6 +9,7 @@ import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.bookkeeper.peer.Hosts;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.net.relay.Route;
+import io.minikafka.text.HostPort;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet6Address;
@@ -38,15 +39,16 @@ final class AdminAddress {
   private AdminAddress() {}
 
   static String of(BrokerSettings settings, int httpPort) {
-    return settings.cluster().adminAddress().orElseGet(() -> ownHost(settings) + ":" + httpPort);
+    return settings
+        .cluster()
+        .adminAddress()
+        .orElseGet(() -> HostPort.format(ownHost(settings), httpPort));
   }
 
   private static String ownHost(BrokerSettings settings) {
-    String host =
-        AdvertisedAddress.EVERY_ADDRESS.contains(settings.host())
-            ? machineAddress(settings)
-            : settings.host();
-    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+    return AdvertisedAddress.EVERY_ADDRESS.contains(settings.host())
+        ? machineAddress(settings)
+        : settings.host();
   }
 
   private static String machineAddress(BrokerSettings settings) {

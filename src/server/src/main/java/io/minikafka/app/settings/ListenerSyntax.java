@@ -1,5 +1,6 @@
 package io.minikafka.app.settings;
 
+import io.minikafka.text.HostPort;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class ListenerSyntax {
 
     @Override
     public String toString() {
-      return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+      return HostPort.format(host, port);
     }
   }
 
