@@ -20,7 +20,7 @@ class GroupAclsGuideIT {
 
   @Test
   void theCommandsPrintWhatThePageShows(@TempDir Path dir) throws Exception {
-    String password = Files.writeString(dir.resolve("alice.txt"), "password").toString();
+    String password = Files.writeString(dir.resolve("admin.txt"), "password").toString();
     var asAdmin = Map.of("MINIKAFKA_USER", "admin", "MINIKAFKA_PASSWORD_FILE", password);
     try (var broker =
             BrokerProcess.start(
