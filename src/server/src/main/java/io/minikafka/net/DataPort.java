@@ -4,6 +4,7 @@ import io.minikafka.Timers;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.http.HttpBounds;
+import io.minikafka.text.HostPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -143,7 +144,7 @@ final class DataPort extends AbstractVerticle {
   }
 
   static String hostAndPort(String host, int port) {
-    return (host.indexOf(':') < 0 ? "%s:%d" : "[%s]:%d").formatted(host, port);
+    return HostPort.format(host, port);
   }
 
   private void scheduleCheck() {
