@@ -31,7 +31,7 @@ class BucketClusterGuideIT {
       Map<String, String> variables = minio.environment();
       variables.put("MINIKAFKA_PORT", "" + port);
       variables.put("QUARKUS_HTTP_PORT", "" + httpPort);
-      try (PageShell shell = new PageShell(dir, port, httpPort, variables)) {
+      try (PageShell shell = new PageShell(dir, port, httpPort, variables).withOtherJob()) {
         Likeness likeness = new Likeness();
         for (Step step : new Transcript(page).steps()) {
           String output = shell.run(step.line());

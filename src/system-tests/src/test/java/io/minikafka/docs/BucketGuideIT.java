@@ -57,7 +57,7 @@ class BucketGuideIT {
     Likeness likeness = new Likeness();
     List<String> different = new ArrayList<>();
     try (Garage garage = Garage.start(dir.resolve("garage"));
-        PageShell shell = new PageShell(dir, port, httpPort, environment(garage))) {
+        PageShell shell = new PageShell(dir, port, httpPort, environment(garage)).withOtherJob()) {
       for (Step step : new Transcript(page).steps()) {
         if (step.line().startsWith("sleep ")) {
           if (files.contains(BUCKET)) {

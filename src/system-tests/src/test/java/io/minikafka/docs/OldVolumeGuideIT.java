@@ -62,7 +62,7 @@ class OldVolumeGuideIT {
           var shell = new PageShell(dir, owner.port(), owner.httpPort(), garage.environment())) {
         run(shell, "seq 1051 1080 | minikafka produce orders");
         for (String line : procedure(time, transactionIsOpen).lines().toList()) {
-          if (line.endsWith("&")) {
+          if (line.startsWith("minikafka serve ")) {
             shell.run(line);
           } else if (line.matches("(minikafka|curl) .*")) {
             String output = run(shell, line);
@@ -74,7 +74,7 @@ class OldVolumeGuideIT {
             }
           }
         }
-        shell.run("kill $!; wait $!");
+        shell.run("kill $temporary; wait $temporary");
         assertEquals(run(shell, "seq 1080"), run(shell, "minikafka consume orders | sort -n"));
         run(shell, "minikafka bucket status --check");
 
