@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +76,6 @@ class OutOfMemoryIT {
       }
       int rounds = Scale.of(3, 10);
       AtomicInteger served = new AtomicInteger();
-      AtomicInteger closed = new AtomicInteger();
       List<Thread> senders = new ArrayList<>();
       for (int i = 0; i < 12; i++) {
         senders.add(
@@ -85,14 +83,7 @@ class OutOfMemoryIT {
                 .start(
                     () -> {
                       for (int round = 0; round < rounds; round++) {
-                        // If the machine stalls for a second, the broker closes a slow sender.
-                        for (int attempt = 0; attempt < 5; attempt++) {
-                          if (sendWhole(broker.port(), bearable)) {
-                            served.incrementAndGet();
-                            break;
-                          }
-                          closed.incrementAndGet();
-                        }
+                        served.addAndGet(sendWhole(broker.port(), bearable) ? 1 : 0);
                       }
                     }));
       }
@@ -100,18 +91,8 @@ class OutOfMemoryIT {
         sender.join();
       }
       assertEquals(12 * rounds, served.get(), broker.output());
-      assertEquals(closedAsSlow(broker), closed.get(), broker.output());
       assertEquals(143, broker.terminate());
     }
-  }
-
-  private static int closedAsSlow(BrokerProcess broker) throws Exception {
-    return Pattern.compile(
-            "minikafka_connections_refused_total\\{reason=\"(?:slow sender|paused in a frame)\"} (\\d+)")
-        .matcher(broker.body("/q/metrics"))
-        .results()
-        .mapToInt(sample -> Integer.parseInt(sample.group(1)))
-        .sum();
   }
 
   /** Sends a frame of zeros, which gets an error response; false if the connection is closed. */

@@ -83,6 +83,7 @@ class SocketMemoryIT {
           recordPeaks(load, broker);
         }
       } finally {
+        load.count("finished", 1);
         broker.kill();
         failures = load.stop();
         System.out.println(figures);
@@ -106,26 +107,22 @@ class SocketMemoryIT {
     load.max("total MiB", (anonymousBytes + socketBytes) >> 20);
   }
 
-  /**
-   * Reconnects as Kafka's clients do. On an overloaded machine a producer or the broker can stall
-   * long enough for the connection to be closed.
-   */
-  private static void produce(Workload load, int port) throws InterruptedException {
+  private static void produce(Workload load, int port) throws IOException, InterruptedException {
     var request =
         new DataRequests("t", Uuid.ZERO_UUID)
             .produce(-1, DataRequests.batch("none", "x".repeat(1_000_000)));
-    while (load.pause(100)) {
-      try (var producer = new KafkaWire(port)) {
-        load.count("connections", 1);
-        for (int sent = 1; load.pause(0); sent++) {
-          producer.send(request, 12);
-          if (sent >= REQUESTS_IN_FLIGHT) {
-            assertEquals(Errors.NONE, DataRequests.error(producer.receive()));
-            load.count("acknowledged", 1);
-          }
+    try (var producer = new KafkaWire(port)) {
+      for (int sent = 1; load.pause(0); sent++) {
+        producer.send(request, 12);
+        if (sent >= REQUESTS_IN_FLIGHT) {
+          assertEquals(Errors.NONE, DataRequests.error(producer.receive()));
+          load.count("acknowledged", 1);
         }
-      } catch (IOException _) {
-        // The count of connections shows how often this happened.
+      }
+    } catch (IOException e) {
+      // The test ends by killing the broker.
+      if (!load.figures().containsKey("finished")) {
+        throw e;
       }
     }
   }
