@@ -12,6 +12,7 @@ import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.RequestHeap;
 import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
+import io.minikafka.text.Printable;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -502,7 +503,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   private void closeSlowClient(Watch.Close close) {
     if (!closed && !close.advice().isEmpty()) {
-      String name = session.caller().clientName().replaceAll("\\p{Cntrl}", "?");
+      String name = Printable.of(session.caller().clientName());
       String client = name.isEmpty() ? peer : "'%s' at %s".formatted(name, peer);
       port.server.wrongProtocol.log(close.reason(), client, close.advice());
     }

@@ -152,6 +152,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     return lengthBytes > 0 && !held ? framesBegun + holds : 0;
   }
 
+  /** What the client still has to send of the current frame, or of its current part. */
+  int missingBytes() {
+    return frame == null ? 0 : length - frame.readableBytes();
+  }
+
   /** Number of the frame that has been let in and is not whole; 0 if there is none. */
   long admittedFrame() {
     return firstBytes > 0 ? framesBegun : 0;

@@ -36,16 +36,20 @@ final class Watch {
   private static final long MAX_BLOCKED_MS = 8000;
 
   private static final String SENDER_ADVICE =
-      ("It sent a request at less than %d KiB/s while others waited for memory. Check the client"
-              + " and its network, or give the broker more memory.")
+      ("While others waited for memory, it sent a request at less than %d KiB/s, or too slowly for"
+              + " minikafka.net.frame-timeout-ms. Check the client and its network, or give the"
+              + " broker more memory.")
           .formatted(MIN_SEND_BYTES_PER_S >> 10);
+  private static final String TIMEOUT_ADVICE =
+      "It did not send its request within minikafka.net.frame-timeout-ms. Check the client and its"
+          + " network, send smaller requests, or raise that setting.";
   private static final String READER_ADVICE =
       ("It read a response at less than %d KiB/s while others waited for memory. Check the client"
               + " and its network, lower its fetch size, or give the broker more memory.")
           .formatted(MIN_READ_BYTES_PER_S >> 10);
   private static final String BLOCKED_ADVICE =
-      ("Its request waited %d s for memory behind stalled clients, and may have stalled too. Check"
-              + " the clients that were closed before it, or give the broker more memory.")
+      ("Its request waited %d s for memory behind stalled clients, and may have stalled too. See"
+              + " minikafka_connections_refused_total, or give the broker more memory.")
           .formatted(MAX_BLOCKED_MS / 1000);
 
   private final NetSettings settings;
@@ -115,7 +119,7 @@ final class Watch {
       return close(CloseReason.IDLE, "");
     }
     if (frameMs >= settings.frameTimeoutMs()) {
-      return close(CloseReason.FRAME_TIMEOUT, "");
+      return close(CloseReason.FRAME_TIMEOUT, TIMEOUT_ADVICE);
     }
     if (stalledReaderMs >= settings.sendTimeoutMs()) {
       return close(CloseReason.SEND_TIMEOUT, "");
@@ -152,10 +156,27 @@ final class Watch {
       slowSenderMs = 0;
       return;
     }
-    boolean slow = !unreadInput && bytesPerS < MIN_SEND_BYTES_PER_S;
-    frameMs += unreadInput ? 0 : intervalMs;
-    slowSenderMs = slow ? slowSenderMs + intervalMs : 0;
-    room.reportRate(slow);
+    if (unreadInput) {
+      slowSenderMs = 0;
+    } else {
+      frameMs += intervalMs;
+      slowSenderMs = slowMsAfter(intervalMs, bytesPerS);
+    }
+    room.reportRate(slowSenderMs > 0);
+  }
+
+  /**
+   * A sender that would miss the frame timeout at its rate only delays the others until then. That
+   * rate can be high, and a healthy sender can dip below it, so such an interval counts half.
+   */
+  private long slowMsAfter(long intervalMs, long bytesPerS) {
+    if (bytesPerS < MIN_SEND_BYTES_PER_S) {
+      return slowSenderMs + intervalMs;
+    }
+    long neededMs = decoder.missingBytes() * 1000L / bytesPerS;
+    return frameMs + neededMs > settings.frameTimeoutMs()
+        ? slowSenderMs + Math.ceilDiv(intervalMs, 2)
+        : 0;
   }
 
   private void timeWait(long intervalMs) {

@@ -51,7 +51,7 @@ class OwnDelayTest extends DataPortHarness {
   }
 
   @Test
-  void steadySenderAndTheOneBehindItFinishHoweverLongItTakes() throws Exception {
+  void steadySenderAndTheOneBehindItFinishWithinTheFrameTimeout() throws Exception {
     occupy(TOTAL_BYTES * 2 / 3);
     var waiting = new Sender();
     waiting.send(1000);
@@ -67,6 +67,32 @@ class OwnDelayTest extends DataPortHarness {
 
     steady.finish();
     waiting.finish();
+  }
+
+  @Test
+  void senderThatCannotFinishInTimeMakesWayForOthers() throws Exception {
+    Sender sender = contendedSender();
+
+    // Above the minimum rate, but the rest of its request would take 32 seconds.
+    sender.send(66_000);
+    advanceSeconds(1);
+    assertEquals(List.of(), observed.refused);
+    sender.send(66_000);
+    advanceSeconds(1);
+
+    assertEquals(List.of("slow sender"), observed.refused);
+  }
+
+  @Test
+  void frameTimeoutIsLoggedWithItsSetting() throws Exception {
+    try (var log = new LogLines(WrongProtocol.class.getName())) {
+      new Sender().send(1000);
+
+      advanceUntil("it is closed", () -> observed.refused.size() == 1);
+
+      assertEquals(1, log.lines().size());
+      assertTrue(log.lines().getFirst().contains("net.frame-timeout-ms"), log.lines()::toString);
+    }
   }
 
   @Test

@@ -173,7 +173,13 @@ class WatchTest {
   }
 
   @Test
-  void senderAtTheMinimumRateHasUntilTheFrameTimeout() {
+  void senderThatWillJustFinishInTimeStaysOpen() {
+    staysOpen(28, () -> receive(70 << 10));
+  }
+
+  @Test
+  void senderHasUntilTheFrameTimeoutWhileNobodyWaits() {
+    contended = false;
     staysOpen(30, () -> receive(SEND_BYTES));
     receive(SEND_BYTES);
     assertEquals(Optional.of(CloseReason.FRAME_TIMEOUT), check());
