@@ -1,7 +1,6 @@
 package io.minikafka.app;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.minikafka.PoolSizes;
 import io.minikafka.app.cluster.ClusterSetup;
 import io.minikafka.app.listener.AdvertisedAddress;
 import io.minikafka.app.process.Descriptors;
@@ -98,7 +97,7 @@ final class EngineSettings {
   }
 
   private static long affordableNetBytes(BrokerSettings settings) {
-    long poolBytes = PoolSizes.ofThisProcess().directBytes(EventLoopPool.size(settings));
+    long poolBytes = MemoryBudget.poolSizes().directBytes(EventLoopPool.size(settings));
     long replicaBytes =
         settings.cluster().peers().isPresent()
             ? ClusterSetup.replica(settings).directBytes(settings.cluster().replicas())
@@ -173,7 +172,7 @@ final class EngineSettings {
     return new io.minikafka.net.NetSettings(
         settings.host(),
         settings.port(),
-        net.eventLoops() == 0 ? PoolSizes.ofThisProcess().eventLoops() : net.eventLoops(),
+        net.eventLoops() == 0 ? MemoryBudget.poolSizes().eventLoops() : net.eventLoops(),
         maxFrameBytes(settings),
         (int)
             budget.atMost(

@@ -1,6 +1,5 @@
 package io.minikafka.main;
 
-import io.minikafka.PoolSizes;
 import io.minikafka.app.NearbyData;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.listener.DataPorts;
@@ -9,6 +8,7 @@ import io.minikafka.app.process.Descriptors;
 import io.minikafka.app.process.DirectoryKind;
 import io.minikafka.app.process.EventLoopPool;
 import io.minikafka.app.process.FatalExit;
+import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.app.tls.TlsSetup;
@@ -118,7 +118,7 @@ record ServeArguments(
     }
     properties.forEach(System::setProperty);
     flags.forEach((flag, value) -> System.setProperty(flag.setting, value));
-    PoolSizes.ofThisProcess().install();
+    MemoryBudget.poolSizes().install();
     if (kafkaEnv) {
       try {
         KafkaEnv.of(System.getenv(), Path.of("/"), SettingsReader.explicitValues()).install();

@@ -1,6 +1,5 @@
 package io.minikafka.app.process;
 
-import io.minikafka.PoolSizes;
 import io.minikafka.app.settings.BrokerSettings;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -24,6 +23,6 @@ public final class EventLoopPool {
   private static int size(BrokerSettings settings, Config config) {
     return config
         .getOptionalValue(SIZE, Integer.class)
-        .orElseGet(() -> PoolSizes.ofThisProcess().eventLoopThreads(settings.net().eventLoops()));
+        .orElseGet(() -> MemoryBudget.poolSizes().eventLoopThreads(settings.net().eventLoops()));
   }
 }

@@ -1,9 +1,12 @@
 package io.minikafka.app.process;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.minikafka.PoolSizes;
 import io.minikafka.TransferLimits;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.net.memory.NetMemory;
+import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -119,6 +122,16 @@ public final class MemoryBudget {
     Runtime runtime = Runtime.getRuntime();
     return TransferLimits.of(
         Math.min(runtime.maxMemory(), NetMemory.maxDirectBytes()), runtime.availableProcessors());
+  }
+
+  /** The same for the pools. This must not load Netty, whose properties they set. */
+  public static PoolSizes poolSizes() {
+    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    long directBytes = Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
+    PoolSizes byHeap = PoolSizes.ofThisProcess();
+    return directBytes > 0 && directBytes < byHeap.heapBytes()
+        ? new PoolSizes(directBytes, byHeap.cores())
+        : byHeap;
   }
 
   public long heapBytes() {

@@ -125,7 +125,8 @@ class LauncherMemoryTest {
     "serve, 1024, 4, 4",
     "serve, 2048, 8, 8",
     "serve, 8192, 32, ''",
-    "storage, 1024, 4, 4"
+    "storage, 1024, 4, 4",
+    "backup, 512, 2, 4"
   })
   void arenasAndCompilersFollowTheMemoryOnALargeNode(
       String command, int limitMib, String arenas, String compilers) throws Exception {
