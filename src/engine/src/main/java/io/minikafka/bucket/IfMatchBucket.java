@@ -2,7 +2,9 @@ package io.minikafka.bucket;
 
 import io.minikafka.bucket.BucketException.Kind;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The rejected write has had no effect, so it is then sent again with the same condition.
  */
 public final class IfMatchBucket extends ForwardingBucket<BucketClient> implements BucketClient {
+  private static final System.Logger LOG = System.getLogger(IfMatchBucket.class.getName());
+
+  private final AtomicBoolean warned = new AtomicBoolean();
   private final ReentrantLock probing = new ReentrantLock();
   private volatile boolean dropsQuotes;
 
@@ -56,6 +61,13 @@ public final class IfMatchBucket extends ForwardingBucket<BucketClient> implemen
         throw e;
       }
       // The server has failed or refused the probe, so its rejection of the write stands.
+      if (!warned.getAndSet(true)) {
+        LOG.log(
+            Level.WARNING,
+            "Cannot check the conditional writes of {0}: {1}",
+            bucket,
+            e.getMessage());
+      }
       return false;
     }
   }

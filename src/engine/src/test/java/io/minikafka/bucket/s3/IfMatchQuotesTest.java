@@ -10,10 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.minikafka.LogLines;
 import io.minikafka.bucket.BucketClient;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.ConditionalWriteProbe;
+import io.minikafka.bucket.IfMatchBucket;
 import io.minikafka.bucket.ScriptedServer;
 import io.minikafka.bucket.ScriptedServer.Received;
 import io.minikafka.bucket.provider.Buckets;
@@ -104,6 +106,16 @@ class IfMatchQuotesTest {
   void aServerThatRejectsBothFormsKeepsTheQuotes() throws IOException {
     comparison = (_, _, _) -> false;
     assertKeepsQuotes();
+  }
+
+  @Test
+  void aFailedProbeIsLoggedOnce() throws IOException {
+    comparison = (_, _, _) -> false;
+    try (var log = new LogLines(IfMatchBucket.class.getName())) {
+      assertEquals(Optional.empty(), bucket.replace("key", quote("0"), CONTENT));
+      assertEquals(Optional.empty(), bucket.replace("key", quote("0"), CONTENT));
+      assertEquals(1, log.lines().size());
+    }
   }
 
   @Test
