@@ -3,6 +3,7 @@ package io.minikafka.disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 
 /**
  * An open file. All reads and writes are positional, so any number of readers and one writer need
@@ -42,6 +43,11 @@ public interface DiskFile extends Closeable {
   /** False if reads go over the network, and so must not run on an event loop. Never blocks. */
   default boolean isLocal() {
     return true;
+  }
+
+  /** Whether the path now names another file. False if that cannot be told. May block. */
+  default boolean isReplacedAt(Path path) throws IOException {
+    return false;
   }
 
   /** A range to send. The file must stay open until {@code lease} runs. */

@@ -74,7 +74,8 @@ public final class LocalDisk implements Disk {
       if (mode == Mode.READ) {
         refuseAllButRegular(file);
       }
-      return new LocalFile(file, FileChannel.open(file, options, permissions(file)));
+      return new LocalFile(
+          file, FileChannel.open(file, options, permissions(file)), mode != Mode.READ);
     } catch (IOException e) {
       throw classify(file, e);
     }

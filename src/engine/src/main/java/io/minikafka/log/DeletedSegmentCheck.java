@@ -1,5 +1,6 @@
 package io.minikafka.log;
 
+import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import java.io.IOException;
@@ -69,10 +70,11 @@ final class DeletedSegmentCheck {
     return Optional.empty();
   }
 
-  /** Log rotation puts an empty file in the place of the one that it removes. */
+  /** Log rotation puts an empty file in the segment's place, and rsync puts a copy there. */
   private boolean isDeleted(LogState.View view) throws IOException {
     try {
-      return log.disk().size(view.segment().file().path()) < view.bytes();
+      SegmentFile file = view.segment().file();
+      return log.disk().size(file.path()) < view.bytes() || file.isReplaced();
     } catch (NoSuchFileException e) {
       return true;
     }

@@ -134,6 +134,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public boolean isReplacedAt(Path path) throws IOException {
+      return file.isReplacedAt(path);
+    }
+
+    @Override
     public FileSlice slice(long position, int length, Runnable lease) throws IOException {
       FileSlice slice = file.slice(position, length, lease);
       // Reads must still pass through this wrapper, unless the file substitutes another one.

@@ -16,6 +16,7 @@ import io.minikafka.partition.admin.RepairResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -102,6 +103,18 @@ class DeletedSegmentsTest {
     bench.append(store, "before");
     Files.move(bench.logFile(0), data.resolve("rotated"));
     Files.createFile(bench.logFile(0));
+
+    bench.directory.failIfDeleted();
+
+    assertOffline(0);
+  }
+
+  /** A copy can be as long as the log for many further writes, because of its padding. */
+  @Test
+  void aSegmentThatItsCopyHasReplacedCountsAsDeleted() throws IOException {
+    bench.append(store, "before");
+    Path copy = Files.copy(bench.logFile(0), data.resolve("copy"));
+    Files.move(copy, bench.logFile(0), StandardCopyOption.ATOMIC_MOVE);
 
     bench.directory.failIfDeleted();
 

@@ -115,6 +115,15 @@ public final class SegmentFile {
     return slice;
   }
 
+  /** Whether the file is open, and another one has taken its name. Blocks. */
+  public boolean isReplaced() throws IOException {
+    DiskFile file;
+    synchronized (this) {
+      file = open;
+    }
+    return file != null && file.isReplacedAt(path());
+  }
+
   synchronized boolean isOpenAndLocal() {
     return open != null && open.isLocal();
   }
