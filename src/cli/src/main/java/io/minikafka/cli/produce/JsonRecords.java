@@ -90,7 +90,7 @@ final class JsonRecords {
     expect(JsonToken.START_OBJECT, "a record must be a JSON object");
     Map<String, byte @Nullable []> data = new HashMap<>();
     List<Header> headers = new ArrayList<>();
-    long timestamp = -1;
+    String time = null;
     int partition = -1;
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
@@ -104,7 +104,10 @@ final class JsonRecords {
           }
         }
         case "partition" -> partition = isNull ? -1 : readPartition();
-        case "timestamp" -> timestamp = isNull ? -1 : readTimestamp();
+        case "timestamp" -> {
+          time = isNull ? null : json.getText();
+          json.skipChildren();
+        }
         case "headers" -> headers = isNull ? headers : readHeaders();
         case "key", "keyBase64", "value", "valueBase64" -> readBytes(field, data);
         default ->
@@ -113,6 +116,8 @@ final class JsonRecords {
                     .formatted(field));
       }
     }
+    // Parsed last: in a JSON log line, an unknown field says more than the format of its timestamp.
+    long timestamp = time == null ? -1 : parseTimestamp(time);
     if (!data.containsKey("value")) {
       throw notARecord("missing field 'value'; write \"value\":null for a tombstone");
     }
@@ -139,8 +144,7 @@ final class JsonRecords {
   }
 
   /** Returns -1 for a record that was stored without a timestamp. */
-  private long readTimestamp() throws IOException {
-    String text = json.getText();
+  private long parseTimestamp(String text) throws IOException {
     try {
       long ms =
           text.matches("-?[0-9]{1,19}")

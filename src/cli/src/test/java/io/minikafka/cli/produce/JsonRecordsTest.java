@@ -71,6 +71,27 @@ class JsonRecordsTest {
       delimiter = '|',
       textBlock =
           """
+          {"id":1}                                        | true
+          {"value":21.5}                                  | true
+          {"timestamp":"2026-01-31 12:00","level":"INFO"} | true
+          {"timestamp":1769860800,"level":"INFO"}         | true
+          {"timestamp":{"seconds":5},"level":"INFO"}      | true
+          {"timestamp":1769860800,"value":"v"}            | false
+          {"timestamp":{"seconds":5},"value":"v"}         | false
+          {"partition":2,"value":"v"}                     | false
+          {"value":"v"} {"id":1}                          | false
+          """)
+  void suggestsTextInputOnlyForPlainJson(String json, boolean suggested) {
+    IOException e = assertThrows(IOException.class, () -> read(json));
+    assertEquals(
+        suggested, String.valueOf(e.getMessage()).endsWith("leave out --input json"), e::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
           {"key":"k"}                           | missing field 'value'
           {"Key":"k","value":"v"}               | unknown field 'Key'
           {"value":"v","valueSizeBytes":9}      | unknown field 'valueSizeBytes'
