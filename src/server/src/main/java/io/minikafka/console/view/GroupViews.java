@@ -152,29 +152,27 @@ public final class GroupViews {
     }
     stalled(request, described).ifPresent(problems::add);
     List<PartitionLag> rows = GroupPartitions.complete(request, described.getPartitionsList());
-    long uncommitted = rows.stream().filter(one -> !one.hasCommittedOffset()).count();
-    String lagNote =
-        uncommitted == 0
-            ? "unread offsets"
-            : "excludes %s with no commit".formatted(Counted.grouped(uncommitted, "partition"));
     return page(request, described)
-        .add(
-            Facts.tiles()
-                .add("Lag", total.records(), lagNote)
-                .add("Behind", total.time(), "age of the oldest unread record")
-                .add(
-                    "Unread deleted in",
-                    total.untilDeletion(),
-                    total.untilDeletion().equals(Cell.NONE)
-                        ? "nothing unread is due to expire"
-                        : "by retention.ms")
-                .add(
-                    "Members",
-                    Cell.count(group.getMemberCount()),
-                    Formats.kind(group.getKind()) + " protocol"))
+        .add(tiles(group, total, rows))
         .add(Region.stack("problems", problems))
         .add(charts(described.getLagHistoryList()))
         .add(partitions(request, described, rows).paged(request.url()));
+  }
+
+  static Facts tiles(Group group, Lag total, List<PartitionLag> rows) {
+    long uncommitted = rows.stream().filter(one -> !one.hasCommittedOffset()).count();
+    String excluded =
+        "excludes %s with no commit".formatted(Counted.grouped(uncommitted, "partition"));
+    String noDeletion = uncommitted > 0 ? excluded : "nothing unread is due to expire";
+    String deletionNote = total.untilDeletion().equals(Cell.NONE) ? noDeletion : "by retention.ms";
+    return Facts.tiles()
+        .add("Lag", total.records(), uncommitted > 0 ? excluded : "unread offsets")
+        .add("Behind", total.time(), "age of the oldest unread record")
+        .add("Unread deleted in", total.untilDeletion(), deletionNote)
+        .add(
+            "Members",
+            Cell.count(group.getMemberCount()),
+            Formats.kind(group.getKind()) + " protocol");
   }
 
   private static List<Alert> problems(Lag total, List<PartitionLag> partitions) {

@@ -3,6 +3,7 @@ package io.minikafka.console.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.cli.output.Formats;
@@ -29,6 +30,25 @@ class GroupViewsTest {
   @Test
   void aGroupThatCommitsOrHasJustGotARecordIsNotStalled() {
     assertEquals(Optional.empty(), stalled(partition(0, 60, 0), partition(1, 0, 60)));
+  }
+
+  @Test
+  void thePageDoesNotRuleOutExpiryInPartitionsWithoutACommit() {
+    PartitionLag committed = partition(0, 5, 5);
+    PartitionLag uncommitted = PartitionLag.newBuilder().setHighWatermark(700).build();
+
+    assertEquals("nothing unread is due to expire", deletionNote(List.of(committed)));
+    assertEquals(
+        "excludes 1 partition with no commit", deletionNote(List.of(committed, uncommitted)));
+  }
+
+  private static String deletionNote(List<PartitionLag> rows) {
+    Group group = Group.getDefaultInstance();
+    return GroupViews.tiles(group, Lag.of(group, rows), rows).facts().stream()
+        .filter(fact -> fact.label().equals("Unread deleted in"))
+        .findFirst()
+        .orElseThrow()
+        .note();
   }
 
   private static PartitionLag partition(int number, int behindMinutes, int commitAgeMinutes) {
