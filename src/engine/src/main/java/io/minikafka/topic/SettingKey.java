@@ -414,8 +414,15 @@ public enum SettingKey {
     List<String> known = Arrays.stream(values()).map(SettingKey::key).toList();
     List<String> listed =
         Arrays.stream(values()).filter(SettingKey::hasEffect).map(SettingKey::key).toList();
+    // By spelling alone, the broker's log.retention.ms would be corrected to local.retention.ms.
+    String meant =
+        Arrays.stream(values())
+            .filter(one -> one.brokerConfig().equals(Optional.of(key)))
+            .map(SettingKey::key)
+            .findFirst()
+            .orElse(key);
     return "unknown topic config '%s'; %s"
-        .formatted(Echo.of(key), UnknownConfig.advice(key, known, listed));
+        .formatted(Echo.of(key), UnknownConfig.advice(meant, known, listed));
   }
 
   /** Returns the name used in requests and responses, such as {@code segment.bytes}. */

@@ -153,6 +153,15 @@ class TopicSettingsTest {
   }
 
   @Test
+  void brokerConfigIsCorrectedToItsTopicConfig() {
+    for (SettingKey key : SettingKey.values()) {
+      key.brokerConfig()
+          .map(SettingKey::unknownError)
+          .ifPresent(error -> assertTrue(error.endsWith("did you mean " + key.key() + "?"), error));
+    }
+  }
+
+  @Test
   void errorRepeatsNoMoreThanTheBeginningOfWhatWasSentAndNoControlCharacters() {
     Refusal error =
         refused(
