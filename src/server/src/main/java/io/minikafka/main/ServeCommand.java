@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  minikafka serve",
-      "  minikafka serve --data-dir /var/lib/minikafka --host 127.0.0.1",
+      "  minikafka serve --data-dir ~/minikafka-data --host 127.0.0.1",
       "  minikafka serve --bucket s3://logs/eu",
       "  minikafka serve --cluster s3://logs/eu",
       "  minikafka serve --cluster node1,node2,node3",
