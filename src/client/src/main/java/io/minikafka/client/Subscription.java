@@ -162,7 +162,7 @@ final class Subscription implements Gate, CommittedSource {
 
   /**
    * Saves an auto-commit failure for {@code poll} to throw. If the commit failed because the member
-   * lost its partitions, the rebalance listener is told instead.
+   * lost its partitions, the rebalance listener is notified instead.
    */
   private final class AutoCommitted implements CommitCallback {
     @Override
@@ -172,7 +172,7 @@ final class Subscription implements Gate, CommittedSource {
     public void failed(Map<TopicPartition, CommittedOffset> offsets, MinikafkaException why) {
       boolean lost = why instanceof CommitRefusedException refusal && refusal.isLost();
       // A commit fails with a connection error only when the member's session ends. The rebalance
-      // listener is told about that too.
+      // listener is notified of that too.
       boolean rejoins = why instanceof ConnectionException && !ending;
       if (!lost && !rejoins) {
         autoCommitFailure = why;
