@@ -1,5 +1,7 @@
 package io.minikafka;
 
+import java.util.UUID;
+
 /**
  * Receives the engine's events, for metrics and logging. Any thread may call these methods on a hot
  * path, so they must return quickly and never block or throw. They do nothing by default.
@@ -130,6 +132,12 @@ public interface EngineObserver {
 
   /** A transactional id without an open transaction was deleted to make space. */
   default void onTransactionalIdEvicted() {}
+
+  /**
+   * Producer state is at its limit of producer-partition pairs, and recently active producers were
+   * forgotten. This topic has the most of those pairs.
+   */
+  default void onProducersEvicted(int limit, UUID topicId, long pairs) {}
 
   /**
    * A group's rebalance ended.

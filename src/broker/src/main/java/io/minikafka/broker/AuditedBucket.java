@@ -3,6 +3,7 @@ package io.minikafka.broker;
 import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.caller.Caller;
+import io.minikafka.limit.LimitUse;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.Result;
 import java.util.List;
@@ -40,6 +41,11 @@ public record AuditedBucket(BucketAdministration bucket, Audit audit)
         validateOnly,
         () -> bucket.claim(caller, validateOnly),
         (event, claim) -> event.before("owner", claim.alreadyOwner()).after("owner", true));
+  }
+
+  @Override
+  public List<LimitUse> highLimits() {
+    return bucket.history().highLimits();
   }
 
   @Override

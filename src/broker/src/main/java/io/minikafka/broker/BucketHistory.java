@@ -1,6 +1,7 @@
 package io.minikafka.broker;
 
 import io.minikafka.caller.Caller;
+import io.minikafka.limit.LimitUse;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.Result;
 import java.util.List;
@@ -26,6 +27,9 @@ public interface BucketHistory {
    * @param topic unless empty, only the points with a topic of this name are listed
    */
   CompletableFuture<Result<List<PointSummary>>> list(String topic);
+
+  /** The kinds of event that are at their limit or near it. */
+  List<LimitUse> highLimits();
 
   /** Drops all points but a new one, and the broker's other copies of deleted records. */
   CompletableFuture<Result<Erased>> erase(Caller caller, boolean validateOnly);

@@ -2,6 +2,7 @@ package io.minikafka.broker;
 
 import io.minikafka.Timers;
 import io.minikafka.caller.Caller;
+import io.minikafka.limit.LimitUse;
 import io.minikafka.security.AclMode;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** What the health checks need besides the control plane. Any thread. */
@@ -39,6 +41,9 @@ public interface HealthSources {
   List<Topic> topics();
 
   Readings readings();
+
+  /** The limits that one application can fill, if they are full or nearly so. */
+  CompletableFuture<List<LimitUse>> highLimits();
 
   /** Why producers are refused for lack of space. May block. */
   Optional<String> whyFull() throws IOException;

@@ -8,6 +8,7 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.limit.NameFamily;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -74,11 +75,25 @@ final class DeletedTopics {
     var added = new Deleted(name, partitions, wallClock.millis());
     entries.updateAndGet(
         old ->
-            Stream.concat(
-                    Stream.of(added),
-                    old.stream().filter(one -> !one.name.equals(name) && isRecent(one)))
-                .limit(MAX_ENTRIES)
-                .toList());
+            withinLimit(
+                Stream.concat(
+                        Stream.of(added),
+                        old.stream().filter(one -> !one.name.equals(name) && isRecent(one)))
+                    .toList()));
+  }
+
+  /** Like the history, it forgets the oldest of the largest family. */
+  private static List<Deleted> withinLimit(List<Deleted> newestFirst) {
+    if (newestFirst.size() <= MAX_ENTRIES) {
+      return newestFirst;
+    }
+    NameFamily family = NameFamily.largest(newestFirst, Deleted::name, _ -> 1);
+    Deleted oldest =
+        newestFirst.reversed().stream()
+            .filter(one -> !family.isDominant() || family.contains(one.name))
+            .findFirst()
+            .orElseThrow();
+    return newestFirst.stream().filter(one -> !one.equals(oldest)).toList();
   }
 
   /** Blocks. A failure is only logged, because a deletion must work on a full disk. */

@@ -62,7 +62,7 @@ public class TestDataPlane implements AutoCloseable {
       EngineObserver observer)
       throws Exception {
     stores = new FakeStores(directory);
-    parkedFetches = new ParkedFetches(limits.maxParkedFetches(), FETCH_SESSION_BYTES);
+    parkedFetches = new ParkedFetches(limits.maxParkedFetches(), FETCH_SESSION_BYTES, () -> 0);
     StoreSettings store = new StoreSettings(1 << 20, Long.MAX_VALUE, 4096, -1, -1, policy, 1000);
     Partition.Dependencies dependencies =
         new Partition.Dependencies(

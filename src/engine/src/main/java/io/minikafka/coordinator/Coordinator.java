@@ -10,6 +10,7 @@ import io.minikafka.group.result.GroupDescription;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupsPart;
+import io.minikafka.limit.LimitUse;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
@@ -54,6 +55,9 @@ import java.util.function.LongFunction;
 public final class Coordinator {
   private static final System.Logger LOG = System.getLogger(Coordinator.class.getName());
 
+  /** The queued events that all pipelining connections share. */
+  private static final int MAX_PIPELINED = 512;
+
   // Constant after construction.
   private final Dependencies dependencies;
   private final Runner runner;
@@ -95,7 +99,7 @@ public final class Coordinator {
     this.dependencies = dependencies;
     // The queue holds one request per KiB of the groups' memory limit. The requests' sizes are not
     // counted here, because the network layer accounts for them.
-    this.maxQueued = Math.max(1024, settings.limits().maxBytes() / 1024);
+    this.maxQueued = Math.max(2 * MAX_PIPELINED, settings.limits().maxBytes() / 1024);
     this.originNanos = dependencies.timers().nanoTime();
     this.runner = new Runner(settings, dependencies, new Outbox(), this::toMs);
     this.mailbox = new Mailbox<>(dependencies.worker(), dependencies.timers()::nanoTime, runner);
@@ -136,9 +140,13 @@ public final class Coordinator {
     return mailbox.depth();
   }
 
-  /** Whether connections should stop pipelining, so that no request has to be refused. */
+  /**
+   * Whether connections should stop pipelining. A request then waits behind {@link #MAX_PIPELINED}
+   * events and about one for each connection, and none has to be refused. Commits that only wait
+   * for their fsync do not count, because they delay no other.
+   */
   public boolean isCongested() {
-    return mailbox.depth() >= maxQueued / 2;
+    return mailbox.depth() >= MAX_PIPELINED;
   }
 
   /**
@@ -277,6 +285,11 @@ public final class Coordinator {
 
   public CompletableFuture<Double> usage() {
     return query(groups -> groups.usage(dependencies.expiryClock().millis()));
+  }
+
+  /** See {@link Groups#highLimits}. */
+  public CompletableFuture<List<LimitUse>> highLimits() {
+    return query(groups -> groups.highLimits(dependencies.expiryClock().millis()));
   }
 
   /**

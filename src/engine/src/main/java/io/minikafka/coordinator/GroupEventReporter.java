@@ -3,9 +3,12 @@ package io.minikafka.coordinator;
 import io.minikafka.Counted;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.Timers;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.Rebalance;
+import io.minikafka.limit.Holder;
+import io.minikafka.limit.LimitWarnings;
 import io.minikafka.text.Printable;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -16,16 +19,21 @@ final class GroupEventReporter {
   private static final System.Logger LOG = System.getLogger(GroupEventReporter.class.getName());
 
   private final EngineObserver observer;
+  private final LimitWarnings limitWarnings;
 
-  GroupEventReporter(EngineObserver observer) {
+  GroupEventReporter(EngineObserver observer, Timers timers) {
     this.observer = observer;
+    this.limitWarnings = new LimitWarnings(timers::nanoTime);
   }
 
   void publish(GroupNews news) {
     switch (news) {
       case GroupNews.TransactionAborted(String id, String reason) ->
           LOG.log(Level.WARNING, "Aborted transaction '%s': %s".formatted(id, reason));
-      case GroupNews.GroupEvicted(String group, int offsets, long lastUsedMs) -> {
+      case GroupNews.RefusedAtLimit(Holder holder) ->
+          limitWarnings.refused(holder.limit(), "a request", () -> holder);
+      case GroupNews.GroupEvicted(String group, int offsets, long lastUsedMs, Holder holder) -> {
+        limitWarnings.evicted(holder.limit(), "an unused group", () -> holder);
         if (offsets > 0) {
           observer.onGroupEvicted();
           LOG.log(
@@ -35,7 +43,8 @@ final class GroupEventReporter {
                       group, Counted.of(offsets, "offset"), Instant.ofEpochMilli(lastUsedMs)));
         }
       }
-      case GroupNews.TransactionalIdEvicted(String id) -> {
+      case GroupNews.TransactionalIdEvicted(String id, Holder holder) -> {
+        limitWarnings.evicted(holder.limit(), "an idle id", () -> holder);
         observer.onTransactionalIdEvicted();
         LOG.log(
             Level.DEBUG, () -> "Deleted idle transactional id '%s' to make space".formatted(id));

@@ -120,7 +120,7 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     this.toMs = toMs;
     this.early = new EarlyResponses(dependencies::logStart);
     this.partitions = new TransactionPartitions(dependencies.topics());
-    this.reporter = new GroupEventReporter(dependencies.observer());
+    this.reporter = new GroupEventReporter(dependencies.observer(), dependencies.timers());
     this.deadline =
         new DeadlineTimer(dependencies.timers(), () -> outbox.post(new CoordinatorEvent.Due()));
     this.sweep =

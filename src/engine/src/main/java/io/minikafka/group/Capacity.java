@@ -2,26 +2,42 @@ package io.minikafka.group;
 
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult.Refused;
+import io.minikafka.limit.Holder;
+import io.minikafka.limit.LimitUse;
+import io.minikafka.limit.NameFamily;
+import io.minikafka.limit.SharedLimit;
 import io.minikafka.result.BrokerError;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what fits in the limits of all groups, and what is evicted to make space.
  *
- * <p>New groups stop at three quarters of the memory, which leaves the rest to existing ones. The
- * checks count evictable state as free, and {@link #evict} deletes it once an event has used the
- * space. A refused request or a dry run therefore deletes nothing.
+ * <p>New groups of the largest {@link NameFamily} stop at three quarters of the memory. Other new
+ * groups may use a further sixteenth, so an application that generates group names cannot lock them
+ * out. The rest is left to existing groups. The limit on their number has such a reserve too.
+ *
+ * <p>The checks count evictable state as free, and {@link #finish} deletes it once an event has
+ * used the space. A refused request or a dry run therefore deletes nothing.
  */
 public final class Capacity {
   /** Keeps the tombstones of one event within one batch of the offsets log. */
   private static final long MAX_EXTRA_EVICTION_BYTES = 8 << 20;
 
+  private static final String MAX_GROUPS = "minikafka.group.max-groups";
+  private static final String MAX_BYTES = "minikafka.group.max-bytes";
+
   private final GroupTable table;
   private final GroupLimits limits;
   private final long wallMs;
+
+  /** The setting whose limit has refused something during this event. */
+  private @Nullable String refusedBy;
 
   Capacity(GroupTable table, long wallMs) {
     this.table = table;
@@ -31,12 +47,13 @@ public final class Capacity {
 
   /** Refuses a new group beyond the limit on their number. */
   public Optional<Refused> checkCount(String group) {
-    int excess = table.groups.size() + 1 - limits.maxGroups();
-    return excess <= 0 || table.groups.containsKey(group) || evictable().count() >= excess
+    if (table.groups.containsKey(group)) {
+      return Optional.empty();
+    }
+    long excess = table.groups.size() + 1 - maxGroups(group);
+    return excess <= 0 || evictable().count() >= excess
         ? Optional.empty()
-        : Checks.refuse(
-            BrokerError.LIMIT_REACHED,
-            "too many groups; the limit is %d".formatted(limits.maxGroups()));
+        : refuse(MAX_GROUPS, "too many groups; the limit is %d".formatted(limits.maxGroups()));
   }
 
   /** Refuses growth that does not fit. A group may always stay as large as it is. */
@@ -46,21 +63,21 @@ public final class Capacity {
     // The minimum that transactions keep must not shrink the reserve of existing groups.
     long exempt = isNew ? 0 : table.transactions.keptBytes();
     long excess = table.bytes() - exempt + more - limits.maxBytes();
-    long excessForNew = isNew ? table.bytes() + 1 - newGroupBytes() : 0;
+    long excessForNew = isNew ? table.bytes() + 1 - newGroupBytes(group) : 0;
     if (more <= 0 || (excess <= 0 && excessForNew <= 0)) {
       return Optional.empty();
     }
     long evictable = evictableBytes(evictable().filter(other -> !other.name.equals(group)));
     if (excessForNew > evictable) {
-      return Checks.refuse(
-          BrokerError.LIMIT_REACHED,
-          "no memory for a new group: the rest of the %d bytes is reserved for existing groups; delete unused groups, lower minikafka.group.offsets-retention-ms, or increase the heap and minikafka.group.max-bytes"
+      return refuse(
+          MAX_BYTES,
+          "no memory for a new group: the rest of the %d bytes is reserved for other groups; delete unused groups, lower minikafka.group.offsets-retention-ms, or increase the heap and minikafka.group.max-bytes"
               .formatted(limits.maxBytes()));
     }
     return excess <= evictable
         ? Optional.empty()
-        : Checks.refuse(
-            BrokerError.LIMIT_REACHED,
+        : refuse(
+            MAX_BYTES,
             "group memory limit of %d bytes reached; delete unused groups, or increase the heap and minikafka.group.max-bytes"
                 .formatted(limits.maxBytes()));
   }
@@ -72,7 +89,15 @@ public final class Capacity {
         : checkMemory(group, moreBytes);
   }
 
-  /** The share of the space for new groups that eviction cannot free. At 1 they are refused. */
+  private Optional<Refused> refuse(String setting, String message) {
+    refusedBy = setting;
+    return Checks.refuse(BrokerError.LIMIT_REACHED, message);
+  }
+
+  /**
+   * The share of the space for new groups that eviction cannot free. At 1, those of the largest
+   * family are refused.
+   */
   double usage() {
     List<Group> evictable = evictable().toList();
     return Math.max(
@@ -80,21 +105,49 @@ public final class Capacity {
         (double) (table.bytes() - evictableBytes(evictable.stream())) / newGroupBytes());
   }
 
-  /** Runs at the end of an event, and evicts only if the event added state. */
-  void evict(EventContext context) {
-    long growth = table.bytes() - context.bytesBefore;
+  Stream<LimitUse> highUse() {
+    return LimitUse.ifHigh(
+        usage(), () -> table.findLargestFamily().asHolder(SharedLimit.GROUPS, nearestSetting()));
+  }
+
+  private String nearestSetting() {
+    double byCount = (double) table.groups.size() / limits.maxGroups();
+    return byCount > (double) table.bytes() / newGroupBytes() ? MAX_GROUPS : MAX_BYTES;
+  }
+
+  private Holder holder(String setting) {
+    return table.largestFamily.get().asHolder(SharedLimit.GROUPS, setting);
+  }
+
+  /** Runs at the end of an event. */
+  void finish(EventContext context) {
+    if (refusedBy != null) {
+      context.tell(new GroupNews.RefusedAtLimit(holder(refusedBy)));
+    }
+    evict(context);
+  }
+
+  /** Evicts only if the event added state. */
+  private void evict(EventContext context) {
     boolean created = table.groups.size() > context.groupsBefore;
-    long targetBytes = created ? newGroupBytes() : limits.maxBytes();
-    if ((growth <= 0 && !created) || isWithin(targetBytes)) {
+    if (table.bytes() <= context.bytesBefore && !created) {
+      return;
+    }
+    long targetBytes = created ? newGroupBytes(table.newestGroup) : limits.maxBytes();
+    long targetGroups = created ? maxGroups(table.newestGroup) : maxGroupsWithReserve();
+    if (isWithin(targetBytes, targetGroups)) {
       return;
     }
     long leastBytes = context.bytesBefore - MAX_EXTRA_EVICTION_BYTES;
-    for (Group group : evictable().sorted(Comparator.comparingLong(Group::lastUsedMs)).toList()) {
-      if (isWithin(targetBytes) || table.bytes() <= leastBytes) {
+    Holder holder = holder(nearestSetting());
+    for (Iterator<Group> next = evictionOrder(context.wallMs); next.hasNext(); ) {
+      if (isWithin(targetBytes, targetGroups) || table.bytes() <= leastBytes) {
         break;
       }
+      Group group = next.next();
       context.tell(
-          new GroupNews.GroupEvicted(group.name, group.offsets.commits.size(), group.lastUsedMs()));
+          new GroupNews.GroupEvicted(
+              group.name, group.offsets.commits.size(), group.lastUsedMs(), holder));
       group.delete(context);
     }
     new TransactionRules(context)
@@ -102,8 +155,20 @@ public final class Capacity {
         .evictSurplus(table.bytes() - Math.max(targetBytes, leastBytes));
   }
 
-  private boolean isWithin(long bytes) {
-    return table.bytes() <= bytes && table.groups.size() <= limits.maxGroups();
+  private boolean isWithin(long bytes, long groups) {
+    return table.bytes() <= bytes && table.groups.size() <= groups;
+  }
+
+  /**
+   * The largest family's groups and then the others, each least recently used first. The event's
+   * own group must not come first because of its name.
+   */
+  private Iterator<Group> evictionOrder(long nowMs) {
+    NameFamily family = table.largestFamily.get();
+    Predicate<Group> first = group -> group.lastUsedMs() < nowMs && family.contains(group.name);
+    List<Group> byAge = evictable().sorted(Comparator.comparingLong(Group::lastUsedMs)).toList();
+    return Stream.concat(byAge.stream().filter(first), byAge.stream().filter(first.negate()))
+        .iterator();
   }
 
   /** Groups without members that have no offsets, or only offsets past their retention. */
@@ -127,5 +192,27 @@ public final class Capacity {
 
   private long newGroupBytes() {
     return limits.maxBytes() - reserveBytes();
+  }
+
+  /** The memory use at which this group is no longer created. */
+  private long newGroupBytes(String group) {
+    return table.bytes() < newGroupBytes() || isOfLargestFamily(group)
+        ? newGroupBytes()
+        : newGroupBytes() + limits.maxBytes() / 16;
+  }
+
+  /** The number of groups at which this group is no longer created. */
+  private long maxGroups(String group) {
+    return table.groups.size() < limits.maxGroups() || isOfLargestFamily(group)
+        ? limits.maxGroups()
+        : maxGroupsWithReserve();
+  }
+
+  private long maxGroupsWithReserve() {
+    return (long) limits.maxGroups() + limits.reserveGroups();
+  }
+
+  private boolean isOfLargestFamily(String group) {
+    return table.largestFamily.get().contains(group);
   }
 }

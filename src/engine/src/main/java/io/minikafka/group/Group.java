@@ -29,6 +29,9 @@ public abstract class Group extends Timed {
   /** The value of {@link #pendingBytes} that the table last counted. */
   public long reservedBytes;
 
+  /** The memory of its records, including those of its members. */
+  long recordBytes;
+
   /** Takes over the record, offsets and history of the table's group of this name, if any. */
   protected Group(GroupTable table, String name) {
     this.table = table;
@@ -46,6 +49,7 @@ public abstract class Group extends Timed {
       history = previous.history;
       isSaved = previous.isSaved;
       reservedBytes = previous.reservedBytes;
+      recordBytes = previous.recordBytes;
     }
   }
 

@@ -6,6 +6,7 @@ import io.minikafka.group.config.GroupConfig;
  * The bounds of groups. Each refusal names the bound it hit. Immutable.
  *
  * @param maxGroups groups that have members or commits, in the whole broker
+ * @param reserveGroups how many more may be created outside the largest family of names
  * @param maxMembers members of one group, joining ones included
  * @param maxTopics topics in one member's subscription
  * @param maxNameLength characters of a group's, member's or instance's name
@@ -21,6 +22,7 @@ import io.minikafka.group.config.GroupConfig;
  */
 public record GroupLimits(
     int maxGroups,
+    int reserveGroups,
     int maxMembers,
     int maxTopics,
     int maxNameLength,

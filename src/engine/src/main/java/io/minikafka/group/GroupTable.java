@@ -3,6 +3,8 @@ package io.minikafka.group;
 import io.minikafka.PartitionId;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.GroupRecord;
+import io.minikafka.limit.LargestFamily;
+import io.minikafka.limit.NameFamily;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
@@ -27,6 +29,11 @@ public final class GroupTable {
   public final GroupLimits limits;
   final TransactionTable transactions;
   final TreeMap<String, Group> groups = new TreeMap<>();
+
+  final LargestFamily largestFamily = new LargestFamily(this::findLargestFamily);
+
+  /** The name of the group that was created last. */
+  String newestGroup = "";
 
   /** Only of the groups that have configs of their own. They outlive their group, as in Kafka. */
   final TreeMap<String, GroupConfig> configs = new TreeMap<>();
@@ -69,6 +76,7 @@ public final class GroupTable {
 
   void apply(GroupRecord record) {
     String name = record.key().group();
+    long bytesBefore = bytes;
     switch (record.key()) {
       case GroupRecord.TransactionKey(String id) -> {
         if (record instanceof GroupRecord.Transactional(var value)) {
@@ -110,6 +118,13 @@ public final class GroupTable {
         }
       }
     }
+    long growth = bytes - bytesBefore;
+    if (growth != 0) {
+      largestFamily.changed();
+      if (!(record.key() instanceof GroupRecord.ConfigKey)) {
+        group(name).ifPresent(group -> group.recordBytes += growth);
+      }
+    }
     if (record instanceof GroupRecord.Tombstone) {
       group(name).ifPresent(this::dropIfBare);
     }
@@ -118,6 +133,18 @@ public final class GroupTable {
   private void storedChanged(long growth) {
     bytes += growth;
     storedBytes += growth;
+  }
+
+  /** The family of names whose groups and configs take the most memory. */
+  NameFamily findLargestFamily() {
+    List<String> names = new ArrayList<>(groups.keySet());
+    configs.keySet().stream().filter(name -> !groups.containsKey(name)).forEach(names::add);
+    return NameFamily.largest(names, name -> name, this::bytesOf);
+  }
+
+  private long bytesOf(String name) {
+    return Footprint.ofConfig(name, config(name))
+        + group(name).map(group -> group.recordBytes + group.reservedBytes).orElse(0L);
   }
 
   long memberBytes() {
@@ -207,6 +234,8 @@ public final class GroupTable {
     Group old = groups.put(group.name, group);
     if (old != null) {
       old.detach();
+    } else {
+      newestGroup = group.name;
     }
     return group;
   }

@@ -10,6 +10,7 @@ import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupSummary;
 import io.minikafka.group.result.GroupsPart;
 import io.minikafka.group.result.Step;
+import io.minikafka.limit.LimitUse;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
@@ -140,7 +141,7 @@ public final class Groups {
           new TransactionRules(context).lifecycle().abortOrphans(found);
     }
     finishGroups(context);
-    context.capacity.evict(context);
+    context.capacity.finish(context);
     table.trimHistories();
     return context.done();
   }
@@ -243,9 +244,15 @@ public final class Groups {
     return table.bytes();
   }
 
-  /** The share of the space for new groups that eviction cannot free. At 1 they are refused. */
+  /** See {@link Capacity#usage}. */
   public double usage(long wallMs) {
     return new Capacity(table, wallMs).usage();
+  }
+
+  /** The limits of groups and transactions that are full or nearly so. */
+  public List<LimitUse> highLimits(long wallMs) {
+    return Stream.concat(new Capacity(table, wallMs).highUse(), table.transactions.highUse(wallMs))
+        .toList();
   }
 
   /** For groups that go on where these are given up. */

@@ -3,6 +3,7 @@ package io.minikafka.group;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult;
+import io.minikafka.limit.Holder;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.Lifecycle;
@@ -76,8 +77,8 @@ record TransactionRules(EventContext context) implements TransactionContext {
   }
 
   @Override
-  public void evicted(String id) {
-    context.tell(new GroupNews.TransactionalIdEvicted(id));
+  public void evicted(String id, Holder holder) {
+    context.tell(new GroupNews.TransactionalIdEvicted(id, holder));
   }
 
   @Override
@@ -104,6 +105,11 @@ record TransactionRules(EventContext context) implements TransactionContext {
   @Override
   public void refuseForLimit(long ticket, String message) {
     context.refuse(ticket, BrokerError.LIMIT_REACHED, message);
+  }
+
+  @Override
+  public void limitFull(Holder holder) {
+    context.tell(new GroupNews.RefusedAtLimit(holder));
   }
 
   @Override

@@ -58,7 +58,7 @@ final class Housekeeper {
 
   private void round() {
     context.segmentLimit().recount(logs.get().stream().map(PartitionLog::openLog));
-    context.producers().expire(context.holds().time().heldMs());
+    context.producers().expire(context.holds().time().heldMs(), context.observer());
     List<PartitionLog> due = new ArrayList<>();
     for (PartitionLog log : logs.get()) {
       if (task.isStopped()) {

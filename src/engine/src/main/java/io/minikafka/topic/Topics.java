@@ -6,6 +6,9 @@ import io.minikafka.TopicPartition;
 import io.minikafka.directory.Backup;
 import io.minikafka.kafkabatch.SchemaIds;
 import io.minikafka.kafkabatch.SchemaPolicy;
+import io.minikafka.limit.Holder;
+import io.minikafka.limit.NameFamily;
+import io.minikafka.limit.SharedLimit;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
@@ -254,6 +257,12 @@ public final class Topics {
   /** Returns the used fraction of the heap limit that topics, partitions and schemas share. */
   public double memoryUsage() {
     return (double) (memoryBytes() + sharedBytes.getAsLong()) / (double) metadataBytes;
+  }
+
+  /** The family of topic names with the most partitions. */
+  public Holder largestHolder() {
+    return NameFamily.largest(topics(), Topic::name, topic -> topic.partitions().size())
+        .asHolder(SharedLimit.PARTITIONS, "the memory limit, or ulimit -n");
   }
 
   /** The estimated heap use of all topics and their partitions. */

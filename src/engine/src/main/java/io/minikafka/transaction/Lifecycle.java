@@ -157,15 +157,15 @@ public final class Lifecycle {
   }
 
   /**
-   * Deletes finished ids, oldest first, until they have freed this much. As after expiry, their
-   * producers stay fenced: an unknown id cannot write, and it registers with a new producer id.
+   * Deletes finished ids until they have freed this much. As after expiry, their producers stay
+   * fenced: an unknown id cannot write, and it registers with a new producer id.
    */
   void evict(long bytes) {
     for (long left = bytes; left > 0; ) {
-      Transaction oldest = table.oldestFinished().orElseThrow();
-      left -= oldest.heapBytes();
-      context.delete(oldest.id());
-      context.evicted(oldest.id());
+      Transaction next = table.nextToEvict().orElseThrow();
+      left -= next.heapBytes();
+      context.evicted(next.id(), table.holderOfIds());
+      context.delete(next.id());
     }
   }
 

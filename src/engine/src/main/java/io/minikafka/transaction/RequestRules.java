@@ -202,7 +202,10 @@ public final class RequestRules {
   }
 
   private boolean withinLimit(Optional<String> exceeded) {
-    exceeded.ifPresent(message -> context.refuseForLimit(ticket, message));
+    if (exceeded.isPresent()) {
+      context.refuseForLimit(ticket, exceeded.get());
+      table.holderOfFullLimit().ifPresent(context::limitFull);
+    }
     return exceeded.isEmpty();
   }
 

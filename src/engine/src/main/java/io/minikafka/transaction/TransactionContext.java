@@ -1,5 +1,6 @@
 package io.minikafka.transaction;
 
+import io.minikafka.limit.Holder;
 import io.minikafka.result.CoordinatorError;
 
 /** Time, storage and responses for one event. Its writes form one atomic batch. */
@@ -23,7 +24,10 @@ public interface TransactionContext {
   void refuseForLimit(long ticket, String message);
 
   /** Reports an id that was deleted before it expired. */
-  void evicted(String id);
+  void evicted(String id, Holder holder);
+
+  /** Reports that open transactions leave no space for a request. */
+  void limitFull(Holder holder);
 
   /** Reports an abort that the producer did not request. */
   void aborted(String id, String reason);

@@ -1,6 +1,11 @@
 package io.minikafka.transaction;
 
 import io.minikafka.PartitionId;
+import io.minikafka.limit.Holder;
+import io.minikafka.limit.LargestFamily;
+import io.minikafka.limit.LimitUse;
+import io.minikafka.limit.NameFamily;
+import io.minikafka.limit.SharedLimit;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +34,12 @@ public final class TransactionTable {
   /** Keeps a decision and its offsets within one batch of the offsets log. */
   private static final int MAX_TRANSACTION_BYTES = 16 << 20;
 
+  /** As in the alert in deploy/k8s. A producer that was idle for less may still be running. */
+  private static final long EARLY_EVICTION_MS = 3_600_000;
+
+  private static final String MAX_IDS = "minikafka.kafka.max-transactional-ids";
+  private static final String MAX_BYTES = "minikafka.group.max-bytes";
+
   final TransactionLimits limits;
   final NavigableMap<String, Entry> entries = new TreeMap<>();
 
@@ -41,6 +52,11 @@ public final class TransactionTable {
           Comparator.comparingLong((Entry entry) -> entry.deadlineMs)
               .thenComparing(entry -> entry.value.id()));
   private final NavigableSet<Transaction> finished = new TreeSet<>(TransactionTable::byAge);
+  private final LargestFamily largestFamily =
+      new LargestFamily(() -> NameFamily.largest(entries.keySet()));
+  private final LargestFamily largestOpenFamily =
+      new LargestFamily(
+          () -> NameFamily.largest(open.values(), Transaction::id, Transaction::heapBytes));
   private long bytes;
 
   /** The part of {@link #bytes} that stays when all transactions end. */
@@ -85,7 +101,10 @@ public final class TransactionTable {
       unindex(entry.value);
       entry.value = value;
       entry.unsaved = false;
+    } else {
+      largestFamily.changed();
     }
+    largestOpenFamily.changed();
     bytes += value.heapBytes();
     idBytes += Transaction.heapBytes(value.id());
     value
@@ -104,6 +123,7 @@ public final class TransactionTable {
     Entry entry = entries.remove(id);
     if (entry != null) {
       unindex(entry.value);
+      largestFamily.changed();
     }
   }
 
@@ -152,9 +172,14 @@ public final class TransactionTable {
         .collect(Collectors.toSet());
   }
 
-  /** The finished id that was used least recently. */
-  public Optional<Transaction> oldestFinished() {
-    return finished.isEmpty() ? Optional.empty() : Optional.of(finished.first());
+  /** The least recently used finished id of a dominant family, or else of all. */
+  public Optional<Transaction> nextToEvict() {
+    NameFamily family = largestFamily.get();
+    Stream<Transaction> preferred =
+        family.isDominant()
+            ? finished.stream().filter(one -> family.contains(one.id()))
+            : Stream.empty();
+    return preferred.findFirst().or(() -> finished.stream().findFirst());
   }
 
   /** The memory of finished ids that groups may claim. */
@@ -176,6 +201,37 @@ public final class TransactionTable {
             (double) (bytes - finishedBytes) / maxBytes()));
   }
 
+  /** Open transactions that are near their limit, and ids that are evicted early. */
+  public Stream<LimitUse> highUse(long wallMs) {
+    boolean evictsEarly =
+        nextToEvict()
+            .filter(next -> shortfallForId(next.id()) > 0)
+            .filter(next -> wallMs - next.updatedMs() < EARLY_EVICTION_MS)
+            .isPresent();
+    return Stream.concat(
+        LimitUse.ifHigh(usage(), this::holderOfOpen),
+        LimitUse.ifHigh(evictsEarly ? 1 : 0, this::holderOfIds));
+  }
+
+  /** Empty if a transaction was refused only for its own size. */
+  Optional<Holder> holderOfFullLimit() {
+    return LimitUse.ifHigh(usage(), this::holderOfOpen).map(LimitUse::holder).findAny();
+  }
+
+  private Holder holderOfOpen() {
+    return largestOpenFamily.get().asHolder(SharedLimit.OPEN_TRANSACTIONS, nearestSetting());
+  }
+
+  Holder holderOfIds() {
+    return largestFamily.get().asHolder(SharedLimit.TRANSACTIONAL_IDS, nearestSetting());
+  }
+
+  private String nearestSetting() {
+    return (double) size() / limits.maxIds() > (double) idBytes / maxIdBytes()
+        ? MAX_IDS
+        : MAX_BYTES;
+  }
+
   /** The limit that prevents registering this id, if any. */
   public Optional<String> checkNewId(String id) {
     if (entries.containsKey(id)) {
@@ -183,8 +239,7 @@ public final class TransactionTable {
     }
     if (size() >= limits.maxIds() && finished.isEmpty()) {
       return Optional.of(
-          "too many open transactions; minikafka.kafka.max-transactional-ids is "
-              + limits.maxIds());
+          "too many open transactions; %s is %d".formatted(MAX_IDS, limits.maxIds()));
     }
     return checkMemory(shortfallForId(id), finishedBytes);
   }

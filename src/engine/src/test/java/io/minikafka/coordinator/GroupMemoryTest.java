@@ -44,13 +44,13 @@ class GroupMemoryTest {
     for (int i = 0; i < 200; i++) {
       rig.commit("g" + i, 0, 7);
     }
-    assertLimitReached(rig.commit("new", 0, 7));
+    assertLimitReached(rig.commit("g200", 0, 7));
     rig.wallTime = rig.wallTime.plusSeconds(3_600);
-    assertLimitReached(rig.commit("new", 0, 7));
+    assertLimitReached(rig.commit("g200", 0, 7));
 
     rig.expiryTime = rig.wallTime;
-    rig.commit("new", 0, 7);
-    assertEquals(7, rig.committed("new", 0));
+    rig.commit("g200", 0, 7);
+    assertEquals(7, rig.committed("g200", 0));
   }
 
   @Test
@@ -154,6 +154,7 @@ class GroupMemoryTest {
     var limits =
         new GroupLimits(
             1000,
+            0,
             1000,
             10,
             200,

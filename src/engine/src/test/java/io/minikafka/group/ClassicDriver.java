@@ -44,7 +44,7 @@ final class ClassicDriver {
           Map.of(), Map.of(GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS, "" + SESSION_MS));
   static final GroupLimits LIMITS =
       new GroupLimits(
-          10, 5, 10, 200, 4096, 100, 60_000, WINDOW_MS, 1_000, 20, 65_536, false, DEFAULTS);
+          10, 0, 5, 10, 200, 4096, 100, 60_000, WINDOW_MS, 1_000, 20, 65_536, false, DEFAULTS);
   private static final TopicsView TOPICS =
       TopicsView.of(List.of(new TopicsView.TopicView("t", PARTITION.topicId(), 1, false)));
 

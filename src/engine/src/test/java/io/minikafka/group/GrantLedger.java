@@ -27,6 +27,7 @@ final class GrantLedger {
     switch (news) {
       case GroupNews.TransactionAborted _,
           GroupNews.TransactionalIdEvicted _,
+          GroupNews.RefusedAtLimit _,
           GroupNews.GroupEvicted _ -> {}
       case GroupNews.Granted granted -> {
         Entry now = new Entry(granted.member(), granted.grant());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.coordinator.GroupProtocols;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.classic.ClassicResponse;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
@@ -27,6 +28,7 @@ import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.PartitionOffset;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,15 +91,66 @@ class GroupCapacityTest {
     int admitted = fillWithGroups();
     commit("unused0", PARTITIONS);
     driver.advance(RETENTION_MS - admitted);
-    assertEquals(BrokerError.LIMIT_REACHED, commit("new", PARTITIONS));
+    assertEquals(BrokerError.LIMIT_REACHED, commit("unused-new", PARTITIONS));
     assertEquals(admitted, names().size());
     assertTrue(driver.groups.usage(0) >= 1);
 
     driver.advance(admitted);
     assertEquals(0, driver.groups.usage(2 * RETENTION_MS));
-    assertEquals(CoordinatorError.NONE, commit("new", PARTITIONS));
+    assertEquals(CoordinatorError.NONE, commit("unused-new", PARTITIONS));
     assertFalse(names().contains("unused1"));
     assertTrue(names().containsAll(List.of("unused0", "unused" + (admitted - 1))));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anotherApplicationCreatesAGroupWhileTheLargestFamilyIsRefused(GroupSummary.Kind kind) {
+    int admitted = fillWithSmallGroups("webshop-");
+    assertTrue(driver.groups.memoryBytes() >= LIMITS.maxBytes() / 4 * 3);
+    driver.restart();
+
+    join(kind, "");
+
+    assertEquals(BrokerError.LIMIT_REACHED, commit("webshop-new", 1));
+    assertEquals(1 + admitted, names().size());
+  }
+
+  @Test
+  void theReserveEndsBeforeThatOfExistingGroups() {
+    fillWithSmallGroups("webshop-");
+    assertEquals(1, fillWithSmallGroups("billing-"));
+
+    assertEquals(CoordinatorError.NONE, commit("webshop-0", PARTITIONS));
+  }
+
+  @Test
+  void theCountHasAReserveOnlyIfItIsGivenOne() {
+    for (int reserve : new int[] {0, 2}) {
+      var limits =
+          new GroupLimits(
+              10,
+              reserve,
+              5,
+              10,
+              200,
+              4096,
+              100,
+              60_000,
+              0,
+              1000,
+              20,
+              1 << 20,
+              false,
+              LIMITS.defaults());
+      var groups = new Groups(GroupProtocols.ALL, limits, TestLimits.TRANSACTIONS);
+      groups.opened(driver.topics, Optional.empty(), 0, 0);
+      for (String family : List.of("webshop-", "billing-")) {
+        for (int i = 0; i < 20; i++) {
+          groups.on(new GroupEvent.Kafka(1, family + i, kafkaCommit(1, "")), 0, 0);
+        }
+        assertEquals(family.equals("webshop-") ? 10 : 10 + reserve, groups.list().size());
+      }
+    }
   }
 
   @Test
@@ -118,6 +171,16 @@ class GroupCapacityTest {
     driver.ask(ticket -> new NativeRequest.Leave(ticket, 1, "g", "n", false)).resultNow();
     assertEquals(CoordinatorError.NONE, commit("new", 1));
     assertFalse(names().contains("g"));
+  }
+
+  @Test
+  void theLargestFamilysGroupsAreEvictedBeforeOlderOnes() {
+    commit("billing", 1);
+    IntStream.range(1, LIMITS.maxGroups()).forEach(i -> commit("webshop-" + i, 1));
+    driver.advance(RETENTION_MS);
+
+    assertEquals(CoordinatorError.NONE, commit("webshop-new", 1));
+    assertTrue(names().contains("billing"));
   }
 
   @Test
@@ -147,7 +210,7 @@ class GroupCapacityTest {
     driver.advance(RETENTION_MS);
     transact("tx", new TransactionRequest.AddOffsets(init("tx"), "unused0"));
 
-    assertEquals(CoordinatorError.NONE, commit("new", PARTITIONS));
+    assertEquals(CoordinatorError.NONE, commit("unused-new", PARTITIONS));
     assertTrue(names().contains("unused0"));
     assertFalse(names().contains("unused1"));
   }
@@ -156,20 +219,44 @@ class GroupCapacityTest {
   void finishedIdsGiveWayOldestFirstAndTheirProducersCannotWrite() {
     ProducerEpoch open = init("open");
     assertEquals(CoordinatorError.NONE, begin("open", open));
-    ProducerEpoch zombie = init("idle");
+    ProducerEpoch zombie = init("id-idle");
     fillWithIds();
 
     assertEquals(CoordinatorError.NONE, begin("open", open));
     assertTrue(driver.groups.transactions().find("id0").isEmpty());
     assertTrue(driver.groups.transactions().find("id190").isPresent());
-    assertEquals(CoordinatorError.INVALID_PRODUCER_ID_MAPPING, begin("idle", zombie));
+    assertEquals(CoordinatorError.INVALID_PRODUCER_ID_MAPPING, begin("id-idle", zombie));
 
-    ProducerEpoch successor = init("idle");
-    assertEquals(CoordinatorError.INVALID_PRODUCER_ID_MAPPING, begin("idle", zombie));
+    ProducerEpoch successor = init("id-idle");
+    assertEquals(CoordinatorError.INVALID_PRODUCER_ID_MAPPING, begin("id-idle", zombie));
     assertEquals(
         CoordinatorError.PRODUCER_FENCED,
-        transact("idle", new TransactionRequest.Init(zombie, 60_000, ++producerIds)).error());
-    assertEquals(CoordinatorError.NONE, begin("idle", successor));
+        transact("id-idle", new TransactionRequest.Init(zombie, 60_000, ++producerIds)).error());
+    assertEquals(CoordinatorError.NONE, begin("id-idle", successor));
+  }
+
+  @Test
+  void anIdleIdOutlivesTheLargestFamilysNewerOnes() {
+    ProducerEpoch idle = init("billing");
+    fillWithIds();
+    driver.restart();
+    fillWithIds();
+
+    assertEquals(CoordinatorError.NONE, begin("billing", idle));
+  }
+
+  @Test
+  void aSmallFamilyIsNotEvictedForNamesThatAreAllDifferent() {
+    List<ProducerEpoch> running = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      driver.advance(1);
+      init("x" + (char) ('g' + i % 20) + (char) ('g' + i / 20));
+      if (i == 195) {
+        running.addAll(List.of(init("billing-0"), init("billing-1")));
+      }
+    }
+
+    assertEquals(CoordinatorError.NONE, begin("billing-0", running.getFirst()));
   }
 
   @Test
@@ -229,6 +316,15 @@ class GroupCapacityTest {
     return count;
   }
 
+  /** They reach the limit on memory before that on their number, and leave a reserve. */
+  private int fillWithSmallGroups(String prefix) {
+    int count = 0;
+    while (commit(prefix + count, 31) == CoordinatorError.NONE) {
+      count++;
+    }
+    return count;
+  }
+
   /** Leaves less free memory than a member or a transactional id needs. */
   private void fillWithOffsets() {
     commit("large", PARTITIONS);
@@ -252,13 +348,17 @@ class GroupCapacityTest {
   }
 
   private Object commit(String group, int partitions, String metadata) {
+    var commit = kafkaCommit(partitions, metadata);
+    return driver.ask(ticket -> new GroupEvent.Kafka(ticket, group, commit)).resultNow();
+  }
+
+  private static KafkaCommit kafkaCommit(int partitions, String metadata) {
     var offsets =
         IntStream.range(0, partitions)
             .mapToObj(i -> new PartitionId(PARTITION.topicId(), i))
             .map(partition -> new PartitionOffset(partition, 1, -1, metadata))
             .toList();
-    var commit = new KafkaCommit(new MemberIdentity("", ""), -1, offsets);
-    return driver.ask(ticket -> new GroupEvent.Kafka(ticket, group, commit)).resultNow();
+    return new KafkaCommit(new MemberIdentity("", ""), -1, offsets);
   }
 
   /** A commit would create a consumer group, which share members cannot join. */

@@ -140,6 +140,7 @@ final class Script {
     limits =
         new GroupLimits(
             (int) words.number("groups", d.maxGroups()),
+            0,
             (int) words.number("members", d.maxMembers()),
             (int) words.number("topics", d.maxTopics()),
             (int) words.number("name", d.maxNameLength()),

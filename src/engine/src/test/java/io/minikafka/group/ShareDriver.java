@@ -71,7 +71,8 @@ final class ShareDriver {
 
   ShareDriver(long maxBytes) {
     limits =
-        new GroupLimits(10, 5, 10, 200, 4096, 100, 60_000, 0, 1_000, 20, maxBytes, true, DEFAULTS);
+        new GroupLimits(
+            10, 0, 5, 10, 200, 4096, 100, 60_000, 0, 1_000, 20, maxBytes, true, DEFAULTS);
     restart();
   }
 

@@ -67,6 +67,7 @@ final class SimBroker {
     GroupLimits usual = TestLimits.GROUPS;
     return new GroupLimits(
         usual.maxGroups(),
+        0,
         usual.maxMembers(),
         usual.maxTopics(),
         usual.maxNameLength(),

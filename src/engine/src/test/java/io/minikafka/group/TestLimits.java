@@ -8,6 +8,7 @@ public final class TestLimits {
   public static final GroupLimits GROUPS =
       new GroupLimits(
           10_000,
+          0,
           1_000,
           1_000,
           200,

@@ -101,6 +101,7 @@ final class Transcript {
       case GroupNews.TransactionAborted _, GroupNews.TransactionalIdEvicted _ ->
           throw new AssertionError(news);
       case GroupNews.GroupEvicted evicted -> say("evicted %s", evicted.group());
+      case GroupNews.RefusedAtLimit _ -> {} // The response says it.
       case GroupNews.Granted granted -> {} // The member's record says it.
       case GroupNews.Ended ended ->
           say("%s no longer owns %s: %s", ended.member(), name(ended.partition()), ended.reason());

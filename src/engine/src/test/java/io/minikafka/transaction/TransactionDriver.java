@@ -59,6 +59,7 @@ final class TransactionDriver {
             GroupProtocols.ALL,
             new GroupLimits(
                 10,
+                0,
                 5,
                 10,
                 200,

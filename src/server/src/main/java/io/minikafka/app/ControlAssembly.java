@@ -135,7 +135,7 @@ final class ControlAssembly {
             bucketAdministration.isPresent(),
             threads.worker(),
             security.audit()),
-        () -> new EngineHealth(resources, storage, logs, topics, server),
+        () -> new EngineHealth(resources, storage, logs, topics, server, bucketAdministration),
         security,
         () -> new AuditReader(topics, security.audit(), threads.search()),
         stopping);

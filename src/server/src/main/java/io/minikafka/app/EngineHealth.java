@@ -10,9 +10,14 @@ import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.app.settings.ListenerSyntax.Address;
 import io.minikafka.app.tls.TlsSetup;
+import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.HealthSources;
+import io.minikafka.broker.api.Connections;
 import io.minikafka.broker.logs.LastBackup;
 import io.minikafka.caller.Caller;
+import io.minikafka.limit.Holder;
+import io.minikafka.limit.LimitUse;
+import io.minikafka.limit.SharedLimit;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.monitoring.MeterReadings;
@@ -28,11 +33,20 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads a running engine and its settings for the health checks. */
 record EngineHealth(
-    Resources resources, Storage storage, LogDirectory logs, Topics catalog, DataServer server)
+    Resources resources,
+    Storage storage,
+    LogDirectory logs,
+    Topics catalog,
+    DataServer server,
+    Optional<BucketAdministration> bucket)
     implements HealthSources {
   /** The disk counts as full if a producer's largest usual batch does not fit. */
   private static final int BATCH_BYTES = 1 << 20;
@@ -44,8 +58,42 @@ record EngineHealth(
 
   @Override
   public Readings readings() {
-    return new MeterReadings(resources.dependencies().registry())
-        .health(catalog.memoryUsage(), logs.segmentUsage());
+    return new MeterReadings(resources.dependencies().registry()).health(logs.segmentUsage());
+  }
+
+  @Override
+  public CompletableFuture<List<LimitUse>> highLimits() {
+    // Another check reports that groups are unavailable.
+    return server
+        .data()
+        .coordinator()
+        .highLimits()
+        .exceptionally(_ -> List.of())
+        .thenApplyAsync(
+            ofGroups ->
+                Stream.of(
+                        connections(),
+                        resources.parkedFetches().highUse(),
+                        ofGroups.stream(),
+                        LimitUse.ifHigh(catalog.memoryUsage(), catalog::largestHolder),
+                        bucket.stream().flatMap(one -> one.history().highLimits().stream()))
+                    .flatMap(Function.identity())
+                    .toList(),
+            reader());
+  }
+
+  /** Blocks. */
+  private Stream<LimitUse> connections() {
+    Connections open = server.openConnections();
+    return LimitUse.ifHigh(
+        (double) open.count() / open.limit(),
+        () ->
+            Holder.ofAddresses(
+                SharedLimit.CONNECTIONS,
+                "minikafka.net.max-connections",
+                open.list(0, open.limit()).join().stream()
+                    .map(one -> one.peer().replaceFirst(":[0-9]+$", ""))
+                    .collect(Collectors.groupingBy(host -> host, Collectors.counting()))));
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.minikafka.app.settings.HttpSettings;
 import io.minikafka.app.settings.LogSettings;
 import io.minikafka.app.settings.NetSettings;
 import io.minikafka.app.settings.StorageSettings;
+import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.group.GroupLimits;
@@ -135,6 +136,9 @@ final class EngineSettings {
     return new CoordinatorSettings(
         new GroupLimits(
             group.maxGroups(),
+            isExplicit("group.max-groups", group.maxGroups(), GroupSettings.DEFAULT_MAX_GROUPS)
+                ? 0
+                : group.maxGroups() / 16,
             group.maxMembers(),
             group.maxTopics(),
             MAX_GROUP_NAME_LENGTH,
@@ -155,6 +159,11 @@ final class EngineSettings {
             settings.kafka().maxTransactionalIds(),
             settings.kafka().maxTransactionTimeoutMs(),
             settings.kafka().transactionalIdExpirationMs()));
+  }
+
+  /** An operator's limit is never exceeded, even if it repeats the default. */
+  private static boolean isExplicit(String setting, int value, String byDefault) {
+    return value != Integer.parseInt(byDefault) || SettingsReader.isGiven("minikafka." + setting);
   }
 
   /** What the offsets log is told itself. */

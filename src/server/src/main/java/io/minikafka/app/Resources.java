@@ -99,7 +99,9 @@ final class Resources {
             metered("metrics.max-partitions", settings.metrics().maxPartitions()));
     this.parkedFetches =
         new ParkedFetches(
-            settings.net().maxParkedFetches(), budget.bytes(MemoryBudget.Share.FETCH_SESSIONS));
+            settings.net().maxParkedFetches(),
+            budget.bytes(MemoryBudget.Share.FETCH_SESSIONS),
+            threads.timers()::nanoTime);
     this.httpConnections =
         new HttpConnections(EngineSettings.http(settings), threads.timers(), observers);
     this.memory =

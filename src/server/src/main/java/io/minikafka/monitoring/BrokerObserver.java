@@ -2,6 +2,7 @@ package io.minikafka.monitoring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -119,6 +120,11 @@ public final class BrokerObserver extends MetricsObserver {
   @Override
   public void onOutOfMemory(String reason) {
     outOfMemory.accept(reason);
+  }
+
+  @Override
+  public void onProducersEvicted(int limit, UUID topicId, long pairs) {
+    log.onProducersEvicted(limit, topicId, pairs);
   }
 
   @Override

@@ -190,6 +190,17 @@ public final class EventLog implements EngineObserver {
   }
 
   @Override
+  public void onProducersEvicted(int limit, UUID topicId, long pairs) {
+    log.log(
+        Level.WARNING,
+        () ->
+            ("Producer state reached its limit of %d producer-partition pairs, and recently active"
+                    + " producers were evicted, so their retries may be written twice. The largest"
+                    + " holder is topic '%s', with %d. Reuse its producers, or raise the memory limit.")
+                .formatted(limit, names.apply(topicId).orElseGet(topicId::toString), pairs));
+  }
+
+  @Override
   public void onConnectionRefused(String reason) {
     log.log(Level.DEBUG, () -> "closed a connection: " + reason);
   }

@@ -234,7 +234,7 @@ public enum MeterNames {
       "group.capacity.used",
       Kind.GAUGE,
       "ratio",
-      "Share of the memory or count limit for new groups that eviction cannot free; at 1 they are refused."),
+      "Share of the memory or count limit for new groups that eviction cannot free; at 1 those of the largest family are refused."),
   GROUPS_EVICTED(
       "groups.evicted",
       Kind.COUNTER,

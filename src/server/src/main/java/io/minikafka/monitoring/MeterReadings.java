@@ -19,15 +19,9 @@ public record MeterReadings(MeterRegistry registry) {
         count(MeterNames.FETCHED_BYTES));
   }
 
-  public HealthSources.Readings health(double partitionUsage, double segmentUsage) {
+  public HealthSources.Readings health(double segmentUsage) {
     return new HealthSources.Readings(
         Map.of(
-            "partitions",
-            partitionUsage,
-            "groups",
-            value(MeterNames.GROUP_CAPACITY),
-            "open transactions",
-            value(MeterNames.TRANSACTION_CAPACITY),
             "schemas",
             value(MeterNames.SCHEMA_REGISTRY_USAGE),
             "files in the cluster",

@@ -39,7 +39,7 @@ public final class TransactionGauges {
         table.size(),
         open.size(),
         open.stream().mapToLong(one -> nowMs - one.startedMs()).reduce(0, Math::max),
-        table.oldestFinished().map(one -> Math.max(0, nowMs - one.updatedMs())).orElse(0L),
+        table.nextToEvict().map(one -> Math.max(0, nowMs - one.updatedMs())).orElse(0L),
         table.usage());
   }
 }

@@ -296,6 +296,11 @@ final class FetchRun<R> {
     answer(Reply.answer(attempt.response()));
   }
 
+  /** Any thread. */
+  String clientHost() {
+    return session.caller().host();
+  }
+
   /** Signals that a watched partition has new readable data. Any thread. */
   void wake() {
     if (woken.compareAndSet(false, true)) {

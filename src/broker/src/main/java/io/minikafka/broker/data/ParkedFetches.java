@@ -1,10 +1,17 @@
 package io.minikafka.broker.data;
 
+import io.minikafka.limit.Holder;
+import io.minikafka.limit.LimitUse;
+import io.minikafka.limit.LimitWarnings;
+import io.minikafka.limit.SharedLimit;
 import io.minikafka.partition.Partition;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A bounded registry of the fetches that wait for records, by partition. Thread-safe.
@@ -31,6 +38,7 @@ public final class ParkedFetches {
    */
   private final Map<Partition, Set<FetchRun<?>>> byPartition = new ConcurrentHashMap<>();
 
+  private final LimitWarnings warnings;
   private volatile boolean stopped;
 
   final FetchSessions sessions;
@@ -38,7 +46,8 @@ public final class ParkedFetches {
   final ActiveShareFetches shareFetches = new ActiveShareFetches();
 
   /** {@code sessionBytes} limits the heap of all fetch sessions. */
-  public ParkedFetches(int limit, long sessionBytes) {
+  public ParkedFetches(int limit, long sessionBytes, LongSupplier nanoTime) {
+    this.warnings = new LimitWarnings(nanoTime);
     this.sessions = new FetchSessions(sessionBytes);
     this.limit = limit;
   }
@@ -73,6 +82,20 @@ public final class ParkedFetches {
     return parked.size();
   }
 
+  public Stream<LimitUse> highUse() {
+    return LimitUse.ifHigh((double) places.get() / limit, this::holder);
+  }
+
+  private Holder holder() {
+    return Holder.ofAddresses(
+        SharedLimit.PARKED_FETCHES,
+        "minikafka.net.max-parked-fetches",
+        parked.stream()
+            .collect(
+                Collectors.groupingBy(
+                    FetchRun::clientHost, Collectors.summingLong(ParkedFetches::placesOf))));
+  }
+
   int limit() {
     return limit;
   }
@@ -88,6 +111,7 @@ public final class ParkedFetches {
     // A fetch that exceeds the limit by itself may park if no other is parked.
     if (places.addAndGet(taken) > Math.max(limit, taken)) {
       places.addAndGet(-taken);
+      warnings.refused(SharedLimit.PARKED_FETCHES, "to let a fetch wait", this::holder);
       return false;
     }
     parked.add(fetch);

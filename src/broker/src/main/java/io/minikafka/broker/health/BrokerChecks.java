@@ -13,19 +13,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Checks the broker's own description. The thresholds match the alerts in deploy/k8s. */
 final class BrokerChecks {
   private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);
-  private static final double HIGH_USAGE = 0.9;
-
-  /**
-   * Segments level off at their share by design. If all partitions roll at once just below it, they
-   * exceed it by up to 37%.
-   */
-  private static final double HIGH_SEGMENT_USAGE = 1.5;
 
   private BrokerChecks() {}
 
@@ -102,41 +94,5 @@ final class BrokerChecks {
                             ? " has expired."
                             : " expires in " + Amounts.duration(left) + "."),
                     "Replace its files; the broker reloads them."));
-  }
-
-  static List<Finding> limits(BrokerDescription.Counts counts, HealthSources.Readings readings) {
-    List<Finding> found = new ArrayList<>();
-    if (counts.connections() > HIGH_USAGE * counts.connectionLimit()) {
-      found.add(
-          Check.LIMITS
-              .brokenIf(
-                  counts.connections() >= counts.connectionLimit(),
-                  "%d of %d connections are in use. At the limit, new clients are refused."
-                      .formatted(counts.connections(), counts.connectionLimit()),
-                  "Find their clients with 'minikafka connections', or raise the limit.")
-              .see("recover/alerts.md#minikafkaconnectionlimit"));
-    }
-    if (readings.segmentUsage() > HIGH_SEGMENT_USAGE) {
-      found.add(
-          Check.LIMITS
-              .risky(
-                  "Segments use %d%% of their share of the memory."
-                      .formatted((long) (100 * readings.segmentUsage())),
-                  "Raise the memory limit or segment.bytes, shorten retention, or add a bucket.")
-              .see("operate/doctor.md#many-segments"));
-    }
-    new TreeMap<>(readings.usage())
-        .forEach(
-            (name, used) -> {
-              if (used > HIGH_USAGE) {
-                found.add(
-                    Check.LIMITS.brokenIf(
-                        used >= 1,
-                        "The broker is at %d%% of its limit for %s."
-                            .formatted((long) (100 * used), name),
-                        "Raise the memory limit, or delete what is unused."));
-              }
-            });
-    return found;
   }
 }

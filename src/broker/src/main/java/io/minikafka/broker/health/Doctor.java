@@ -119,7 +119,10 @@ public final class Doctor {
         broker,
         found -> BrokerChecks.retentionHold(found.retentionHold(), access));
     add(Check.CERTIFICATES, broker, found -> BrokerChecks.certificates(found, sources, access));
-    add(Check.LIMITS, broker, found -> BrokerChecks.limits(found.counts(), sources.readings()));
+    add(
+        Check.LIMITS,
+        ifAllowed(DESCRIBE, () -> sources.highLimits().thenApply(Result::done)),
+        high -> LimitChecks.check(high, sources.readings(), access));
   }
 
   private void checkStorage(Optional<ClusterAdministration> cluster, boolean probe) {

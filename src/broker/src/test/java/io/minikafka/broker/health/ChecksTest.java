@@ -9,9 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.HandTimers;
 import io.minikafka.TopicPartition;
-import io.minikafka.broker.BrokerDescription;
 import io.minikafka.broker.HealthSources;
-import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.groups.PartitionLag;
 import io.minikafka.broker.logs.LastBackup;
 import io.minikafka.caller.Caller;
@@ -34,7 +32,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -152,9 +149,10 @@ class ChecksTest {
 
   private static List<Finding.Severity> withSegmentUsage(double usage) {
     return severities(
-        BrokerChecks.limits(
-            new BrokerDescription.Counts(0, 0, 0, OptionalInt.empty(), 0, 1, new HttpUse(0, 0, 4)),
-            new HealthSources.Readings(Map.of(), usage, Optional.empty(), Duration.ZERO, 0)));
+        LimitChecks.check(
+            List.of(),
+            new HealthSources.Readings(Map.of(), usage, Optional.empty(), Duration.ZERO, 0),
+            UNRESTRICTED));
   }
 
   private static List<Finding.Severity> severities(List<Finding> findings) {

@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * connection arrived. The cluster ID alone would not do, since most brokers keep the default. It
  * sends no credentials, because a wrong address may belong to anyone.
  */
-record AddressCheck(Optional<Tls> tls, Connections connections) {
+record AddressCheck(Optional<Tls> tls, Connections connections, boolean atConnectionLimit) {
   /** The connections of the broker that is being checked. Called from several threads. */
   interface Connections {
     boolean hasClient(String name) throws IOException;
@@ -201,8 +201,12 @@ record AddressCheck(Optional<Tls> tls, Connections connections) {
             : connected) {
       return identify(listener, socket);
     } catch (IOException | MalformedException e) {
-      if (listener.getClientCertificateRequired()
-          && !(e.getCause() instanceof CertificateException)) {
+      boolean mayBeRefusal = !(e.getCause() instanceof CertificateException);
+      if (atConnectionLimit && mayBeRefusal) {
+        return new Outcome(
+            State.UNIDENTIFIED, "the broker may have refused it at its connection limit");
+      }
+      if (listener.getClientCertificateRequired() && mayBeRefusal) {
         return new Outcome(State.NEEDS_CERTIFICATE, "it requires a client certificate");
       }
       return listener.getTls() ? tlsFailure(address, e) : NO_HELLO;

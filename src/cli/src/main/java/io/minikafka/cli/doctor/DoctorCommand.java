@@ -11,6 +11,7 @@ import io.minikafka.cli.broker.ConnectionListing;
 import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.command.Failures;
+import io.minikafka.limit.SharedLimit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,8 +64,12 @@ public final class DoctorCommand extends AdminCommand {
   private Report check() throws IOException {
     var request = BrokerServiceDescribeHealthRequest.newBuilder().setProbe(true).build();
     var health = admin.broker(stub -> stub.describeHealth(request));
+    boolean atConnectionLimit =
+        health.getFindingsList().stream()
+            .anyMatch(one -> one.getPage().endsWith(SharedLimit.CONNECTIONS.page()));
     List<HealthFinding> addresses =
-        new AddressCheck(admin.tls.get(), this::hasClient).check(health.getListenersList());
+        new AddressCheck(admin.tls.get(), this::hasClient, atConnectionLimit)
+            .check(health.getListenersList());
     List<String> passed = new ArrayList<>(health.getPassedChecksList());
     passed.addFirst(CONNECTION);
     if (addresses.isEmpty()) {

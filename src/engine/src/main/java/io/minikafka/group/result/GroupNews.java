@@ -2,6 +2,7 @@ package io.minikafka.group.result;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.limit.Holder;
 import java.util.List;
 
 /**
@@ -68,10 +69,19 @@ public sealed interface GroupNews {
   record DeadLettersDue(String group) implements GroupNews {}
 
   /** An unused group was deleted to make space. The time is wall clock. */
-  record GroupEvicted(String group, int offsets, long lastUsedMs) implements GroupNews {}
+  record GroupEvicted(String group, int offsets, long lastUsedMs, Holder holder)
+      implements GroupNews {}
 
   /** A transactional id without an open transaction was deleted to make space. */
-  record TransactionalIdEvicted(String id) implements GroupNews {
+  record TransactionalIdEvicted(String id, Holder holder) implements GroupNews {
+    @Override
+    public String group() {
+      return "";
+    }
+  }
+
+  /** A limit that all groups or transactions share has refused a request. */
+  record RefusedAtLimit(Holder holder) implements GroupNews {
     @Override
     public String group() {
       return "";

@@ -1,5 +1,6 @@
 package io.minikafka.log.producer;
 
+import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.disk.FsyncFailedException;
@@ -188,16 +189,18 @@ public final class ProducerRegistry {
   }
 
   /** Called periodically. */
-  public void expire(long nowMs) {
-    removeIf(state -> nowMs - state.lastActiveMs() >= expirationMs);
+  public void expire(long nowMs, EngineObserver observer) {
     if (evictedActive.getAndSet(false)) {
-      LOG.log(
-          Level.WARNING,
-          "Producer state reached its limit of {0} producer-partition pairs and recently active"
-              + " producers were evicted, so their retries may be written twice. Reuse producers"
-              + " or increase the heap",
-          maxEntries);
+      Map<UUID, Long> byTopic = new HashMap<>();
+      partitions.forEach(
+          (id, states) ->
+              byTopic.merge(id.topicId(), (long) states.snapshot().producers().size(), Long::sum));
+      byTopic.entrySet().stream()
+          .max(Map.Entry.comparingByValue())
+          .ifPresent(
+              most -> observer.onProducersEvicted(maxEntries, most.getKey(), most.getValue()));
     }
+    removeIf(state -> nowMs - state.lastActiveMs() >= expirationMs);
   }
 
   private void resized(int change) {

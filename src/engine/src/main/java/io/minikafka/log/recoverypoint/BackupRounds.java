@@ -355,7 +355,7 @@ final class BackupRounds {
   private Head nextHead(boolean released) throws IOException {
     HistoryEntry latest = points.history().latest();
     if (keepsHistory) {
-      points.setHistory(HistoryRules.thin(points.history(), historyMs()));
+      points.setHistory(points.eventLimit.apply(HistoryRules.thin(points.history(), historyMs())));
     } else if (latest.isSound() || points.history().newestSound().isEmpty()) {
       points.setHistory(points.history().withEntries(List.of(latest)));
     } else {

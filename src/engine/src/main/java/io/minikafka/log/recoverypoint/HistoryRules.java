@@ -29,9 +29,6 @@ final class HistoryRules {
   /** An application may delete records every minute, and a crash loop restarts as often. */
   private static final int MAX_REPEATS = 10;
 
-  /** Of each kind. Limits the size of a head. */
-  private static final int MAX_EVENTS = 1000;
-
   private HistoryRules() {}
 
   /**
@@ -41,7 +38,6 @@ final class HistoryRules {
   static PointHistory thin(PointHistory history, long historyMs) {
     List<HistoryEntry> kept = new ArrayList<>(List.of(history.latest()));
     Map<Event, Integer> repeats = new HashMap<>();
-    Map<Kind, Integer> counts = new HashMap<>();
     boolean soundKept = history.latest().isSound();
     for (HistoryEntry entry : history.entries().reversed().subList(1, history.entries().size())) {
       List<Event> events = new ArrayList<>();
@@ -49,7 +45,7 @@ final class HistoryRules {
         boolean routine =
             event.kind() != Kind.TOPIC_DELETED
                 && repeats.merge(event, 1, Integer::sum) > MAX_REPEATS;
-        if (!routine && counts.merge(event.kind(), 1, Integer::sum) <= MAX_EVENTS) {
+        if (!routine) {
           events.add(event);
         }
       }

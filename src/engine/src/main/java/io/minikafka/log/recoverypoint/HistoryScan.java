@@ -81,6 +81,7 @@ final class HistoryScan {
       unreadable = true;
       return entry;
     }
+    points.eventLimit.noteEmptyTopics(entry.events(), index.get());
     PointIndex kept =
         HistoryRules.applyRetention(points.history(), entry, index.get(), points.index());
     HistoryEntry changed =

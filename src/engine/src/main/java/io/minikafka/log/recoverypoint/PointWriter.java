@@ -46,6 +46,7 @@ final class PointWriter {
   private final BucketBackup.Snapshots snapshots;
   private final BucketBackup.Dependencies dependencies;
   private final UploadedFiles uploaded = new UploadedFiles();
+  final EventLimit eventLimit;
 
   private PointHistory history = PointHistory.EMPTY;
 
@@ -81,6 +82,7 @@ final class PointWriter {
     this.stored = new StoredPoints(prefix.bucket(), dependencies.executor());
     this.snapshots = snapshots;
     this.dependencies = dependencies;
+    this.eventLimit = new EventLimit(dependencies.timers()::nanoTime);
     this.timeNanos = dependencies.timers().nanoTime();
     this.clockOffsetMs = clockOffsetMs();
   }
@@ -157,6 +159,7 @@ final class PointWriter {
     losses.forEach(loss -> found.add(changes.problem(loss)));
     long elapsedMs = NANOSECONDS.toMillis(nowNanos - timeNanos);
     List<Event> events = new ArrayList<>(changes.events(timeMs, nowMs));
+    eventLimit.noteEmptyTopics(events, index);
     events.addAll(brokerEvents(found, nowMs - timeMs - elapsedMs));
     append(
         new RecoveryPoint(taken.manifest(), found, taken.files()),

@@ -292,10 +292,32 @@ class HistoryTest {
               .append(id, id, i, 0, List.of(new HistoryEntry.Event(kind, id, "t" + i)));
     }
     assertTrue(
-        HistoryRules.thin(history, 7 * DAY)
+        new EventLimit(() -> 0)
+            .apply(HistoryRules.thin(history, 7 * DAY))
             .entries()
             .getFirst()
             .precedes(HistoryEntry.Kind.TOPIC_DELETED));
+  }
+
+  @Test
+  void theLargestFamilysOldestDeletionsAreForgottenFirst() {
+    PointHistory history = PointHistory.of(new UUID(1, 0), 0);
+    for (int i = 0; i <= 1100; i++) {
+      UUID id = new UUID(1, i + 1);
+      String name = i == 0 ? "orders" : "test-" + i;
+      var deletion = new HistoryEntry.Event(HistoryEntry.Kind.TOPIC_DELETED, id, name);
+      history = history.after(MINUTE).append(id, id, i, 0, List.of(deletion));
+    }
+
+    List<String> kept =
+        new EventLimit(() -> 0)
+            .apply(history).entries().stream()
+                .flatMap(entry -> entry.events().stream())
+                .map(HistoryEntry.Event::topic)
+                .toList();
+
+    assertEquals(1000, kept.size());
+    assertEquals(List.of("orders", "test-102"), kept.subList(0, 2));
   }
 
   @Test

@@ -5,7 +5,9 @@ import io.minikafka.Counted;
 import io.minikafka.broker.BucketHistory;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.caller.Caller;
+import io.minikafka.limit.LimitUse;
 import io.minikafka.log.recoverypoint.BucketBackup;
+import io.minikafka.log.recoverypoint.EventLimit;
 import io.minikafka.log.recoverypoint.restore.TopicPoints;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.partition.admin.PointSummary;
@@ -86,6 +88,11 @@ final class HistoryAdministration implements BucketHistory {
     } catch (IOException e) {
       return Result.refused(BrokerError.BUCKET_UNAVAILABLE, String.valueOf(e.getMessage()));
     }
+  }
+
+  @Override
+  public List<LimitUse> highLimits() {
+    return EventLimit.highUse(backup.status().history()).toList();
   }
 
   @Override

@@ -10,9 +10,14 @@ import java.util.Optional;
 
 /** Consumer group limits and timers, {@code minikafka.group.*}. */
 public interface GroupSettings {
-  /** Groups with members or committed offsets. */
+  String DEFAULT_MAX_GROUPS = "10000";
+
+  /**
+   * Groups with members or committed offsets. Unless it is set, a
+   * [reserve](limits.md#consumer-groups) comes on top.
+   */
   @Local
-  @WithDefault("10000")
+  @WithDefault(DEFAULT_MAX_GROUPS)
   @Range(min = 1, max = 10_000_000)
   @KafkaProperty({})
   int maxGroups();

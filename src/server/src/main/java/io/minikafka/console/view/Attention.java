@@ -70,7 +70,15 @@ final class Attention {
       case BROKER, CLUSTER, RETENTION_HOLD, CERTIFICATES -> section("Broker");
       case AUTHENTICATION, TLS -> Link.to("Settings", Url.of("broker"));
       case LIMITS ->
-          section(finding.getPage().endsWith("connectionlimit") ? "Connections" : "Broker");
+          section(
+              switch (finding.getPage().substring(finding.getPage().indexOf('#') + 1)) {
+                case "connections", "parked-fetches" -> "Connections";
+                case "groups" -> "Groups";
+                case "transactional-ids", "open-transactions" -> "Transactions";
+                case "partitions" -> "Topics";
+                case "history-events" -> "Bucket";
+                default -> "Broker";
+              });
       case CLIENTS -> section("Connections");
       case ACLS -> section("ACLs");
       case AUDIT -> section("Audit");

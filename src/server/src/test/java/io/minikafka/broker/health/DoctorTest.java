@@ -80,6 +80,24 @@ class DoctorTest {
   }
 
   @Test
+  void theHolderOfALimitIsNamedOnlyToThoseWhoMaySeeIt() throws Exception {
+    broker = EmbeddedBroker.start(data, "group.max-groups", "2");
+    broker.createTopic("orders", 1);
+    try (var admin = broker.admin()) {
+      var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));
+      admin.alterConsumerGroupOffsets("secret-1", offsets).all().get();
+      admin.alterConsumerGroupOffsets("secret-2", offsets).all().get();
+    }
+    broker.restart(SECURED);
+    assertFinds(BROKEN, Check.LIMITS, "'secret-*', with 2 of 2 groups");
+
+    allow(Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    access = broker.controls().security().access(new Caller(1, "alice", "", "127.0.0.1"));
+    assertFinds(BROKEN, Check.LIMITS, "limit for groups");
+    assertFalse(report(_ -> true).toString().contains("secret"));
+  }
+
+  @Test
   void aBucketThatRefusesTheBroker() throws Exception {
     var bucket = new MemoryBucket();
     MemoryBucket client = bucket.newClient();

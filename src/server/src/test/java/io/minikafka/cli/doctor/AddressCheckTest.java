@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.FreePorts;
 import io.minikafka.admin.v1.AdvertisedListener;
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestCertificate;
 import java.io.IOException;
@@ -14,10 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AddressCheckTest {
+  private boolean atConnectionLimit;
   private AddressCheck.Connections connections;
 
   @Test
@@ -52,6 +55,19 @@ class AddressCheckTest {
             throw new IOException("not allowed");
           };
       assertFinds("UNCHECKED .*not allowed", at(broker.address()));
+    }
+  }
+
+  @Test
+  void aRefusalAtTheConnectionLimitIsNotBlamedOnTheAddress(@TempDir Path data) throws Exception {
+    try (var broker = EmbeddedBroker.start(data, "net.max-connections", "1");
+        var other = new KafkaWire(broker.port())) {
+      other.call(new ApiVersionsRequestData(), 0);
+      connections = connectionsOf(broker);
+      atConnectionLimit = true;
+
+      assertFinds("UNCHECKED .*connection limit", at(broker.address()));
+      assertFinds("BROKEN .*refused.*", at("127.0.0.1:" + FreePorts.next()));
     }
   }
 
@@ -103,7 +119,7 @@ class AddressCheckTest {
   private String check(AdvertisedListener.Builder... listeners) {
     return String.join(
         "\n",
-        new AddressCheck(Optional.empty(), connections)
+        new AddressCheck(Optional.empty(), connections, atConnectionLimit)
             .check(Stream.of(listeners).map(AdvertisedListener.Builder::build).toList()).stream()
                 .map(one -> one.getSeverity() + " " + one.getMessage())
                 .toList());

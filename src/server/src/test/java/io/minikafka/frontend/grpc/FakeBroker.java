@@ -251,7 +251,7 @@ public class FakeBroker implements BrokerAccess {
                         logTimers,
                         logClock,
                         0,
-                        new ParkedFetches(10, 0),
+                        new ParkedFetches(10, 0, () -> 0),
                         coordinator,
                         Audit.OFF)),
                 new RecordAccess(

@@ -3,6 +3,7 @@ package io.minikafka.frontend.grpc;
 import io.minikafka.Timers;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.caller.Caller;
+import io.minikafka.limit.LimitUse;
 import io.minikafka.security.AclMode;
 import io.minikafka.topic.Topic;
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** A broker without listeners, limits or backups. */
@@ -19,6 +21,11 @@ record FakeHealth(List<Topic> topics, Executor reader, Timers timers, Instant no
   @Override
   public Readings readings() {
     return new Readings(Map.of(), 0, Optional.empty(), Duration.ZERO, 0);
+  }
+
+  @Override
+  public CompletableFuture<List<LimitUse>> highLimits() {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.function.Function;
+import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
  * Reads {@link BrokerSettings} from where the service will read them, without booting it, so that a
@@ -53,6 +54,12 @@ public final class SettingsReader {
             .filter(value -> value.getSourceOrdinal() > DerivedSettings.ORDINAL)
             .map(ConfigValue::getValue)
             .filter(value -> !value.isBlank());
+  }
+
+  /** Whether the running broker has this setting from the operator, also through Kafka's name. */
+  public static boolean isGiven(String name) {
+    var found = ConfigProvider.getConfig().getConfigValue(name);
+    return found.getValue() != null && found.getSourceOrdinal() >= DerivedSettings.ORDINAL;
   }
 
   /** Reads system properties, environment and configuration files as they are now. */

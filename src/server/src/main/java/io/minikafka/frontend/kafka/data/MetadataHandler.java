@@ -7,16 +7,20 @@ import static io.minikafka.security.ResourceType.TOPIC;
 import io.minikafka.Names;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.caller.Caller;
 import io.minikafka.frontend.kafka.AuthorizedOperations;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaHandler;
+import io.minikafka.limit.LimitWarnings;
+import io.minikafka.limit.SharedLimit;
 import io.minikafka.net.CloseReason;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.text.Printable;
 import io.minikafka.topic.Topic;
 import java.util.HashMap;
 import java.util.List;
@@ -43,9 +47,11 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
   private static final int MAX_CREATIONS = 100;
 
   private final KafkaBroker broker;
+  private final LimitWarnings limitWarnings;
 
   MetadataHandler(KafkaBroker broker) {
     this.broker = broker;
+    this.limitWarnings = new LimitWarnings(() -> broker.data().timers().nanoTime());
   }
 
   @Override
@@ -126,8 +132,18 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
             result ->
                 result instanceof Result.Refused<?>(Refusal refusal)
                         && refusal.error() == BrokerError.LIMIT_REACHED
-                    ? Errors.POLICY_VIOLATION
+                    ? limitError(name, call.caller())
                     : Errors.UNKNOWN_TOPIC_OR_PARTITION);
+  }
+
+  /** The response carries no message, and librdkafka reports only a timeout. */
+  private Errors limitError(String name, Caller caller) {
+    limitWarnings.refused(
+        SharedLimit.PARTITIONS,
+        "to auto-create topic '%s' for client '%s' at %s"
+            .formatted(name, Printable.of(caller.clientName()), caller.host()),
+        broker.data().topics()::largestHolder);
+    return Errors.POLICY_VIOLATION;
   }
 
   private MetadataResponseTopic lookUp(

@@ -1,0 +1,226 @@
+package io.minikafka.limit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.LogLines;
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.app.TestSettings;
+import io.minikafka.app.process.Descriptors;
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.broker.health.Check;
+import io.minikafka.broker.health.Doctor;
+import io.minikafka.broker.health.Finding;
+import io.minikafka.broker.topics.TopicHistory;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.caller.Caller;
+import io.minikafka.log.producer.ProducerRegistry;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.suite.Poll;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** For each shared limit, an application with a bug that fills it runs beside a healthy one. */
+@Timeout(300)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs further loopback addresses")
+class SharedLimitsTest {
+  private static final List<String> SMALL_GROUP_MEMORY = List.of("group.max-bytes", "500000");
+
+  private final LogLines log = new LogLines("io.minikafka");
+  @TempDir Path dir;
+  private EmbeddedBroker broker;
+
+  interface Bug {
+    void run(FaultyApplication application) throws Exception;
+  }
+
+  /**
+   * @param warning the parts of the warning in the log; none if the limit only makes clients wait
+   * @param inDoctor whether the one finding about limits has those parts too
+   */
+  record Case(String name, List<String> settings, Bug bug, List<String> warning, boolean inDoctor) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  static Stream<Case> cases() {
+    return Stream.of(
+        new Case(
+            "parked fetches",
+            List.of("net.max-parked-fetches", "20"),
+            faulty -> faulty.leakConsumers(30),
+            List.of("minikafka.net.max-parked-fetches", "holder is " + FaultyApplication.ADDRESS),
+            true),
+        new Case(
+            "groups with the healthy ones' first word",
+            SMALL_GROUP_MEMORY,
+            faulty -> faulty.commitUnderRandomGroups("prod-webshop-", 150),
+            List.of("minikafka.group.max-bytes", "holder is 'prod-webshop-*'"),
+            true),
+        new Case(
+            "groups that are bare UUIDs",
+            SMALL_GROUP_MEMORY,
+            faulty -> faulty.commitUnderRandomGroups("", 150),
+            List.of("minikafka.group.max-bytes", "holder is the family of names such as"),
+            true),
+        new Case(
+            "groups that never commit",
+            List.of("group.max-groups", "50"),
+            faulty -> faulty.joinAndLeaveRandomGroups("anonymous.", 80),
+            List.of("minikafka.group.max-groups", "holder is 'anonymous.*'"),
+            false),
+        new Case(
+            "transactional ids",
+            List.of("kafka.max-transactional-ids", "50"),
+            faulty -> faulty.useNewTransactionalIds("flink-sink-", 80),
+            List.of("minikafka.kafka.max-transactional-ids", "holder is 'flink-sink-*'"),
+            true),
+        new Case(
+            "pipelined commits",
+            List.of(),
+            faulty -> {
+              double queued = faulty.pipelineCommits(32);
+              // Besides the allowance: a commit, a pause and a resumption of each connection.
+              assertTrue(queued <= 512 + 32 * 4, queued + " events are queued");
+            },
+            List.of(),
+            false),
+        new Case(
+            "producer state",
+            List.of("storage.retention-check-interval-ms", "100"),
+            faulty -> faulty.useNewProducers(maxProducerStates() + 100),
+            List.of("Producer state", "holder is topic 'clicks'"),
+            false),
+        new Case(
+            "partitions",
+            descriptorsForPartitions(100),
+            faulty -> faulty.autoCreateTopics("session-", 110),
+            List.of("client 'test' at " + FaultyApplication.ADDRESS, "holder is 'session-*'"),
+            false),
+        new Case(
+            "history",
+            List.of("bucket.recovery-point-interval-ms", "1000"),
+            faulty -> faulty.createAndDeleteTopics("test-", 1040),
+            List.of("history events", "holder is 'test-*'"),
+            true));
+  }
+
+  private static int maxProducerStates() {
+    long bytes = MemoryBudget.ofThisProcess().bytes(MemoryBudget.Share.PRODUCERS);
+    return (int) Math.min(200_000, bytes / ProducerRegistry.ENTRY_BYTES);
+  }
+
+  private static List<String> descriptorsForPartitions(int partitions) {
+    var all = Descriptors.of(TestSettings.of(Path.of("unused")));
+    return List.of(
+        "storage.open-sealed-segments",
+        String.valueOf(all.limit() - all.notForLogs() - partitions));
+  }
+
+  @AfterEach
+  void stop() {
+    log.close();
+    broker.close();
+  }
+
+  @ParameterizedTest
+  @MethodSource("cases")
+  void theHealthyApplicationGoesOnAndTheOtherIsNamed(Case one) throws Exception {
+    String[] settings = one.settings.toArray(String[]::new);
+    boolean hasBucket = one.settings.stream().anyMatch(name -> name.startsWith("bucket."));
+    broker =
+        hasBucket
+            ? EmbeddedBroker.start(dir, new MemoryBucket()::newClient, settings)
+            : EmbeddedBroker.start(dir, settings);
+    try (var healthy = new HealthyApplication(broker);
+        var faulty = new FaultyApplication(broker)) {
+      healthy.work();
+      if (hasBucket) {
+        // It has the family's name, but also a record.
+        deleteTopicWithRecord("test-results");
+      }
+      assertEquals(List.of(), limitFindings());
+
+      for (boolean restarted : List.of(false, true)) {
+        if (restarted) {
+          broker.restart();
+        }
+        one.bug.run(faulty);
+        assertNamed(one);
+        healthy.work();
+        if (hasBucket) {
+          assertRestorable("test-results");
+        }
+      }
+    }
+  }
+
+  /** Open transactions are never evicted, so this limit has only its warning. */
+  @Test
+  void abandonedTransactionsAreNamed() throws Exception {
+    broker = EmbeddedBroker.start(dir, "kafka.max-transactional-ids", "50");
+    try (var faulty = new FaultyApplication(broker)) {
+      faulty.abandonTransactions("webshop-");
+      List<String> parts = List.of("open transactions", "holder is 'webshop-*', with 50 of 50");
+      awaitText(log::lines, parts);
+      awaitText(this::limitFindings, parts);
+    }
+  }
+
+  private void assertNamed(Case one) throws Exception {
+    if (!one.warning.isEmpty()) {
+      awaitText(log::lines, one.warning);
+    }
+    if (one.inDoctor) {
+      awaitText(this::limitFindings, one.warning);
+    }
+    assertEquals(one.inDoctor ? 1 : 0, limitFindings().size(), limitFindings()::toString);
+  }
+
+  private static void awaitText(Supplier<List<String>> texts, List<String> parts) throws Exception {
+    new Poll(20, 20)
+        .until(
+            () -> parts + " in " + texts.get(),
+            () -> texts.get().stream().anyMatch(text -> parts.stream().allMatch(text::contains)));
+  }
+
+  private List<String> limitFindings() {
+    return new Doctor(broker.controls(), Access.UNRESTRICTED, Check.LIMITS::equals)
+        .check(Optional.empty(), Optional.empty(), true).join().findings().stream()
+            .map(Finding::message)
+            .toList();
+  }
+
+  private void deleteTopicWithRecord(String name) throws Exception {
+    broker.createTopic(name, 1);
+    try (var producer = broker.producer()) {
+      producer.send(new ProducerRecord<>(name, "kept".getBytes(UTF_8))).get();
+    }
+    broker.controls().topics().delete(Caller.BROKER, name, false).join();
+  }
+
+  private void assertRestorable(String name) {
+    var points = value(value(broker.controls().topics().history()).points(name).join());
+    assertEquals(Optional.of(1L), points.stream().map(TopicHistory.Point::offsets).findFirst());
+  }
+
+  private static <T> T value(Result<T> result) {
+    return ((Result.Done<T>) result).value();
+  }
+}
