@@ -61,7 +61,7 @@ public final class SpillFiles {
         file.write(content.slice(content.position() + at, bytes), at);
       }
     } catch (IOException e) {
-      close(file);
+      UnlinkedFiles.close(file);
       throw e;
     }
     return new FileSlice(
@@ -69,30 +69,12 @@ public final class SpillFiles {
         0,
         content.remaining(),
         () -> {
-          close(file);
+          UnlinkedFiles.close(file);
           files.release();
         });
   }
 
-  /** The name is fixed, so an empty file that a crash left here is removed by the next call. */
   private synchronized DiskFile createUnlinked() throws IOException {
-    Path path = directory.resolve("response.tmp");
-    disk.delete(path);
-    DiskFile file = disk.open(path, Disk.Mode.CREATE);
-    try {
-      disk.delete(path);
-    } catch (IOException e) {
-      close(file);
-      throw e;
-    }
-    return file;
-  }
-
-  private static void close(DiskFile file) {
-    try {
-      file.close();
-    } catch (IOException e) {
-      LOG.log(Level.DEBUG, "Cannot close a temporary file", e);
-    }
+    return UnlinkedFiles.create(disk, directory.resolve("response.tmp"));
   }
 }

@@ -365,6 +365,7 @@ final class Assembly {
             dependencies.vertx,
             EngineSettings.net(settings, budget),
             resources.memory(),
+            resources.makeSpooler(),
             data,
             settings.kafka().enabled()
                 ? List.of(guard.apply(kafka(data, resources.identity(port), controls)), own)

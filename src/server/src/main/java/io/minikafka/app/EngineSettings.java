@@ -162,8 +162,8 @@ final class EngineSettings {
   }
 
   /** An operator's limit is never exceeded, even if it repeats the default. */
-  private static boolean isExplicit(String setting, int value, String byDefault) {
-    return value != Integer.parseInt(byDefault) || SettingsReader.isGiven("minikafka." + setting);
+  private static boolean isExplicit(String setting, long value, String byDefault) {
+    return value != Long.parseLong(byDefault) || SettingsReader.isGiven("minikafka." + setting);
   }
 
   /** What the offsets log is told itself. */
@@ -193,6 +193,8 @@ final class EngineSettings {
                 Descriptors.of(settings).connections()),
         net.idleTimeoutMs(),
         net.frameTimeoutMs(),
+        isExplicit(
+            "net.frame-timeout-ms", net.frameTimeoutMs(), NetSettings.DEFAULT_FRAME_TIMEOUT_MS),
         net.sendTimeoutMs(),
         net.connectionInFlightBytes(),
         net.totalInFlightBytes(),

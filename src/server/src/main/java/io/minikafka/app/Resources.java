@@ -14,12 +14,15 @@ import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.disk.SpillFiles;
+import io.minikafka.disk.SpoolFile;
+import io.minikafka.log.file.FreeSpace;
 import io.minikafka.monitoring.BrokerObserver;
 import io.minikafka.monitoring.EventLog;
 import io.minikafka.monitoring.LastWriteFailure;
 import io.minikafka.monitoring.PartitionMeters;
 import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.net.ClusterPorts;
+import io.minikafka.net.Spooler;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.relay.Relays;
@@ -110,6 +113,17 @@ final class Resources {
             budget.bytes(MemoryBudget.Share.REQUESTS),
             // Always the local disk: a cluster must not replicate responses.
             new SpillFiles(dependencies.disk(), directory())::write);
+  }
+
+  /** Its thread ends when it is idle, so it needs no shutdown. */
+  Spooler makeSpooler() {
+    long reservedBytes =
+        Math.max(settings.storage().reservedDiskBytes(), FreeSpace.defaultReserve(Long.MAX_VALUE));
+    return new Spooler(
+        // Always the local disk, as for responses.
+        new SpoolFile(dependencies.disk(), directory(), reservedBytes),
+        NodeThreads.pool("minikafka-spooler-", 1),
+        threads.timers());
   }
 
   /** A standby runs no engine, so its relays get the data port's connections and memory. */

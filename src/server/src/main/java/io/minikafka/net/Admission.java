@@ -1,38 +1,46 @@
 package io.minikafka.net;
 
 import io.minikafka.net.WireProtocol.Framing;
-import io.minikafka.net.memory.FrameMemory;
-import io.minikafka.net.memory.IncomingFrame;
 import io.minikafka.net.memory.NetMemory;
+import io.minikafka.net.memory.Reservation;
 import io.minikafka.security.Authentication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a connection may receive its next frame, and how much memory the frame starts with.
- * A frame waits while the connection has too much in flight, or no memory is free. Event loop only.
+ * Decides when a connection may receive its next frame, and reserves that frame's memory. A frame
+ * waits while the connection has too much in flight, or no memory is free. Event loop only.
  */
 final class Admission implements FrameDecoder.Gate {
-  /**
-   * The largest initial buffer of a frame. Requests of clients with default settings fit into it.
-   */
-  private static final int MAX_FIRST_BYTES = 2 << 20;
-
   private final NetSettings settings;
   private final NetMemory memory;
-  private final FrameMemory frameMemory;
+  private final Spooler spooler;
   private final Client client;
 
   private boolean held;
   private long backlogBytes;
 
+  /** The current frame's request for memory, whether it is granted or waits. */
+  private @Nullable Reservation reservation;
+
+  private volatile boolean granted;
+
+  /** The current frame's place in the order of arrival, which outlasts its time in the spool. */
+  private long arrival;
+
   /** The connection. */
-  interface Client {
+  interface Client extends Executor {
     /** Whether the connection accepts no frame now, even if memory is free. */
     boolean takesNone();
 
     boolean mustAuthenticate();
+
+    /** See {@link FrameDecoder.Gate#maySpool}. */
+    boolean maySpool(ByteBuffer frame);
 
     /**
      * Closes the connection and returns true if the client has yet to authenticate and the frame is
@@ -59,18 +67,20 @@ final class Admission implements FrameDecoder.Gate {
 
     /** Called when the client has disconnected. */
     void clientGone();
+
+    /** Lets the decoder ask again. */
+    void resumeLater();
   }
 
-  Admission(NetSettings settings, NetMemory memory, FrameMemory frameMemory, Client client) {
+  Admission(NetSettings settings, NetMemory memory, Spooler spooler, Client client) {
     this.settings = settings;
     this.memory = memory;
-    this.frameMemory = frameMemory;
+    this.spooler = spooler;
     this.client = client;
   }
 
   /** Updates the memory accounting after the connection has closed. */
   void end() {
-    frameMemory.closing(client.busyBytes() > 0);
     memory.releaseBacklog(backlogBytes);
     if (held) {
       memory.connectionPaused(false);
@@ -83,37 +93,52 @@ final class Admission implements FrameDecoder.Gate {
   }
 
   @Override
-  public int admit(int frameBytes, int hereBytes) {
+  public boolean admit(int frameBytes, boolean complete) {
     // Do not refuse the frame while the connection is paused: an earlier request may still
     // authenticate the client.
     if (frameBytes > Authentication.MAX_FRAME_BYTES
         && !client.takesNone()
         && client.refusesUnauthenticated(frameBytes)) {
-      return 0;
+      return false;
     }
-    long least = (long) firstBytes(frameBytes) + Request.OVERHEAD_BYTES;
-    // A frame that has queued for memory skips the connection's limits, because all other queued
-    // frames may be waiting for it to finish.
-    long taken =
-        frameMemory.isQueued() || hasRoomFor(frameBytes)
-            ? frameMemory.begin(frameBytes, hereBytes, least)
-            : 0;
-    return hold(taken > 0) ? (int) taken - Request.OVERHEAD_BYTES : 0;
+    if (reservation == null && hasRoomFor(frameBytes)) {
+      arrival = arrival == 0 ? memory.nextArrival() : arrival;
+      long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;
+      reservation = new Reservation(bytes, arrival, this::onGranted);
+      if (memory.reserve(reservation, complete)) {
+        return hold(true);
+      }
+    }
+    boolean admitted = granted;
+    if (admitted) {
+      granted = false;
+    }
+    return hold(admitted);
   }
 
-  /**
-   * Returns a frame's initial buffer size. The buffer starts small unless most memory is free, so
-   * that a client cannot tie up memory by declaring a large frame and sending nothing.
-   *
-   * <p>If other frames already wait, a frame of up to {@link #MAX_FIRST_BYTES} asks for its whole
-   * length at once, and holds no memory while it waits. If such frames grew in steps, they would
-   * fill the memory half-read, and could complete only one at a time.
-   */
-  private int firstBytes(int frameBytes) {
-    if (memory.isContended() && frameBytes <= MAX_FIRST_BYTES) {
-      return frameBytes;
+  /** Any thread. */
+  private void onGranted() {
+    granted = true;
+    client.execute(client::resumeLater);
+  }
+
+  /** Completes the frame, and returns the bytes to pass to {@link NetMemory#releaseFrame}. */
+  long handOver() {
+    long bytes = Objects.requireNonNull(reservation).bytes();
+    reservation = null;
+    arrival = 0;
+    return bytes;
+  }
+
+  @Override
+  public void release(@Nullable ByteBuf frame) {
+    if (frame != null) {
+      memory.recycle(frame);
     }
-    return Math.min(frameBytes, memory.isRoomy() ? MAX_FIRST_BYTES : IncomingFrame.SMALL_BYTES);
+    if (reservation != null) {
+      memory.cancel(reservation);
+      reservation = null;
+    }
   }
 
   private boolean hasRoomFor(int frameBytes) {
@@ -126,18 +151,8 @@ final class Admission implements FrameDecoder.Gate {
   }
 
   @Override
-  public boolean grow(int moreBytes) {
-    return hold(frameMemory.grow(moreBytes));
-  }
-
-  @Override
   public ByteBuf allocate(ByteBufAllocator forSmall, int bytes) {
     return memory.allocate(forSmall, bytes);
-  }
-
-  @Override
-  public void recycle(ByteBuf buffer) {
-    memory.recycle(buffer);
   }
 
   private boolean hold(boolean admitted) {
@@ -150,8 +165,18 @@ final class Admission implements FrameDecoder.Gate {
   }
 
   @Override
-  public boolean hasPlentyFor(int moreBytes) {
-    return memory.hasPlentyFor(moreBytes);
+  public boolean maySpool(ByteBuffer frame) {
+    return client.maySpool(frame);
+  }
+
+  @Override
+  public SpooledFrame newSpooledFrame(int bufferBytes, int totalBytes) {
+    return new SpooledFrame(spooler, client, bufferBytes, totalBytes);
+  }
+
+  @Override
+  public void spoolFailed() {
+    client.close(CloseReason.FAILED);
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.broker.data.slowclient.SlowClientDetector;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.WireProtocol.Framing;
-import io.minikafka.net.memory.FrameMemory;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.RequestHeap;
 import io.minikafka.net.relay.RelayHandshake;
@@ -24,6 +23,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +33,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -74,7 +75,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   final ResponseQueue responses;
   final NetMemory memory;
   private final ConnectionTimeouts timeouts;
-  private final FrameMemory frameMemory;
+  private final SlowFrameTimer slowFrameTimer;
   private final Admission admission;
   private final Instant openedAt;
 
@@ -133,15 +134,15 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.settings = port.server.settings;
     this.memory = port.server.memory;
     this.socket = socket;
-    this.frameMemory = new FrameMemory(memory, this::execute, this::resumeLater);
-    this.admission = new Admission(settings, memory, frameMemory, this);
+    this.admission = new Admission(settings, memory, port.server.spooler, this);
     this.decoder = new FrameDecoder(settings.maxFrameBytes(), admission);
     ResponseEncoder encoder =
         new ResponseEncoder(socket.alloc(), memory, settings.sendfileMinBytes());
     this.responses =
         new ResponseQueue(socket, memory, encoder, this, port::runReportingOutOfMemory);
     this.session = port.server.data.open(caller, endpoint, this);
-    this.timeouts = new ConnectionTimeouts(settings, decoder, frameMemory);
+    this.timeouts = new ConnectionTimeouts(settings, decoder);
+    this.slowFrameTimer = new SlowFrameTimer(decoder, this::hasUnreadInput, this::afterGrace);
     this.peer = peer;
     this.seenFailedSpills = memory.failedSpills();
     this.openedAt = port.server.clock.instant();
@@ -150,7 +151,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** Adds this connection's handlers to the pipeline, before the handler of {@link #socket}. */
   void begin(Optional<Supplier<SSLEngine>> tls) {
     tls.ifPresent(engines -> startTls(engines.get()));
-    reads = new FrameReads(decoder, tlsWriter != null);
+    reads = new FrameReads(decoder, port.server.spooler, tlsWriter != null);
     socket.channel().config().setRecvByteBufAllocator(reads);
     // Stay open after a failed write, so that onSocketError can read once more.
     socket.channel().config().setAutoClose(false);
@@ -261,6 +262,14 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public boolean maySpool(ByteBuffer frame) {
+    // A SASL token may come without a request's header, and so look like any request.
+    return !mustAuthenticate()
+        && !session.authentication().expectsToken()
+        && Objects.requireNonNull(protocol).isProduce(frame);
+  }
+
+  @Override
   public boolean refusesUnauthenticated(int frameBytes) {
     if (!mustAuthenticate() || frameBytes <= session.authentication().maxFrameBytes()) {
       return false;
@@ -281,7 +290,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     OversizedFrame oversized = decoder.oversized();
-    Request request = new Request(this, (ByteBuf) message, frameMemory.handOver(), oversized);
+    Request request = new Request(this, (ByteBuf) message, admission.handOver(), oversized);
     if (previousPart != null) {
       request.earlierHeapBytes = previousPart.takeHeap();
     }
@@ -342,6 +351,15 @@ final class Connection extends ChannelInboundHandlerAdapter
     } finally {
       responses.endBurst();
     }
+    slowFrameTimer.start();
+  }
+
+  private boolean hasUnreadInput() {
+    return reads != null && reads.hasUnreadInput();
+  }
+
+  private void afterGrace(Runnable work) {
+    var _ = socket.executor().schedule(work, SlowFrameTimer.GRACE_MS, TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -399,7 +417,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (!request.equals(previousPart)) {
       releaseHeap(request);
     }
-    memory.release(request.bytes + request.batchBytes);
+    memory.release(request.batchBytes);
+    memory.releaseFrame(request.bytes);
     if (!closed) {
       resumeLater();
       closeIfDone();
@@ -440,7 +459,8 @@ final class Connection extends ChannelInboundHandlerAdapter
    * Resumes in a separate task, because resuming can produce responses that would call this method
    * recursively.
    */
-  private void resumeLater() {
+  @Override
+  public void resumeLater() {
     if (!resuming && (congested || decoder.isHeld())) {
       resuming = true;
       execute(this::resume);
@@ -553,8 +573,10 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
     ageMs += intervalMs;
     boolean busy =
-        inFlight > 0 || responses.unsentBytes() > 0 || decoder.readPeriod() > 0 || decoder.isHeld();
-    boolean unread = reads != null && reads.pollUnreadInput();
+        inFlight > 0
+            || responses.unsentBytes() > 0
+            || decoder.frameNumber() > 0
+            || decoder.isHeld();
     var unsent = socket.channel().unsafe().outboundBuffer();
     long held = inFlightBytes + responses.unsentMemoryBytes();
     long sent = tlsWriter == null ? responses.sentBytes() : tlsWriter.sentBytes();
@@ -569,7 +591,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
     var state =
         new ConnectionTimeouts.ConnectionState(
-            busy, requests, unread, unsent, sent, held, contended);
+            busy, mustAuthenticate(), requests, hasUnreadInput(), unsent, sent, held, contended);
     timeouts.check(intervalMs, state).ifPresent(this::closeSlowClient);
   }
 
@@ -651,7 +673,6 @@ final class Connection extends ChannelInboundHandlerAdapter
         previousPart = null;
       }
       admission.end();
-      frameMemory.end();
       port.ended(this);
     }
   }

@@ -44,6 +44,7 @@ public final class DataServer {
   private final Vertx vertx;
   final NetSettings settings;
   final NetMemory memory;
+  final Spooler spooler;
   final DataPlane data;
   final List<WireProtocol> protocols;
   final InstantSource clock;
@@ -79,6 +80,7 @@ public final class DataServer {
       Vertx vertx,
       NetSettings settings,
       NetMemory memory,
+      Spooler spooler,
       DataPlane data,
       List<WireProtocol> protocols,
       InstantSource clock,
@@ -86,6 +88,7 @@ public final class DataServer {
     this.vertx = vertx;
     this.settings = settings;
     this.memory = memory;
+    this.spooler = spooler;
     this.data = data;
     this.protocols = List.copyOf(protocols);
     this.clock = clock;

@@ -4,14 +4,18 @@ import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.record.BatchMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +28,15 @@ import org.jspecify.annotations.Nullable;
  * maxFrameBytes} ({@link OversizedFrame}) goes through a filter, which keeps only some of the
  * frame's bytes and may split it into smaller requests, called parts.
  *
- * <p><b>Growth.</b> Beyond its initial size, a buffer grows only as bytes arrive, whatever length
- * was declared. While memory is plentiful, each step is up to eightfold. Otherwise the buffer
- * doubles, or grows up to 2.5 times if the whole frame then fits.
+ * <p><b>Back-pressure.</b> Once a frame's first bytes have arrived, the decoder asks the {@link
+ * Gate} for the memory of the whole frame. While the gate refuses, the decoder stops reading the
+ * socket and <em>holds</em> the undecoded input. That is normally the data of one socket read,
+ * which {@link FrameReads} keeps small when memory is short.
  *
- * <p><b>Back-pressure.</b> The decoder asks the {@link Gate} for memory at the start of a frame and
- * whenever the buffer must grow. While the gate refuses, the decoder stops reading the socket and
- * <em>holds</em> the undecoded input. That is normally the data of one socket read, which {@link
- * FrameReads} keeps small when memory is short.
+ * <p><b>Slow frames.</b> {@link #spool} moves an incomplete frame to disk, and releases its memory.
+ * The rest of the frame follows it there. The complete frame then asks for memory again, and is
+ * read back. If the disk refuses a write, the frame returns early and continues in memory. The
+ * decoder holds its input during each disk operation.
  *
  * <p><b>Disconnects.</b> When the client disconnects, Netty's epoll transport delivers all
  * remaining input, even if reading is paused. If the protocol has one-way requests, which get no
@@ -50,10 +55,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   static final int LARGE_BYTES = 32 << 10;
 
   /**
-   * The growth factor while memory is plentiful. It is high because each step copies the frame, and
-   * frees a buffer that only frames of a similar size can reuse.
+   * A frame asks for memory only when this much of it has arrived. A client that only announces a
+   * frame thus takes no memory, and neither does a heartbeat on a slow link. This much fits into
+   * the smallest read.
    */
-  private static final int GROWTH_IN_PLENTY = 8;
+  static final int HEAD_BYTES = 1000;
 
   /**
    * The limit for input held from several socket reads. No other memory limit covers that input.
@@ -68,8 +74,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private @Nullable ChannelHandlerContext context;
 
-  /** Whether reading is paused because the gate refused. */
+  /** Whether reading is paused, for the gate or for the spool. */
   private boolean held;
+
+  /** Whether the spooler's thread is using the frame or the held input. */
+  private boolean awaitsSpool;
 
   private @Nullable Framing framing;
   private boolean decoding;
@@ -85,20 +94,22 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private @Nullable OversizedFrame oversized;
 
-  /** The frame's initial buffer size; 0 until it is admitted. */
-  private int firstBytes;
+  /** The frame's first bytes, while they are too few to ask for memory. */
+  private @Nullable ByteBuf head;
 
-  /** The buffer capacity that awaits the gate's permission, or 0. */
-  private int growTo;
-
+  /** The frame's buffer, while the frame has memory. */
   private @Nullable ByteBuf frame;
+
+  private @Nullable SpooledFrame spooled;
+
+  /** A frame is spooled at most once, so that it completes on a full disk. */
+  private boolean wasSpooled;
 
   /** The slice of {@link #frame} that a direct socket read is filling. */
   private @Nullable ByteBuf rest;
 
   private boolean lastWasLarge;
   private long framesBegun;
-  private long holds;
   private long receivedBytes;
 
   /** Admits frames and provides their memory. */
@@ -113,25 +124,26 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     @Nullable Framing framing(int firstFour, int fifth);
 
     /**
-     * Asks to receive a frame of {@code frameBytes}.
+     * Reserves a frame's memory. If false, the decoder must wait for {@link #resume}.
      *
-     * @param hereBytes the bytes already received, including those of later frames
-     * @return the initial buffer size, at most {@code frameBytes}; or 0 if the decoder must wait
-     *     for {@link #resume}
+     * @param complete whether all of the frame has arrived
      */
-    int admit(int frameBytes, int hereBytes);
-
-    /** Reserves more memory for the frame. If false, the decoder must wait for {@link #resume}. */
-    boolean grow(int moreBytes);
+    boolean admit(int frameBytes, boolean complete);
 
     /** An empty buffer with that capacity, for memory that was granted. */
     ByteBuf allocate(ByteBufAllocator forSmall, int bytes);
 
-    /** Releases a buffer that its frame has outgrown. */
-    void recycle(ByteBuf buffer);
+    /** Releases the buffer and the memory of a frame that was not delivered, or ends its wait. */
+    void release(@Nullable ByteBuf frame);
 
-    /** Whether {@code moreBytes} is a small part of the free memory. */
-    boolean hasPlentyFor(int moreBytes);
+    /** Whether a frame that starts with these bytes may be written to disk. */
+    boolean maySpool(ByteBuffer frame);
+
+    /** See {@link SpooledFrame#SpooledFrame}. */
+    SpooledFrame newSpooledFrame(int bufferBytes, int totalBytes);
+
+    /** Closes the connection, because a spooled frame cannot be read back. */
+    void spoolFailed();
 
     /** Whether memory is short, so that reads should be small. */
     boolean isMemoryShort();
@@ -161,17 +173,34 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     this.gate = gate;
   }
 
-  /**
-   * Returns a number that stays the same while the broker reads one frame without a pause. Returns
-   * 0 if the decoder is paused or between frames.
-   */
-  long readPeriod() {
-    return lengthBytes > 0 && !held ? framesBegun + holds : 0;
+  /** Identifies the current frame or part. Returns 0 between frames. */
+  long frameNumber() {
+    return lengthBytes > 0 ? framesBegun : 0;
   }
 
-  /** What the client still has to send of the current frame, or of its current part. */
+  /** Whether an incomplete frame has memory. */
+  boolean holdsMemory() {
+    return frame != null;
+  }
+
+  /** Whether the frame's next bytes will go to the spool. */
+  boolean isSpooling() {
+    return spooled != null && spooled.isReceiving();
+  }
+
+  /** What the client still has to send of a frame whose length is known, held input included. */
   int missingBytes() {
-    return frame == null ? 0 : length - frame.readableBytes();
+    if (spooled != null) {
+      return spooled.missingBytes();
+    }
+    if (oversized != null) {
+      return oversized.unreadBytes();
+    }
+    return length - (frame == null ? 0 : content(frame).readableBytes());
+  }
+
+  private static ByteBuf content(ByteBuf frame) {
+    return frame.slice(HEADROOM_BYTES, frame.writerIndex() - HEADROOM_BYTES);
   }
 
   /** Returns the total bytes received on this connection. */
@@ -210,8 +239,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   /**
    * Returns the free space of the current frame's buffer, for the next socket read. The caller
-   * passes it to {@link #channelRead} or releases it. The buffer is not grown, because the read may
-   * return nothing.
+   * passes it to {@link #channelRead} or releases it.
    *
    * @return null if no frame is being read, the frame is oversized, or its buffer has too little
    *     space left
@@ -232,11 +260,49 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     return endOfInput;
   }
 
-  /** Whether the held frame may be a request that gets no response. */
-  boolean mayBeOneWay() {
-    ByteBuf start = frame == null ? unread.peek() : frame.slice().skipBytes(HEADROOM_BYTES);
-    var oneWay = framing == null ? null : framing.oneWay();
-    return oneWay != null && (start == null || oneWay.test(start.nioBuffer()));
+  /** Whether {@link #spool} may be called. */
+  boolean maySpool() {
+    return frame != null
+        && !held
+        && !wasSpooled
+        && !ended
+        && gate.maySpool(content(frame).nioBuffer());
+  }
+
+  /** Moves the incomplete frame to the spool. If the disk refuses it, the frame stays. */
+  void spool() {
+    ByteBuf content = content(Objects.requireNonNull(frame));
+    int keptBytes = content.readableBytes();
+    SpooledFrame moved =
+        gate.newSpooledFrame(oversized == null ? length : keptBytes, keptBytes + missingBytes());
+    wasSpooled = true;
+    moved.append(
+        content,
+        awaitSpool(
+            succeeded -> {
+              if (succeeded) {
+                spooled = moved;
+                gate.release(frame);
+                frame = null;
+              } else {
+                moved.close();
+              }
+            }));
+  }
+
+  /** Pauses decoding until the returned callback has run. */
+  private Consumer<Boolean> awaitSpool(Consumer<Boolean> then) {
+    awaitsSpool = true;
+    hold(Objects.requireNonNull(context));
+    return succeeded -> {
+      awaitsSpool = false;
+      then.accept(succeeded);
+      if (ended) {
+        release();
+      } else {
+        resume();
+      }
+    };
   }
 
   /**
@@ -244,7 +310,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
    * memory.
    */
   void offerHeldFrames(PendingDepartures departures) {
-    if (unread.isEmpty() || decoding || oversized != null || framing == null) {
+    if (unread.isEmpty() || decoding || framing == null) {
       return;
     }
     ByteBuf in =
@@ -252,8 +318,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     try {
       // Skip the rest of a partly decoded frame, which is too large to be a request to leave a
       // group.
-      boolean whole = frame == null;
-      int bytes = frame == null ? length : HEADROOM_BYTES + length - frame.writerIndex();
+      boolean whole = frame == null && spooled == null && oversized == null;
+      int bytes = missingBytes();
       while (bytes <= in.readableBytes() && (!whole || bytes >= framing.minFrameBytes())) {
         ByteBuf next = in.readSlice(bytes);
         if (whole) {
@@ -273,14 +339,28 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   /** Ends decoding and drops what is held. */
   void end() {
     ended = true;
-    unread.forEach(ByteBuf::release);
-    unread.clear();
-    if (frame != null) {
-      frame.release();
-      frame = null;
+    // The buffers of a disk operation stay counted, or a stalled disk could exhaust the memory.
+    if (!awaitsSpool) {
+      release();
     }
     if (endOfInput && context != null) {
       var _ = context.close();
+    }
+  }
+
+  private void release() {
+    unread.forEach(ByteBuf::release);
+    unread.clear();
+    head = null;
+    closeSpooled();
+    gate.release(frame);
+    frame = null;
+  }
+
+  private void closeSpooled() {
+    if (spooled != null) {
+      spooled.close();
+      spooled = null;
     }
   }
 
@@ -303,7 +383,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   /** Asks the gate again, and continues decoding if it agrees. */
   void resume() {
-    if (!held || decoding || ended || context == null) {
+    if (!held || awaitsSpool || decoding || ended || context == null) {
       return;
     }
     held = false;
@@ -352,14 +432,16 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   private boolean hasOneWayRequests() {
-    return framing != null && framing.oneWay() != null;
+    return framing != null && framing.oneWay();
   }
 
   private long heldBytes() {
     return unread.stream().mapToLong(ByteBuf::capacity).sum();
   }
 
-  private void decodeOrKeep(ChannelHandlerContext socket, ByteBuf in) {
+  private void decodeOrKeep(ChannelHandlerContext socket, ByteBuf input) {
+    ByteBuf in = head == null ? input : Unpooled.wrappedBuffer(head, input);
+    head = null;
     decoding = true;
     boolean keep = false;
     try {
@@ -376,43 +458,79 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /** Decodes until the input is used up or held. */
   private void decode(ChannelHandlerContext socket, ByteBuf in) {
-    while (!ended) {
-      if ((lengthBytes < Integer.BYTES || framing == null) && !readLength(in)) {
+    while (!ended && !held) {
+      if (spooled != null && !spooled.isReceiving()) {
+        readBack(socket, spooled);
+      } else if ((lengthBytes < Integer.BYTES || framing == null) && !readLength(in)) {
+        return;
+      } else if (!in.isReadable()) {
+        return;
+      } else if (spooled != null) {
+        spooled.append(in, awaitSpool(_ -> {}));
+      } else if (frame != null) {
+        consume(socket, in, frame);
+      } else if (in.readableBytes() >= headBytes()) {
+        admit(socket, in.readableBytes() >= length);
+      } else {
+        head = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(in));
         return;
       }
-      if (firstBytes == 0) {
-        firstBytes = gate.admit(length, in.readableBytes());
-        if (firstBytes == 0) {
-          hold(socket);
-          return;
-        }
-      }
-      if (!in.isReadable()) {
-        return;
-      }
-      if (oversized != null) {
-        filter(socket, in, oversized);
-        if (held) {
-          return;
-        }
-        continue;
-      }
-      int missing = HEADROOM_BYTES + length - frame(socket).writerIndex();
-      if (!append(socket, in, Math.min(in.readableBytes(), missing))) {
-        return;
-      }
-      endIfWhole(socket, frame(socket));
     }
   }
 
-  /** Consumes input until it is used up, or the frame is complete, rejected or held. */
-  private void filter(ChannelHandlerContext socket, ByteBuf in, OversizedFrame of) {
-    if (of.prefix.isReadable() && !append(socket, of.prefix, of.prefix.readableBytes())) {
-      return;
+  /** An oversized frame needs only its header, by which its filter may reject it at once. */
+  private int headBytes() {
+    int bytes = oversized == null ? HEAD_BYTES : Objects.requireNonNull(framing).minFrameBytes();
+    return Math.min(bytes, missingBytes());
+  }
+
+  private void admit(ChannelHandlerContext socket, boolean complete) {
+    if (gate.admit(length, complete)) {
+      frame = gate.allocate(socket.alloc(), HEADROOM_BYTES + length).writerIndex(HEADROOM_BYTES);
+    } else {
+      hold(socket);
     }
+  }
+
+  /** Takes the next step in returning a spooled frame to memory. */
+  private void readBack(ChannelHandlerContext socket, SpooledFrame from) {
+    if (from.isReadBack()) {
+      closeSpooled();
+      if (frame != null && oversized == null) {
+        endIfWhole(socket, frame);
+      }
+    } else if (frame == null) {
+      admit(socket, from.missingBytes() == 0);
+    } else if (from.input().isReadable()) {
+      consume(socket, from.input(), frame);
+    } else {
+      from.read(
+          frame,
+          awaitSpool(
+              succeeded -> {
+                if (!succeeded) {
+                  gate.spoolFailed();
+                }
+              }));
+    }
+  }
+
+  private void consume(ChannelHandlerContext socket, ByteBuf in, ByteBuf into) {
+    if (oversized != null) {
+      filter(socket, in, into, oversized);
+    } else {
+      into.writeBytes(
+          in, Math.min(in.readableBytes(), HEADROOM_BYTES + length - into.writerIndex()));
+      endIfWhole(socket, into);
+    }
+  }
+
+  /** Consumes input until it is used up, or the frame is complete or rejected. */
+  private void filter(ChannelHandlerContext socket, ByteBuf in, ByteBuf into, OversizedFrame of) {
+    into.writeBytes(of.prefix);
     while (true) {
-      ByteBuf into = frame(socket);
       int bytes = Math.min(of.advance(in, into), in.readableBytes());
       if (bytes < 0) {
         end();
@@ -421,9 +539,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       } else if (of.isComplete() || of.isSplitting()) {
         deliver(socket, into);
         return;
-      } else if (bytes == 0 || !append(socket, in, bytes)) {
+      } else if (bytes == 0) {
         return;
       }
+      into.writeBytes(in, bytes);
       of.kept(bytes);
     }
   }
@@ -437,7 +556,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private void deliver(ChannelHandlerContext socket, ByteBuf into) {
     frame = null;
     lengthBytes = 0;
-    firstBytes = 0;
+    wasSpooled = false;
     lastWasLarge = length >= LARGE_BYTES;
     socket.fireChannelRead(into.readerIndex(HEADROOM_BYTES));
     if (oversized != null && oversized.isSplitting()) {
@@ -452,7 +571,6 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private void hold(ChannelHandlerContext socket) {
     held = true;
-    holds++;
     socket.channel().config().setAutoRead(false);
     if (hasOneWayRequests()) {
       socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
@@ -493,52 +611,5 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       length = maxKeptBytes;
     }
     return true;
-  }
-
-  private ByteBuf frame(ChannelHandlerContext socket) {
-    ByteBuf into = frame;
-    if (into == null) {
-      into = gate.allocate(socket.alloc(), HEADROOM_BYTES + firstBytes);
-      into.writerIndex(HEADROOM_BYTES);
-      frame = into;
-    }
-    return into;
-  }
-
-  /** Adds input to the frame. Pauses and returns false if the gate does not let the buffer grow. */
-  private boolean append(ChannelHandlerContext socket, ByteBuf in, int bytes) {
-    if (frame(socket).writableBytes() < bytes && !grow(socket, bytes)) {
-      hold(socket);
-      return false;
-    }
-    frame(socket).writeBytes(in, bytes);
-    return true;
-  }
-
-  /** Moves the frame to a buffer with space for {@code bytes} more, if the gate allows. */
-  private boolean grow(ChannelHandlerContext socket, int bytes) {
-    ByteBuf into = frame(socket);
-    if (growTo == 0) {
-      growTo = grown(into.capacity(), into.writerIndex() + bytes);
-    }
-    if (!gate.grow(growTo - into.capacity())) {
-      return false;
-    }
-    frame = gate.allocate(socket.alloc(), growTo).writeBytes(into, 0, into.writerIndex());
-    gate.recycle(into);
-    growTo = 0;
-    return true;
-  }
-
-  private int grown(int capacity, int needed) {
-    int whole = HEADROOM_BYTES + length;
-    int much = (int) Math.min((long) GROWTH_IN_PLENTY * capacity, whole);
-    if (much >= needed && gate.hasPlentyFor(much - capacity)) {
-      return much;
-    }
-    if (2L * whole <= 5L * capacity) {
-      return whole;
-    }
-    return (int) Math.min(Math.max(2L * capacity, needed), whole);
   }
 }

@@ -50,13 +50,21 @@ final class FrameReads implements RecvByteBufAllocator {
    */
   private static final int MAX_TLS_BYTES = 32 << 10;
 
+  /**
+   * A read for the spool is held until it is written. Its size is this, divided by the number of
+   * pending disk operations, so that a slow disk does not multiply the held input.
+   */
+  private static final int SPOOL_BYTES = 256 << 10;
+
   private final RecvByteBufAllocator adaptive;
   private final boolean tls;
 
   private final FrameDecoder decoder;
+  private final Spooler spooler;
   private boolean filledLastRead;
 
-  FrameReads(FrameDecoder decoder, boolean tls) {
+  FrameReads(FrameDecoder decoder, Spooler spooler, boolean tls) {
+    this.spooler = spooler;
     this.tls = tls;
     this.adaptive =
         tls
@@ -68,14 +76,12 @@ final class FrameReads implements RecvByteBufAllocator {
   }
 
   /**
-   * Whether the latest read filled its buffer, so that the socket may hold more input. The call
-   * clears the flag. If that read took exactly the last bytes, no further read might follow, and
-   * the flag would stay set.
+   * Whether the latest read filled its buffer, so that the socket may hold more input. If that read
+   * took exactly the last bytes, no further read might follow. So rely on this only if bytes have
+   * arrived recently.
    */
-  boolean pollUnreadInput() {
-    boolean unread = filledLastRead;
-    filledLastRead = false;
-    return unread;
+  boolean hasUnreadInput() {
+    return filledLastRead;
   }
 
   @Override
@@ -98,12 +104,21 @@ final class FrameReads implements RecvByteBufAllocator {
       if (rest != null) {
         return rest;
       }
+      if (decoder.isSpooling()) {
+        return allocator.ioBuffer(withinFrame(SPOOL_BYTES / (1 + spooler.pending())));
+      }
       if (decoder.othersWait()) {
-        return allocator.ioBuffer(LEAST_HELD_BYTES);
+        return allocator.ioBuffer(withinFrame(decoder.holdsMemory() ? MAX_TLS_BYTES : 0));
       }
       return (!tls && decoder.lastWasLarge()) || decoder.isMemoryShort()
           ? allocator.ioBuffer(LITTLE_BYTES)
           : handle.allocate(allocator);
+    }
+
+    /** Limits a read, so that little of the next frame is held. */
+    private int withinFrame(int bytes) {
+      int most = tls ? Math.min(bytes, MAX_TLS_BYTES) : bytes;
+      return Math.max(LEAST_HELD_BYTES, Math.min(most, decoder.missingBytes()));
     }
 
     @Override

@@ -31,6 +31,11 @@ public record LeasedProtocol(WireProtocol protocol, BooleanSupplier lease) imple
   }
 
   @Override
+  public boolean isProduce(ByteBuffer frame) {
+    return protocol.isProduce(frame);
+  }
+
+  @Override
   public boolean mayBeDeparture(ByteBuffer frame) {
     return protocol.mayBeDeparture(frame);
   }

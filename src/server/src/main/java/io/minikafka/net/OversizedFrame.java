@@ -92,6 +92,11 @@ final class OversizedFrame {
     unreadBytes -= bytes;
   }
 
+  /** The bytes of the whole frame that have not passed the filter. */
+  int unreadBytes() {
+    return unreadBytes;
+  }
+
   boolean isComplete() {
     return finishing && unreadBytes == 0;
   }

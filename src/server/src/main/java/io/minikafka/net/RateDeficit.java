@@ -22,10 +22,6 @@ final class RateDeficit {
     deficitMs = Math.max(-maxCreditMs, deficitMs + intervalMs - earnedMs);
   }
 
-  void reset() {
-    deficitMs = 0;
-  }
-
   /** Forgets the deficit, and keeps any credit. */
   void forgive() {
     deficitMs = Math.min(0, deficitMs);

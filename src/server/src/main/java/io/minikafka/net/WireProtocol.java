@@ -5,8 +5,6 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** A protocol of the data port. A connection's first five bytes select its protocol. */
 public interface WireProtocol {
@@ -14,13 +12,12 @@ public interface WireProtocol {
    * How a protocol delimits its frames. Each starts with the number of bytes that follow, as a
    * 32-bit integer in byte order {@code order}.
    *
-   * @param oneWay tests, from its first bytes, whether a request might expect no response, like a
-   *     produce with acks=0. A client never retries such a request, and may disconnect right after
-   *     sending it. Null if every request gets a response.
+   * @param oneWay whether some requests get no response, like a produce with acks=0. A client never
+   *     retries such a request, and may disconnect right after sending it.
    */
-  record Framing(ByteOrder order, int minFrameBytes, @Nullable Predicate<ByteBuffer> oneWay) {
+  record Framing(ByteOrder order, int minFrameBytes, boolean oneWay) {
     public Framing(ByteOrder order, int minFrameBytes) {
-      this(order, minFrameBytes, null);
+      this(order, minFrameBytes, false);
     }
   }
 
@@ -43,6 +40,16 @@ public interface WireProtocol {
    *     position
    */
   default boolean mayBeDeparture(ByteBuffer frame) {
+    return false;
+  }
+
+  /**
+   * Whether the frame is a produce request, judging by its API key. No other request is spooled,
+   * because it could contain a password.
+   *
+   * @param frame the request's first bytes, as for {@link #mayBeDeparture}
+   */
+  default boolean isProduce(ByteBuffer frame) {
     return false;
   }
 

@@ -10,7 +10,8 @@
  * out:
  *
  * <ol>
- *   <li>Frames ({@code NetMemory}, {@code FrameQueue}): the broker stops reading the socket.
+ *   <li>Frames ({@code NetMemory}, {@code FrameQueue}): the broker stops reading the socket, and
+ *       slow produce requests move to a temporary file ({@code SlowFrameTimer}).
  *   <li>Decoded requests ({@code RequestHeap}): the request queues, and parked fetches return
  *       early.
  *   <li>A batch being decompressed or converted ({@code ScratchMemory}): a large batch waits for

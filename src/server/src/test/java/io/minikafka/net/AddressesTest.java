@@ -10,7 +10,7 @@ class AddressesTest extends DataPortHarness {
   @Override
   protected NetSettings settings() {
     return new NetSettings(
-        "::", 0, 2, 1 << 20, 100, 0, 10_000, 10_000, 1 << 20, 4 << 20, 16 << 10, 0);
+        "::", 0, 2, 1 << 20, 100, 0, 10_000, false, 10_000, 1 << 20, 4 << 20, 16 << 10, 0);
   }
 
   @Test

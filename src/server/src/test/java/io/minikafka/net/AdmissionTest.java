@@ -1,11 +1,11 @@
 package io.minikafka.net;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.net.WireProtocol.Framing;
-import io.minikafka.net.memory.FrameMemory;
-import io.minikafka.net.memory.IncomingFrame;
 import io.minikafka.net.memory.NetMemory;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -14,22 +14,36 @@ class AdmissionTest {
   private static final int FRAME_BYTES = 100_000;
 
   private final NetMemory memory = new NetMemory(1 << 20, 1 << 20, _ -> Optional.empty());
-  private final FrameMemory frameMemory = new FrameMemory(memory, Runnable::run, () -> {});
   private final Client client = new Client();
   private final Admission admission =
-      new Admission(DataPortHarness.settings(1), memory, frameMemory, client);
+      new Admission(DataPortHarness.settings(1), memory, TestSpool.full(), client);
 
   @Test
   void frameThatHasQueuedUsesItsTurnAlthoughItsClientIsThrottledMeanwhile() {
     memory.addToFrames(memory.limitBytes() + 1);
-    assertEquals(0, admission.admit(FRAME_BYTES, 0));
+    assertFalse(admission.admit(FRAME_BYTES, false));
     client.throttled = true;
+    memory.release(memory.limitBytes() + 1);
+
+    assertTrue(admission.admit(FRAME_BYTES, false));
+
+    memory.releaseFrame(admission.handOver());
+    assertFalse(admission.admit(FRAME_BYTES, false), "the next frame is throttled");
+  }
+
+  @Test
+  void frameReturnsFromTheSpoolWithItsOriginalAge() {
+    assertTrue(admission.admit(FRAME_BYTES, false));
+    admission.release(null);
+    memory.addToFrames(memory.limitBytes());
+    var younger = new Admission(DataPortHarness.settings(1), memory, TestSpool.full(), client);
+    assertFalse(younger.admit(FRAME_BYTES, false));
+    assertFalse(admission.admit(FRAME_BYTES, true));
+
     memory.release(1);
 
-    assertEquals(IncomingFrame.SMALL_BYTES, admission.admit(FRAME_BYTES, 0));
-
-    memory.release(frameMemory.handOver() + memory.limitBytes());
-    assertEquals(0, admission.admit(FRAME_BYTES, 0), "the next frame is throttled");
+    assertTrue(admission.admit(FRAME_BYTES, true));
+    assertFalse(younger.admit(FRAME_BYTES, false));
   }
 
   private static final class Client implements Admission.Client {
@@ -76,5 +90,18 @@ class AdmissionTest {
 
     @Override
     public void clientGone() {}
+
+    @Override
+    public boolean maySpool(ByteBuffer frame) {
+      return false;
+    }
+
+    @Override
+    public void resumeLater() {}
+
+    @Override
+    public void execute(Runnable work) {
+      work.run();
+    }
   }
 }

@@ -27,6 +27,7 @@ class BackPressureTest extends DataPortHarness {
         100,
         600_000,
         10_000,
+        false,
         10_000,
         CONNECTION_BYTES,
         TOTAL_BYTES,

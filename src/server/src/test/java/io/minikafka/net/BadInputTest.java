@@ -240,7 +240,7 @@ class BadInputTest extends DataPortHarness {
 
   @Test
   void halfAFrameThenSilence() throws Exception {
-    byte[] frame = Requests.produce0(7, "t", 0, RECORD);
+    byte[] frame = Requests.produce0(7, "t", 0, Wire.record(0, 1234, "k", new byte[4000]));
     bad.send(java.util.Arrays.copyOf(frame, frame.length / 2));
     await("the half frame counts", () -> memory.usedBytes() > 0);
     assertClosedForItsSilence();

@@ -2,12 +2,7 @@ package io.minikafka.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.frontend.nativeprotocol.NativeProtocol;
-import io.minikafka.net.WireProtocol.Framing;
-import io.minikafka.net.memory.FrameMemory;
-import io.minikafka.net.memory.NetMemory;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -21,72 +16,35 @@ class ConnectionTimeoutsTest {
   private static final int LEAST_BYTES = 16 << 10;
   private static final int SEND_BYTES = 64 << 10;
 
-  private final NetSettings settings =
-      new NetSettings(
-          "127.0.0.1", 0, 1, 2 << 20, 100, 0, 30_000, 30_000, 1 << 20, 4 << 20, 16 << 10, 0);
+  private static NetSettings settings(boolean frameTimeoutIsTotal) {
+    return new NetSettings(
+        "127.0.0.1",
+        0,
+        1,
+        2 << 20,
+        100,
+        0,
+        30_000,
+        frameTimeoutIsTotal,
+        30_000,
+        1 << 20,
+        4 << 20,
+        16 << 10,
+        0);
+  }
+
+  private final NetSettings settings = settings(false);
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-  private final Open open = new Open();
-  private final FrameDecoder decoder = new FrameDecoder(settings.maxFrameBytes(), open);
-  private final NetMemory memory = new NetMemory(1 << 20, 1 << 20, _ -> Optional.empty());
-  private final ConnectionTimeouts timeouts =
-      new ConnectionTimeouts(settings, decoder, new FrameMemory(memory, Runnable::run, () -> {}));
+  private final HandGate gate = new HandGate();
+  private final FrameDecoder decoder = new FrameDecoder(settings.maxFrameBytes(), gate);
+  private ConnectionTimeouts timeouts = new ConnectionTimeouts(settings, decoder);
 
   private long sentBytes;
   private long heldBytes = LEAST_BYTES;
   private boolean contended = true;
   private boolean unreadInput;
-
-  /** Lets everything in, until it does not. */
-  private static final class Open implements FrameDecoder.Gate {
-    boolean admits = true;
-
-    @Override
-    public Framing framing(int firstFour, int fifth) {
-      return NativeProtocol.FRAMING;
-    }
-
-    @Override
-    public int admit(int frameBytes, int hereBytes) {
-      return admits ? 1000 : 0;
-    }
-
-    @Override
-    public boolean grow(int moreBytes) {
-      return admits;
-    }
-
-    @Override
-    public ByteBuf allocate(ByteBufAllocator forSmall, int bytes) {
-      return forSmall.directBuffer(bytes);
-    }
-
-    @Override
-    public void recycle(ByteBuf buffer) {
-      buffer.release();
-    }
-
-    @Override
-    public boolean hasPlentyFor(int moreBytes) {
-      return true;
-    }
-
-    @Override
-    public boolean isMemoryShort() {
-      return false;
-    }
-
-    @Override
-    public boolean othersWait() {
-      return false;
-    }
-
-    @Override
-    public void clientGone() {}
-
-    @Override
-    public void badLength(int frameBytes) {}
-  }
+  private boolean mustAuthenticate;
 
   @AfterEach
   void drop() {
@@ -104,6 +62,7 @@ class ConnectionTimeoutsTest {
       part.writeIntLE(settings.maxFrameBytes());
     }
     channel.writeInbound(part.writeZero(bytes));
+    gate.runSpool();
   }
 
   private void answer(int bytes) {
@@ -114,7 +73,7 @@ class ConnectionTimeoutsTest {
   private Optional<CloseReason> check() {
     var state =
         new ConnectionTimeouts.ConnectionState(
-            true, 1, unreadInput, unsent, sentBytes, heldBytes, contended);
+            true, mustAuthenticate, 1, unreadInput, unsent, sentBytes, heldBytes, contended);
     return timeouts.check(1000, state).map(ConnectionTimeouts.Close::reason);
   }
 
@@ -145,9 +104,19 @@ class ConnectionTimeoutsTest {
   }
 
   @Test
-  void senderSurvivesAGapButIsClosedEightSecondsAfterItsLastBytes() {
-    staysOpen(13, () -> receive(150 << 10));
-    staysOpen(7, () -> {});
+  void senderInMemoryIsClosedAfterTenSecondsOfSilenceWhileOthersWait() {
+    for (int gap = 0; gap < 2; gap++) {
+      staysOpen(1, () -> receive(1000));
+      staysOpen(9, () -> {});
+    }
+    assertEquals(Optional.of(CloseReason.PAUSED), check());
+  }
+
+  @Test
+  void senderThatHasNotLoggedInMayBeSilentOnlyBriefly() {
+    mustAuthenticate = true;
+    staysOpen(5, () -> receive(1000));
+    staysOpen(1, () -> {});
     assertEquals(Optional.of(CloseReason.PAUSED), check());
   }
 
@@ -206,24 +175,57 @@ class ConnectionTimeoutsTest {
   }
 
   @Test
-  void slowerSenderIsClosedOnceOthersWait() {
-    contended = false;
-    staysOpen(5, () -> receive(100));
-    contended = true;
-    receive(SEND_BYTES - 1);
-    assertEquals(Optional.of(CloseReason.SLOW_SENDER), check());
-    receive(LEAST_BYTES - 1);
-    assertEquals(Optional.of(CloseReason.PAUSED), check());
+  void senderInMemoryNeedsNoMinimumRate() {
+    receive(FrameDecoder.HEAD_BYTES);
+    staysOpen(30, () -> receive(1));
+    assertEquals(Optional.of(CloseReason.FRAME_TIMEOUT), check());
   }
 
   @Test
-  void intervalInWhichTheBrokerStoppedReadingDoesNotCount() {
-    staysOpen(1, () -> receive(100));
-    open.admits = false;
+  void spooledSenderMayTakeLongerThanTheFrameTimeout() {
+    spool();
+    staysOpen(600, () -> receive(600));
+  }
+
+  @Test
+  void spooledSenderThatStallsHasTheWholeFrameTimeout() {
+    spool();
+    staysOpen(30, () -> {});
+    assertEquals(Optional.of(CloseReason.FRAME_TIMEOUT), check());
+  }
+
+  @Test
+  void fewBytesDoNotKeepASpooledFrameForEver() {
+    spool();
+    staysOpen(30, () -> receive(500));
+    assertEquals(Optional.of(CloseReason.FRAME_TIMEOUT), check());
+  }
+
+  @Test
+  void changedFrameTimeoutIsATotalForSpooledFramesToo() {
+    timeouts = new ConnectionTimeouts(settings(true), decoder);
+    spool();
+    staysOpen(30, () -> receive(SEND_BYTES));
+    assertEquals(Optional.of(CloseReason.FRAME_TIMEOUT), check());
+  }
+
+  @Test
+  void waitForASlowDiskDoesNotCount() {
+    receive(FrameDecoder.HEAD_BYTES);
+    decoder.spool();
+    staysOpen(100, () -> {});
+    gate.runSpool();
+    staysOpen(30, () -> {});
+  }
+
+  @Test
+  void waitForMemoryDoesNotCount() {
+    gate.open = false;
     receive(2000);
-    open.admits = true;
+    staysOpen(100, () -> {});
+    gate.open = true;
     decoder.resume();
-    staysOpen(2, () -> {});
+    staysOpen(10, () -> {});
     assertEquals(Optional.of(CloseReason.PAUSED), check());
   }
 
@@ -231,8 +233,14 @@ class ConnectionTimeoutsTest {
   void senderIsNotTimedWhileTheBrokerLeavesItsInputUnread() {
     unreadInput = true;
     staysOpen(40, () -> receive(1000));
-    unreadInput = false;
-    staysOpen(1, () -> {});
+    // The last read may have filled its buffer with the last bytes.
+    staysOpen(9, () -> {});
     assertEquals(Optional.of(CloseReason.PAUSED), check());
+  }
+
+  private void spool() {
+    receive(FrameDecoder.HEAD_BYTES);
+    decoder.spool();
+    gate.runSpool();
   }
 }

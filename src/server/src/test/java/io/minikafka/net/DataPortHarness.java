@@ -5,6 +5,8 @@ import io.minikafka.HandTimers;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.disk.SpoolFile;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.security.LoginPolicy;
@@ -56,6 +58,8 @@ public abstract class DataPortHarness {
   protected final Observed observed = new Observed();
   protected TestBroker broker;
   protected NetMemory memory;
+  TestSpool spool;
+  Spooler spooler;
   protected DataServer server;
   protected int port;
   TestCertificate ca;
@@ -64,6 +68,7 @@ public abstract class DataPortHarness {
   volatile SSLContext tls;
 
   private final ExecutorService worker = Executors.newFixedThreadPool(2);
+  private final ExecutorService spoolThread = Executors.newSingleThreadExecutor();
   private final List<WireClient> clients = new ArrayList<>();
 
   /** What the engine told. */
@@ -100,6 +105,7 @@ public abstract class DataPortHarness {
         maxConnections,
         60_000,
         10_000,
+        false,
         10_000,
         32 << 20,
         64 << 20,
@@ -143,7 +149,11 @@ public abstract class DataPortHarness {
     memory =
         new NetMemory(settings().totalInFlightBytes(), requestHeapBytes(), _ -> Optional.empty());
     broker = new TestBroker(directory, policy(), limits(), timers, worker, memory, observed);
-    server = new DataServer(vertx, settings(), memory, dataPlane(), protocols(), CLOCK, () -> 8123);
+    spool = new TestSpool(new SpoolFile(new LocalDisk(), directory, 0));
+    spooler = new Spooler(spool, spoolThread, timers);
+    server =
+        new DataServer(
+            vertx, settings(), memory, spooler, dataPlane(), protocols(), CLOCK, () -> 8123);
     if (usesTls()) {
       ca = TestCertificate.ca(directory, "ca", TestCertificate.EC);
       tls = ca.issue("broker", 1).context(ca);
@@ -165,12 +175,15 @@ public abstract class DataPortHarness {
     for (WireClient client : clients) {
       client.close();
     }
+    spool.resume();
     server.stop(10_000).get(20, TimeUnit.SECONDS);
     await("all leases back", () -> broker.stores.leases.get() == 0);
     await("all memory back", () -> memory.usedBytes() == 0);
+    await("an empty spool", () -> spool.usedBytes() == 0 && spooler.pending() == 0);
     await("nobody parked", () -> broker.parkedFetches.count() == 0);
     broker.close();
     worker.shutdown();
+    spoolThread.shutdown();
   }
 
   protected WireClient connect() throws IOException {
@@ -230,11 +243,25 @@ public abstract class DataPortHarness {
 
   /** Else the next look could come in the same round, and take what nobody read for late. */
   private static void letLoopsRead() {
+    awaitLoopTimers(1);
+  }
+
+  /** Returns once each incomplete frame has had its chance to move to the spool. */
+  static void awaitSlowFrameTimers() {
+    // A running timer may belong to an earlier frame.
+    awaitLoopTimers(SlowFrameTimer.GRACE_MS);
+    awaitLoopTimers(SlowFrameTimer.GRACE_MS);
+  }
+
+  private static void awaitLoopTimers(long delayMs) {
     AtomicInteger left = new AtomicInteger();
     for (EventExecutor loop : vertx.nettyEventLoopGroup()) {
       left.incrementAndGet();
       // What is due in a while runs in another round, behind what the sockets have.
-      loop.execute(() -> loop.schedule(left::decrementAndGet, 1, TimeUnit.MILLISECONDS));
+      loop.execute(
+          () -> {
+            var _ = loop.schedule(left::decrementAndGet, delayMs, TimeUnit.MILLISECONDS);
+          });
     }
     await("another round of each event loop", () -> left.get() == 0);
   }

@@ -204,7 +204,8 @@ class DepartureTest {
   void disconnectWithoutAWholeDepartureKeepsTheMember(MemberWire wire) throws Exception {
     String member = wire.join(client, group, "");
     byte[] leave = wire.leave(group, member);
-    queue(wire, Place.DECODER, Arrays.copyOf(leave, leave.length - 1));
+    byte[] incomplete = Arrays.copyOf(leave, leave.length - 1);
+    queue(wire, Place.DECODER, Wire.concat(wire.fetch(topic), incomplete));
 
     disconnect(Ending.RESET);
 

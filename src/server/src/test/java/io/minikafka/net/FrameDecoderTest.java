@@ -6,12 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.net.WireProtocol.Framing;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -33,87 +30,6 @@ class FrameDecoderTest {
   private final HandGate gate = new HandGate();
   private final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate);
   private final EmbeddedChannel channel = new EmbeddedChannel(decoder);
-
-  private static final class HandGate implements FrameDecoder.Gate {
-    final List<Integer> asked = new ArrayList<>();
-    final List<Integer> bad = new ArrayList<>();
-    boolean open = true;
-    boolean mayGrow = true;
-    int firstBytes = 256 << 10;
-    long grown;
-    int steps;
-    boolean plenty;
-    boolean othersWait;
-    int gone;
-    long backlogLeft;
-    Framing framing = NativeProtocol.FRAMING;
-    private boolean one;
-
-    void letInOne() {
-      one = true;
-    }
-
-    @Override
-    public Framing framing(int firstFour, int fifth) {
-      return framing;
-    }
-
-    @Override
-    public boolean reserveBacklog(int bytes) {
-      backlogLeft -= bytes;
-      return backlogLeft >= 0;
-    }
-
-    @Override
-    public int admit(int frameBytes, int hereBytes) {
-      asked.add(frameBytes);
-      boolean admitted = open || one;
-      one = false;
-      return admitted ? Math.min(frameBytes, firstBytes) : 0;
-    }
-
-    @Override
-    public boolean grow(int moreBytes) {
-      grown += mayGrow ? moreBytes : 0;
-      steps++;
-      return mayGrow;
-    }
-
-    @Override
-    public ByteBuf allocate(ByteBufAllocator forSmall, int bytes) {
-      return forSmall.directBuffer(bytes);
-    }
-
-    @Override
-    public void recycle(ByteBuf buffer) {
-      buffer.release();
-    }
-
-    @Override
-    public boolean hasPlentyFor(int moreBytes) {
-      return plenty;
-    }
-
-    @Override
-    public boolean isMemoryShort() {
-      return !plenty;
-    }
-
-    @Override
-    public boolean othersWait() {
-      return othersWait;
-    }
-
-    @Override
-    public void clientGone() {
-      gone++;
-    }
-
-    @Override
-    public void badLength(int frameBytes) {
-      bad.add(frameBytes);
-    }
-  }
 
   private static byte[] frame(byte[] content) {
     return Wire.concat(Wire.body().u32(content.length).bytes(), content);
@@ -137,26 +53,6 @@ class FrameDecoderTest {
     byte[] content = new byte[frame.readableBytes()];
     frame.readBytes(content).release();
     return content;
-  }
-
-  @Test
-  void aFrameThatMayNotGrowIsHeldAndGoesOnWhenItMay() {
-    byte[] content = new byte[100_000];
-    new Random(1).nextBytes(content);
-    byte[] sent = frame(content);
-    gate.firstBytes = 1000;
-    gate.mayGrow = false;
-
-    feed(Arrays.copyOf(sent, 60_000));
-    assertTrue(decoder.isHeld());
-    assertFalse(channel.config().isAutoRead());
-    feed(Arrays.copyOfRange(sent, 60_000, sent.length));
-    gate.mayGrow = true;
-    decoder.resume();
-
-    assertArrayEquals(content, next());
-    assertEquals(99_000, gate.grown);
-    assertTrue(channel.config().isAutoRead());
   }
 
   @Test
@@ -191,7 +87,7 @@ class FrameDecoderTest {
         assertArrayEquals(content, next(), "replay with -Dseed=" + (base + round));
       }
       assertEquals(0, next().length);
-      assertEquals(0, decoder.readPeriod());
+      assertEquals(0, decoder.frameNumber());
     }
   }
 
@@ -228,37 +124,9 @@ class FrameDecoderTest {
   }
 
   @Test
-  void aFrameThatMayNotGrowIsNotReadInto() {
-    byte[] sent = frame(new byte[100_000]);
-    gate.firstBytes = 1000;
-    gate.mayGrow = false;
-    feed(Arrays.copyOf(sent, 1004));
-    assertNull(decoder.restOfLargeFrame());
-    assertFalse(decoder.isHeld(), "nothing has come that there is no room for");
-
-    feed(Arrays.copyOfRange(sent, 1004, 5000));
-    assertTrue(decoder.isHeld());
-    gate.mayGrow = true;
-    decoder.resume();
-    feed(Arrays.copyOfRange(sent, 5000, sent.length));
-    assertEquals(100_000, next().length);
-  }
-
-  /** Else a client that sends no more would be told of as one that is held back. */
-  @Test
-  void roomForAReadThatMayBringNothingIsNotAskedFor() {
-    gate.firstBytes = 1000;
-    feed(Arrays.copyOf(frame(new byte[100_000]), 1004));
-
-    assertNull(decoder.restOfLargeFrame());
-    assertEquals(0, gate.grown);
-    decoder.end();
-  }
-
-  @Test
   void aReadOfNothingAndAnEndInTheMidstOfOneLoseNoMemory() {
     byte[] sent = frame(new byte[100_000]);
-    feed(Arrays.copyOf(sent, 1000));
+    feed(Arrays.copyOf(sent, 2000));
     rest().release();
     ByteBuf rest = rest();
     rest.writeZero(10);
@@ -286,47 +154,19 @@ class FrameDecoderTest {
   }
 
   @Test
-  void announcedBytesTakeNoMemoryUntilTheyCome() {
-    UnpooledByteBufAllocator allocator = announceTheLargest();
-    assertEquals(List.of(MAX_FRAME_BYTES), gate.asked);
-    assertTrue(decoder.readPeriod() > 0);
-    assertEquals(0, allocator.metric().usedDirectMemory());
-    feedAllWatching(allocator, 2.5);
-    assertEquals(0, allocator.metric().usedDirectMemory());
-  }
+  void frameAsksForMemoryOnlyOnceItsHeadHasArrived() {
+    byte[] content = new byte[100_000];
+    new Random(1).nextBytes(content);
+    byte[] sent = frame(content);
+    int headEnd = Integer.BYTES + FrameDecoder.HEAD_BYTES;
+    for (int at = 0; at < headEnd; at++) {
+      assertEquals(List.of(), gate.asked);
+      feed(new byte[] {sent[at]});
+    }
+    assertEquals(List.of(content.length), gate.asked);
 
-  @Test
-  void whereMemoryIsPlentyAFrameGrowsInFewSteps() {
-    gate.firstBytes = 2 << 20;
-    gate.plenty = true;
-    UnpooledByteBufAllocator allocator = announceTheLargest();
-    feedAllWatching(allocator, 8);
-    assertEquals(1, gate.steps);
-    assertEquals(0, allocator.metric().usedDirectMemory());
-  }
-
-  /** Plenty is what there is now, and not what there was when the frame began. */
-  @Test
-  void whereMemoryIsPlentyNoMoreAFrameDoubles() {
-    gate.firstBytes = 2 << 20;
-    UnpooledByteBufAllocator allocator = announceTheLargest();
-    feedAllWatching(allocator, 2.5);
-    assertEquals(3, gate.steps);
-  }
-
-  /** What was asked for is what is counted, whatever there is by then. */
-  @Test
-  void aStepThatWasRefusedIsTheSameWhenItIsAllowed() {
-    byte[] sent = frame(new byte[1 << 20]);
-    gate.firstBytes = 64 << 10;
-    gate.mayGrow = false;
-    feed(Arrays.copyOf(sent, 100_000));
-    gate.mayGrow = true;
-    gate.plenty = true;
-    decoder.resume();
-    assertEquals(64 << 10, gate.grown, FrameDecoder.HEADROOM_BYTES);
-    feed(Arrays.copyOfRange(sent, 100_000, sent.length));
-    assertEquals(1 << 20, next().length);
+    feed(Arrays.copyOfRange(sent, headEnd, sent.length));
+    assertArrayEquals(content, next());
   }
 
   /** Netty reads all there is from a client that has ended, whether reading is on or off. */
@@ -334,34 +174,14 @@ class FrameDecoderTest {
   void whatAClientThatHasEndedSentIsNotHeldWithoutBound() {
     gate.open = false;
     byte[] sent = frame(new byte[300_000]);
-    feed(Arrays.copyOf(sent, 1000));
+    feed(Arrays.copyOf(sent, 2000));
     assertTrue(decoder.isHeld());
-    feed(Arrays.copyOfRange(sent, 1000, 50_000));
+    feed(Arrays.copyOfRange(sent, 2000, 50_000));
     assertEquals(0, gate.gone);
     feed(Arrays.copyOfRange(sent, 50_000, 200_000));
     feed(Arrays.copyOfRange(sent, 200_000, sent.length));
     assertEquals(1, gate.gone);
     assertEquals(0, next().length);
-  }
-
-  private UnpooledByteBufAllocator announceTheLargest() {
-    UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
-    channel.config().setAllocator(allocator);
-    channel.writeInbound(Unpooled.wrappedBuffer(Wire.body().u32(MAX_FRAME_BYTES).bytes()));
-    return allocator;
-  }
-
-  private void feedAllWatching(UnpooledByteBufAllocator allocator, double mostForOneThatCame) {
-    for (int came = 0; came < MAX_FRAME_BYTES; ) {
-      int bytes = Math.min(100_000, MAX_FRAME_BYTES - came);
-      channel.writeInbound(Unpooled.wrappedBuffer(new byte[bytes]));
-      came += bytes;
-      long used = allocator.metric().usedDirectMemory();
-      double most =
-          Math.max(gate.firstBytes, mostForOneThatCame * came) + FrameDecoder.HEADROOM_BYTES;
-      assertTrue(used <= most, used + " bytes for " + came);
-    }
-    assertEquals(MAX_FRAME_BYTES, next().length);
   }
 
   @Test
@@ -373,7 +193,6 @@ class FrameDecoderTest {
     feed(frame(first));
     assertEquals(0, next().length);
     assertTrue(decoder.isHeld());
-    assertEquals(0, decoder.readPeriod(), "the client owes nothing");
     assertFalse(channel.config().isAutoRead());
     gate.open = true;
     decoder.resume();
@@ -401,18 +220,6 @@ class FrameDecoderTest {
   }
 
   @Test
-  void heldLengthIsAskedForAgain() {
-    gate.open = false;
-    feed(Wire.body().u32(6).bytes());
-    assertTrue(decoder.isHeld());
-    gate.open = true;
-    decoder.resume();
-    assertFalse(decoder.isHeld());
-    feed(new byte[6]);
-    assertEquals(6, next().length);
-  }
-
-  @Test
   void endDropsWhatIsHeldAndWhatComes() {
     feed(Wire.concat(Wire.body().u32(100).bytes(), new byte[50]));
     decoder.end();
@@ -428,10 +235,9 @@ class FrameDecoderTest {
 
   @Test
   void whereOthersWaitLittleIsReadSinceItIsHeld() {
-    RecvByteBufAllocator.Handle reads = new FrameReads(decoder, false).newHandle();
-    gate.plenty = true;
+    RecvByteBufAllocator.Handle reads = new FrameReads(decoder, gate.spooler, false).newHandle();
     ByteBuf usual = reads.allocate(channel.alloc());
-    gate.plenty = false;
+    gate.memoryShort = true;
     ByteBuf little = reads.allocate(channel.alloc());
     gate.othersWait = true;
     ByteBuf least = reads.allocate(channel.alloc());
@@ -444,22 +250,20 @@ class FrameDecoderTest {
   }
 
   @Test
-  void inputIsUnreadOnlyAfterANewReadThatFilledItsBuffer() {
-    var reads = new FrameReads(decoder, false);
+  void inputIsUnreadOnlyAfterAReadThatFilledItsBuffer() {
+    var reads = new FrameReads(decoder, gate.spooler, false);
     var handle = reads.newHandle();
     handle.attemptedBytesRead(1024);
     handle.lastBytesRead(1024);
-    assertTrue(reads.pollUnreadInput());
-    assertFalse(reads.pollUnreadInput());
-    handle.lastBytesRead(1024);
+    assertTrue(reads.hasUnreadInput());
     handle.lastBytesRead(1023);
-    assertFalse(reads.pollUnreadInput());
+    assertFalse(reads.hasUnreadInput());
   }
 
   @ParameterizedTest
   @CsvSource({"1000000, 4", "0, 0"})
   void backlogOfADisconnectedClientIsDecodedIfItFits(long backlogBytes, int expectedFrames) {
-    gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, _ -> true);
+    gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, true);
     gate.backlogLeft = backlogBytes;
     gate.open = false;
     for (int i = 0; i < 4; i++) {

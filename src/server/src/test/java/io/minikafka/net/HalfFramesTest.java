@@ -1,14 +1,16 @@
 package io.minikafka.net;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.LogLines;
+import io.minikafka.protocol.Api;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +30,7 @@ class HalfFramesTest extends DataPortHarness {
         1_000,
         60_000,
         10_000,
+        false,
         10_000,
         8 << 20,
         TOTAL_BYTES,
@@ -41,7 +44,11 @@ class HalfFramesTest extends DataPortHarness {
   }
 
   private static byte[] produce(int bytes) {
-    return Requests.produce0(1, "t", 0, Wire.record(0, 1234, "k", new byte[bytes]));
+    return produce(new byte[bytes]);
+  }
+
+  private static byte[] produce(byte[] value) {
+    return Requests.produce0(1, "t", 0, Wire.record(0, 1234, "k", value));
   }
 
   /** Sends most of a frame. */
@@ -63,70 +70,153 @@ class HalfFramesTest extends DataPortHarness {
   }
 
   @Test
-  void whatIsOnlyAnnouncedTakesNoRoomFromOthers() throws Exception {
-    for (int i = 1; i <= 20; i++) {
-      long begun = i;
+  void announcedFramesTakeNoMemory() throws Exception {
+    for (int i = 0; i < 20; i++) {
       connect().send(Arrays.copyOf(LARGE, 1000));
-      await("begun", () -> memory.usedBytes() >= begun * (16 << 10));
     }
 
     assertEquals(0, connect().ask(produce(900_000)).error());
 
-    assertTrue(memory.usedBytes() < TOTAL_BYTES / 2, memory.usedBytes() + " bytes");
+    await("no memory in use", () -> memory.usedBytes() == 0);
+    assertEquals(0, spool.entries());
     assertEquals(List.of(), observed.refused);
   }
 
   @Test
-  void whoPausesInAFrameWhileOthersWaitIsClosedLongBeforeItsTimeOut() throws Exception {
-    begin();
-    await("it is beyond the bound", () -> memory.usedBytes() >= 7 << 20);
-    memory.release(-TOTAL_BYTES); // Nothing is left.
-    begin();
-    WireClient waiting = connect();
-    send(waiting, produce(900_000));
-    await("both wait", () -> memory.waiting() == 2);
+  void slowFrameStaysInMemoryWhileNobodyWaits() throws Exception {
+    var slow = new HalfSent(0);
+    await("it has memory", () -> memory.usedBytes() > 0);
+    awaitSlowFrameTimers();
 
-    long afterMs = advanceUntil("it is closed", () -> !observed.refused.isEmpty());
+    slow.finish();
 
-    assertEquals(0, waiting.read().error());
-    assertTrue(afterMs <= settings().frameTimeoutMs() / 2, afterMs + " ms");
-    assertEquals(List.of("paused in a frame"), observed.refused);
-    memory.release(TOTAL_BYTES);
+    assertEquals(0, spool.entries());
   }
 
   @Test
-  void framesThatStandStillKeepNoSmallOneWaiting() throws Exception {
+  void stalledFramesDelayNobodyAndLoseTheirSpaceAtTheFrameTimeout() throws Exception {
     for (int i = 0; i < 8; i++) {
       begin();
     }
-    await("all but one wait", () -> memory.waiting() == 7);
+    await("all but one are spooled", () -> spool.usedBytes() >= 7 * ((6 << 20) - 4));
 
     assertEquals(0, connect().ask(produce(15_000)).error());
-
+    assertEquals(0, connect().ask(produce(900_000)).error());
     assertEquals(List.of(), observed.refused);
+
+    long afterMs = advanceUntil("all are closed", () -> observed.refused.size() == 8);
+    assertTrue(afterMs >= settings().frameTimeoutMs(), afterMs + " ms");
+    await("all is freed", () -> spool.usedBytes() == 0 && memory.usedBytes() == 0);
   }
 
   @Test
-  void framesThatStandStillKeepNobodyWaitingWhoIsKnownToSendWholeOnes() throws Exception {
-    WireClient known = connect();
-    assertEquals(0, known.ask(produce(900_000)).error());
-    for (int i = 0; i < 8; i++) {
-      begin();
-    }
-    await("all but one wait", () -> memory.waiting() == 7);
+  void slowFramesDelayNobodyAndArriveIntact() throws Exception {
+    List<HalfSent> slow = halfSent(20);
+    awaitNoContention();
 
-    for (int i = 0; i < 3; i++) {
-      assertEquals(0, known.ask(produce(900_000)).error());
-    }
+    assertEquals(0, connect().ask(produce(900_000)).error());
 
-    assertEquals(List.of(), observed.refused);
+    assertTrue(spool.usedBytes() > 0);
+    finishAll(slow);
   }
 
   @Test
-  void smallFramesThatStandStillKeepNoWholeOneWaiting() throws Exception {
-    int most = TOTAL_BYTES / (17 << 10);
-    byte[] half = Arrays.copyOf(produce(15_000), 1000);
-    for (int i = 0; i < most + 50; i++) {
+  void spooledFrameKeepsItsPlaceAmongTheConnectionsRequests() throws Exception {
+    HalfSent slow = spooled();
+
+    slow.client.send(slow.rest(), produce(10), produce(900_000));
+
+    for (long offset = 0; offset < 3; offset++) {
+      assertEquals(offset, slow.client.read().body().getLong());
+    }
+  }
+
+  @Test
+  void otherRequestsNeverReachTheDiskAndAreClosedIfTheyStall() throws Exception {
+    byte[] login = Wire.body().blob(new byte[7 << 20]).frame(Api.AUTHENTICATE.code(), 1, 7);
+    connect().send(Arrays.copyOf(login, 5000));
+    await("it has memory", () -> memory.usedBytes() > 0);
+    memory.addToFrames(1 << 20);
+    WireClient waiting = connect();
+    send(waiting, produce(900_000));
+    await("contention", memory::isContended);
+    awaitSlowFrameTimers();
+    assertEquals(0, spool.entries());
+
+    advanceUntil("it is closed", () -> !observed.refused.isEmpty());
+
+    assertEquals(0, waiting.read().error());
+    memory.release(1 << 20);
+  }
+
+  @Test
+  void fullDiskClosesNobodyAndSmallRequestsPass() throws Exception {
+    spool.capacityBytes = 0;
+    try (var log = new LogLines(Spooler.class.getName())) {
+      List<HalfSent> slow = halfSent(12);
+      await("the failed moves", () -> spool.entries() == 9 && !log.lines().isEmpty());
+
+      assertEquals(0, connect().ask(Requests.fetch0(1, 0, "t", 0, 0, 1000)).error());
+
+      finishAll(slow);
+      assertEquals(1, log.lines().size(), log.lines()::toString);
+    }
+  }
+
+  @Test
+  void spooledFramesReturnToMemoryWhenTheDiskFills() throws Exception {
+    List<HalfSent> slow = halfSent(20);
+    awaitNoContention();
+    spool.capacityBytes = spool.usedBytes() + 100_000;
+
+    finishAll(slow);
+  }
+
+  @Test
+  void stalledDiskClosesNobodyAndSmallRequestsPass() throws Exception {
+    spool.stall();
+    List<HalfSent> slow = halfSent(12);
+    await("the stalled moves", () -> spool.entries() == 9);
+
+    advanceSeconds(30);
+    assertEquals(0, connect().ask(Requests.fetch0(1, 0, "t", 0, 0, 1000)).error());
+
+    spool.resume();
+    finishAll(slow);
+  }
+
+  @Test
+  void memoryOfAClosedConnectionStaysCountedUntilItsWriteEnds() throws Exception {
+    spool.stall();
+    halfSent(12);
+    await("the stalled moves", () -> spool.entries() == 9);
+    long usedBytes = memory.usedBytes();
+
+    for (long id = 1; id <= 12; id++) {
+      server.openConnections().close(id).join();
+    }
+
+    assertEquals(usedBytes, memory.usedBytes());
+  }
+
+  @Test
+  void unreadableSpoolClosesTheConnectionAndStoresNothing() throws Exception {
+    HalfSent slow = spooled();
+    spool.unreadable = true;
+
+    slow.client.send(slow.rest());
+
+    assertTrue(slow.client.isClosed());
+    assertEquals(List.of("failed"), observed.refused);
+    assertEquals(0, connect().ask(produce(10)).body().getLong());
+  }
+
+  @Test
+  void stalledSmallFramesDelayNoCompleteOneOnAFullDisk() throws Exception {
+    spool.capacityBytes = 0;
+    memory.addToFrames(TOTAL_BYTES - (1 << 20));
+    byte[] half = Arrays.copyOf(produce(15_000), 2000);
+    for (int i = 0; i < 80; i++) {
       connect().send(half);
     }
     await("some wait", memory::isContended);
@@ -134,55 +224,70 @@ class HalfFramesTest extends DataPortHarness {
     assertEquals(0, connect().ask(produce(500)).error());
 
     assertEquals(List.of(), observed.refused);
+    memory.release(TOTAL_BYTES - (1 << 20));
   }
 
-  @Test
-  void framesThatComeSlowlyLeaveHalfToOthersAlthoughTheirClientsAreKnown() throws Exception {
-    List<WireClient> slow = new ArrayList<>();
-    for (int i = 0; i < 16; i++) {
-      WireClient client = connect();
-      assertEquals(0, client.ask(produce(900_000)).error());
-      slow.add(client);
-    }
-    for (WireClient client : slow) {
-      client.send(Arrays.copyOf(LARGE, 400_000));
-    }
-    await("they hold it all", () -> memory.isContended());
-
-    byte[] more = new byte[20_000];
-    long afterMs =
-        advanceUntil(
-            "slow ones are closed, and nobody waits",
-            () -> {
-              slow.removeIf(client -> !sends(client, more));
-              // It may also be so for a moment before all of what they sent was read.
-              return observed.refused.contains("slow sender") && !memory.isContended();
-            });
-
-    assertTrue(afterMs <= settings().frameTimeoutMs(), afterMs + " ms");
-    WireClient known = connect();
-    CompletableFuture<List<Integer>> errors =
-        CompletableFuture.supplyAsync(
-            () -> List.of(errorOf(known, 15_000), errorOf(known, 200_000)));
-    // Those that are left may stand still together meanwhile: time must go on.
-    advanceUntil("it is answered", errors::isDone);
-    assertEquals(List.of(0, 0), errors.get());
+  private HalfSent spooled() throws IOException {
+    var slow = new HalfSent(0);
+    await("it has memory", () -> memory.usedBytes() > 0);
+    memory.addToFrames(TOTAL_BYTES);
+    WireClient waiting = connect().send(Requests.hello(1));
+    await("it is spooled", () -> spool.usedBytes() > 0);
+    memory.release(TOTAL_BYTES);
+    assertEquals(0, waiting.read().error());
+    return slow;
   }
 
-  private static int errorOf(WireClient client, int bytes) {
-    try {
-      return client.ask(produce(bytes)).error();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /** Nine of them fill the memory. */
+  private List<HalfSent> halfSent(int count) throws IOException {
+    List<HalfSent> all = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      all.add(new HalfSent(i));
     }
+    return all;
   }
 
-  private static boolean sends(WireClient client, byte[] bytes) {
-    try {
-      client.send(bytes);
-      return true;
-    } catch (IOException e) {
-      return false; // It is closed.
+  private void awaitNoContention() {
+    await("nobody waits", () -> spool.entries() >= 11 && !memory.isContended());
+  }
+
+  private void finishAll(List<HalfSent> slow) throws IOException {
+    slow.forEach(one -> send(one.client, one.rest()));
+    for (HalfSent one : slow) {
+      one.assertStored();
+    }
+    assertEquals(List.of(), observed.refused);
+  }
+
+  /** A produce request of which only the start has been sent. */
+  private final class HalfSent {
+    private static final int SENT_BYTES = 20_000;
+
+    final WireClient client = connect();
+    private final byte[] value = new byte[900_000];
+
+    HalfSent(long seed) throws IOException {
+      new Random(seed).nextBytes(value);
+      client.send(Arrays.copyOf(produce(value), SENT_BYTES));
+    }
+
+    byte[] rest() {
+      byte[] request = produce(value);
+      return Arrays.copyOfRange(request, SENT_BYTES, request.length);
+    }
+
+    void finish() throws IOException {
+      client.send(rest());
+      assertStored();
+    }
+
+    void assertStored() throws IOException {
+      WireClient.Answer stored = client.read();
+      assertEquals(0, stored.error());
+      byte[] fetched =
+          client.ask(Requests.fetch0(2, 0, "t", 0, stored.body().getLong(), 1)).bytes();
+      assertArrayEquals(
+          value, Arrays.copyOfRange(fetched, fetched.length - value.length, fetched.length));
     }
   }
 }

@@ -103,11 +103,12 @@ class LimitsTest extends DataPortHarness {
   void portThatIsTakenFailsTheStart() {
     NetSettings taken =
         new NetSettings(
-            "127.0.0.1", port, 1, 1 << 20, 1, 0, 1000, 1000, 1 << 20, 1 << 20, 1 << 10, 0);
+            "127.0.0.1", port, 1, 1 << 20, 1, 0, 1000, false, 1000, 1 << 20, 1 << 20, 1 << 10, 0);
     io.vertx.core.Vertx other = io.vertx.core.Vertx.vertx();
     try {
       DataServer second =
-          new DataServer(other, taken, memory, broker.data, broker.protocols(), CLOCK, () -> 8123);
+          new DataServer(
+              other, taken, memory, spooler, broker.data, broker.protocols(), CLOCK, () -> 8123);
       ExecutionException failure =
           assertThrows(ExecutionException.class, () -> second.start().get(20, TimeUnit.SECONDS));
       assertTrue(failure.getCause() instanceof BindException, String.valueOf(failure.getCause()));

@@ -6,6 +6,7 @@ import io.minikafka.broker.data.DataPlane;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.security.TestSecurity;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,24 @@ class LoginTimeoutTest extends DataPortHarness {
     }
 
     assertEquals(List.of("authentication timeout"), observed.refused);
+  }
+
+  @Test
+  void requestBeforeTheLoginIsNeverSpooledAndMayStallOnlyBriefly() throws IOException {
+    byte[] produce = Requests.produce0(1, "t", 0, Wire.record(0, 1234, "k", new byte[10_000]));
+    WireClient waiting = connect();
+    connect().send(Arrays.copyOf(produce, 5000));
+    await("the request has memory", () -> memory.usedBytes() > 0);
+    memory.addToFrames(memory.limitBytes());
+    waiting.send(Requests.hello(1));
+    await("contention", memory::isContended);
+    awaitSlowFrameTimers();
+
+    advanceSeconds(3);
+
+    memory.release(memory.limitBytes());
+    assertEquals(List.of("paused in a frame"), observed.refused);
+    assertEquals(0, spool.entries());
   }
 
   private void connectAndGreet() throws IOException {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.LogLines;
+import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.topic.SettingChange;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -15,10 +16,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** While memory is contended, a client is closed for its own delay and for nothing else. */
+/**
+ * While memory is contended, a client is closed for its own delay and for nothing else. The disk is
+ * full, so senders keep their memory.
+ */
 class OwnDelayTest extends DataPortHarness {
   private static final int TOTAL_BYTES = 1 << 20;
   private static final int CHUNK_BYTES = 100_000;
+  private static final int HEAD_BYTES = 2000;
   private static final byte[] LARGE = produce(25);
 
   private long occupiedBytes;
@@ -27,11 +32,24 @@ class OwnDelayTest extends DataPortHarness {
   @Override
   protected NetSettings settings() {
     return new NetSettings(
-        "127.0.0.1", 0, 2, 8 << 20, 100, 60_000, 30_000, 30_000, 1 << 20, TOTAL_BYTES, 16 << 10, 0);
+        "127.0.0.1",
+        0,
+        2,
+        8 << 20,
+        100,
+        60_000,
+        30_000,
+        false,
+        30_000,
+        1 << 20,
+        TOTAL_BYTES,
+        16 << 10,
+        0);
   }
 
   @BeforeEach
   void createTopic() throws Exception {
+    spool.capacityBytes = 0;
     create("t", 1);
     var larger = List.of(SettingChange.set("max.message.bytes", "3000000"));
     broker.topics.alter("t", larger, false).get();
@@ -45,16 +63,14 @@ class OwnDelayTest extends DataPortHarness {
   @Test
   void requestLargerThanTheMemoryLimitCompletes() throws Exception {
     var sender = new Sender();
-    sender.send(1000);
+    sender.send(HEAD_BYTES);
     sender.send(2_200_000);
     sender.finish();
   }
 
   @Test
   void steadySenderAndTheOneBehindItFinishWithinTheFrameTimeout() throws Exception {
-    occupy(TOTAL_BYTES * 2 / 3);
     var waiting = new Sender();
-    waiting.send(1000);
     var steady = new Sender();
     steady.send(3 * CHUNK_BYTES);
     waiting.sendUnread(CHUNK_BYTES);
@@ -70,23 +86,22 @@ class OwnDelayTest extends DataPortHarness {
   }
 
   @Test
-  void senderThatCannotFinishInTimeMakesWayForOthers() throws Exception {
-    Sender sender = contendedSender();
+  void senderThatKeepsSendingHasTheWholeFrameTimeout() throws Exception {
+    Sender sender = contendedSender(0);
 
-    // Above the minimum rate, but the rest of its request would take two minutes.
-    sender.send(17_000);
-    advanceSeconds(1);
+    for (int gap = 0; gap < 3; gap++) {
+      advanceSeconds(9);
+      sender.send(100);
+    }
+
     assertEquals(List.of(), observed.refused);
-    sender.send(17_000);
-    advanceSeconds(1);
-
-    assertEquals(List.of("slow sender"), observed.refused);
+    sender.finish();
   }
 
   @Test
   void frameTimeoutIsLoggedWithItsSetting() throws Exception {
     try (var log = new LogLines(WrongProtocol.class.getName())) {
-      new Sender().send(1000);
+      new Sender().send(HEAD_BYTES);
 
       advanceUntil("it is closed", () -> observed.refused.size() == 1);
 
@@ -97,7 +112,7 @@ class OwnDelayTest extends DataPortHarness {
 
   @Test
   void lateCheckClosesNobodyButThePunctualOneAfterItDoes() throws Exception {
-    contendedSender();
+    contendedSender(9);
 
     pause(60_000);
     assertEquals(List.of(), observed.refused);
@@ -108,8 +123,9 @@ class OwnDelayTest extends DataPortHarness {
 
   @Test
   void brokerThatIsAlwaysLateStillFindsAStalledSender() throws Exception {
-    contendedSender();
+    contendedSender(8);
 
+    pause(2000);
     pause(2000);
     pause(2000);
     pause(2000);
@@ -119,7 +135,7 @@ class OwnDelayTest extends DataPortHarness {
 
   @Test
   void checkSeesWhatArrivedWhileTheEventLoopsDidNotRun() throws Exception {
-    Sender sender = contendedSender();
+    Sender sender = contendedSender(9);
     var resumed = new CompletableFuture<Void>();
     var running = new AtomicInteger();
     for (EventExecutor loop : vertx.nettyEventLoopGroup()) {
@@ -165,18 +181,15 @@ class OwnDelayTest extends DataPortHarness {
     try (var log = new LogLines(WrongProtocol.class.getName())) {
       List<Sender> stalled = List.of(new Sender(), new Sender());
       var waiting = new Sender();
-      occupy(TOTAL_BYTES / 2);
-      for (Sender sender : stalled) {
-        sender.send(1000);
-      }
-      occupy(TOTAL_BYTES);
-      waiting.sendUnread(1000);
+      stalled.getFirst().send(HEAD_BYTES);
+      stalled.getLast().sendUnread(HEAD_BYTES);
+      waiting.sendUnread(HEAD_BYTES);
 
       advanceUntil("both are closed", () -> observed.refused.size() == 2);
 
       assertEquals(1, log.lines().size(), log.lines()::toString);
       String line = log.lines().getFirst();
-      assertTrue(line.matches(".* 'test' at 127.0.0.1:\\d+ .*16 KiB/s.*more memory.*"), line);
+      assertTrue(line.matches(".* 'test' at 127.0.0.1:\\d+ .*stopped.*more memory.*"), line);
     }
   }
 
@@ -184,22 +197,21 @@ class OwnDelayTest extends DataPortHarness {
   void requestThatWaitsToBeAdmittedIsNotIdle() throws Exception {
     var sender = new Sender();
     occupy(2 * TOTAL_BYTES);
-    sender.sendUnread(1000);
+    sender.sendUnread(HEAD_BYTES);
 
     advanceSeconds(90);
 
     assertEquals(List.of(), observed.refused);
   }
 
-  /** A sender beyond the limit, which the last check has seen, while another request waits. */
-  private Sender contendedSender() throws Exception {
-    occupy(TOTAL_BYTES / 2);
+  /** A sender that holds all memory, and has been silent this long while another request waits. */
+  private Sender contendedSender(int silentSeconds) throws Exception {
     var waiting = new Sender();
     var sender = new Sender();
     sender.send(3 * CHUNK_BYTES);
-    occupy(TOTAL_BYTES / 4);
-    waiting.sendUnread(1000);
-    advanceSeconds(1);
+    waiting.sendUnread(HEAD_BYTES);
+    await("the failed move", () -> spool.entries() == 1 && !sender.describe().held());
+    advanceSeconds(1 + silentSeconds);
     return sender;
   }
 
@@ -248,7 +260,11 @@ class OwnDelayTest extends DataPortHarness {
     }
 
     private long receivedBytes() {
-      return server.openConnections().describe(id).join().orElseThrow().receivedBytes();
+      return describe().receivedBytes();
+    }
+
+    ConnectionDescription describe() {
+      return server.openConnections().describe(id).join().orElseThrow();
     }
   }
 }

@@ -39,7 +39,19 @@ final class PortProcess {
         };
     NetSettings settings =
         new NetSettings(
-            "127.0.0.1", 0, 2, 1 << 20, 10_000, 0, 10_000, 10_000, 1 << 20, 8 << 20, 1 << 14, 0);
+            "127.0.0.1",
+            0,
+            2,
+            1 << 20,
+            10_000,
+            0,
+            10_000,
+            false,
+            10_000,
+            1 << 20,
+            8 << 20,
+            1 << 14,
+            0);
     NetMemory memory = new NetMemory(settings.totalInFlightBytes(), 1 << 20, _ -> Optional.empty());
     TestBroker broker =
         new TestBroker(
@@ -58,6 +70,7 @@ final class PortProcess {
             vertx,
             settings,
             memory,
+            TestSpool.full(),
             broker.data,
             broker.protocols(),
             java.time.InstantSource.system(),

@@ -1,7 +1,9 @@
 package io.minikafka.net;
 
-import io.minikafka.net.memory.IncomingFrame;
+import io.minikafka.HandTimers;
+import io.minikafka.disk.Spool;
 import io.minikafka.net.memory.NetMemory;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +20,12 @@ import java.util.Random;
  */
 final class SenderSimulation {
   static final int FRAME_TIMEOUT_MS = 30_000;
-  private static final int TICK_MS = 200;
+  static final int FAST_BYTES_PER_S = 200_000_000;
+  private static final int TICK_MS = (int) SlowFrameTimer.GRACE_MS;
   private static final int CHECK_MS = 1000;
+  private static final int SMALL_BYTES = 16 << 10;
 
-  /** librdkafka's limit for retries. Only senders that would also fail alone are given one. */
+  /** librdkafka's limit for retries. It applies to senders that would also fail alone. */
   private static final int DELIVERY_TIMEOUT_MS = 300_000;
 
   /** The limit for requests in a container of each size, from the manual's page Sizing. */
@@ -45,6 +49,12 @@ final class SenderSimulation {
     long nextSendMs;
     int pauseMs;
 
+    /** Its requests only measure the wait, and the run ends without them. */
+    boolean isProbe;
+
+    boolean reconnects;
+    boolean mayGiveUp;
+
     /** As with acks=0, it never times out. */
     boolean oneWay;
 
@@ -56,6 +66,7 @@ final class SenderSimulation {
     int stallsAfterBytes = Integer.MAX_VALUE;
 
     int timeouts;
+    int responses;
     long longestRequestMs;
     final List<ConnectionTimeouts.Close> closes = new ArrayList<>();
     private Socket socket;
@@ -65,47 +76,70 @@ final class SenderSimulation {
       this.requestBytes = requestBytes;
     }
 
+    private boolean isIdle() {
+      return responses > 0 && (socket == null || !socket.inFlight);
+    }
+
     boolean stalls() {
       return stallsAfterBytes < requestBytes;
     }
 
-    /** The response takes up to two ticks. */
+    /** Allows 400 ms for the response. */
     boolean wouldFinishAlone() {
-      return !stalls() && requestBytes * 1000L / bytesPerS + 2 * TICK_MS < FRAME_TIMEOUT_MS;
+      return !stalls() && requestBytes * 1000L / bytesPerS + 400 < FRAME_TIMEOUT_MS;
     }
 
     @Override
     public String toString() {
-      return "%d bytes at %d bytes/s, after %d timeouts"
-          .formatted(requestBytes, bytesPerS, timeouts);
+      return "%d bytes at %d bytes/s, after %d timeouts and %d responses"
+          .formatted(requestBytes, bytesPerS, timeouts, responses);
     }
   }
 
   final List<Sender> senders = new ArrayList<>();
+  final Container container;
   final NetMemory memory;
+  final NetSettings settings;
+  final TestSpool spool = new TestSpool(NoStorage::new);
+  final Spooler spooler = new Spooler(spool, this::execute, new HandTimers());
   long nowMs;
-  long lastResponseMs;
-  long peakBytes;
-  int peakConnections;
 
-  /** How long the broker has read nothing from an empty socket while others waited. */
+  /** Of senders other than probes. */
+  long lastResponseMs;
+
+  /** Of requests that compete for memory with slow senders, those of probes included. */
+  long lastLargeResponseMs;
+
+  long peakBytes;
+
+  /** How long the broker has let a stalled sender keep its connection. */
   long longestStallMs;
 
-  /** How long a small request that had arrived completely has waited. */
-  long longestSmallWaitMs;
-
   private final Random random;
-  private final NetSettings settings;
   private final List<Socket> sockets = new ArrayList<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
-  private final Queue<Runnable> responses = new ArrayDeque<>();
+  private final Queue<Runnable> fsyncs = new ArrayDeque<>();
+  private final List<Runnable> timers = new ArrayList<>();
+
+  private static final class NoStorage implements Spool.Entry {
+    @Override
+    public void append(ByteBuffer bytes) {}
+
+    @Override
+    public void read(ByteBuffer into) {}
+
+    @Override
+    public void close() {}
+  }
 
   SenderSimulation(Container container, Random random) {
     int limit = container.limitBytes;
+    this.container = container;
     this.random = random;
     memory = new NetMemory(limit, limit, _ -> Optional.empty());
     settings =
-        new NetSettings("", 0, 1, limit, 10_000, 0, FRAME_TIMEOUT_MS, 30_000, limit, limit, 0, 0);
+        new NetSettings(
+            "", 0, 1, limit, 10_000, 0, FRAME_TIMEOUT_MS, false, 30_000, limit, limit, 0, 0);
   }
 
   Sender add(int bytesPerS, int requestBytes) {
@@ -113,19 +147,32 @@ final class SenderSimulation {
     return senders.getLast();
   }
 
+  void execute(Runnable task) {
+    tasks.add(task);
+  }
+
+  void nextTick(Runnable task) {
+    timers.add(task);
+  }
+
+  /** A small request needs no fsync, and a large one takes a tick. */
+  void store(int requestBytes, Runnable done) {
+    (requestBytes <= SMALL_BYTES ? tasks : fsyncs).add(done);
+  }
+
   /** Runs until every sender has ended, or until the time limit. */
   void run(long limitMs) {
     while (nowMs < limitMs && !hasEnded()) {
       nowMs += TICK_MS;
-      runAll(responses);
+      List<Runnable> due = List.copyOf(timers);
+      timers.clear();
+      runAll(fsyncs);
       senders.forEach(this::runClient);
       sockets.forEach(Socket::transfer);
-      do {
-        runAll(tasks);
-        sockets.forEach(Socket::read);
-      } while (!tasks.isEmpty());
+      readAll();
+      tasks.addAll(due);
+      readAll();
       peakBytes = Math.max(peakBytes, memory.usedBytes());
-      peakConnections = Math.max(peakConnections, sockets.size());
       if (nowMs % CHECK_MS == 0) {
         sockets.forEach(Socket::check);
       }
@@ -133,8 +180,16 @@ final class SenderSimulation {
     }
   }
 
+  private void readAll() {
+    do {
+      runAll(tasks);
+      sockets.forEach(Socket::read);
+    } while (!tasks.isEmpty());
+  }
+
   boolean hasEnded() {
-    return senders.stream().allMatch(sender -> sender.requests == 0);
+    return senders.stream()
+        .allMatch(sender -> sender.isProbe ? sender.isIdle() : sender.requests == 0);
   }
 
   private static void runAll(Queue<Runnable> queue) {
@@ -163,7 +218,8 @@ final class SenderSimulation {
   private void retry(Sender sender) {
     sender.socket = null;
     sender.nextSendMs = nowMs + 100 + random.nextInt(900);
-    if (sender.stalls() || (!sender.wouldFinishAlone() && nowMs > DELIVERY_TIMEOUT_MS)) {
+    boolean givesUp = sender.mayGiveUp || !sender.wouldFinishAlone();
+    if (sender.stalls() || (givesUp && nowMs > DELIVERY_TIMEOUT_MS)) {
       sender.requests = 0;
     }
   }
@@ -176,7 +232,6 @@ final class SenderSimulation {
     // Of the current request.
     boolean inFlight;
     long sentAtMs;
-    long arrivedAtMs;
     int arrivedBytes;
     int readBytes;
     int endBytes;
@@ -184,7 +239,7 @@ final class SenderSimulation {
 
     Socket(Sender sender) {
       this.sender = sender;
-      broker = new SimulatedConnection(settings, memory, tasks::add, this::received);
+      broker = new SimulatedConnection(SenderSimulation.this, this::respond);
       broker.oneWay = sender.oneWay;
     }
 
@@ -201,8 +256,7 @@ final class SenderSimulation {
         int window = broker.isReading() ? endBytes : readBytes + sender.receiveBufferBytes;
         int step = Math.ceilDiv(sender.bytesPerS, 1000 / TICK_MS);
         arrivedBytes += Math.clamp(Math.min(endBytes, window) - arrivedBytes, 0, step);
-        arrivedAtMs = nowMs;
-      } else if (sender.stalls() && broker.isReading() && memory.isContended()) {
+      } else if (sender.stalls() && broker.isReading()) {
         stallMs += TICK_MS;
         longestStallMs = Math.max(longestStallMs, stallMs);
       }
@@ -212,10 +266,14 @@ final class SenderSimulation {
       if (closed || !broker.isReading()) {
         return;
       }
+      // Reading a spooled request less often changes no decision, and shortens the run.
+      if (broker.isSpooling() && arrivedBytes < endBytes && nowMs % CHECK_MS != 0) {
+        return;
+      }
       int readable =
           arrivedBytes - (arrivedBytes == endBytes ? 0 : arrivedBytes % sender.unitBytes);
       while (readBytes < readable && broker.isReading()) {
-        int bytes = Math.min(readable - readBytes, Math.max(1024, readBytes / 8));
+        int bytes = Math.min(readable - readBytes, readBytes == 0 ? 1020 : 32 << 20);
         if (readBytes == 0) {
           broker.readStart(sender.requestBytes, bytes);
         } else {
@@ -228,22 +286,17 @@ final class SenderSimulation {
       }
     }
 
-    /** A small request needs no fsync, and a large one takes a tick. */
-    void received() {
-      boolean small = sender.requestBytes <= IncomingFrame.SMALL_BYTES;
-      longestSmallWaitMs = Math.max(longestSmallWaitMs, small ? nowMs - arrivedAtMs : 0);
-      (small ? tasks : responses).add(this::respond);
-    }
-
     void respond() {
-      broker.respond();
       if (!isAbandoned()) {
         inFlight = false;
-        lastResponseMs = nowMs;
+        lastResponseMs = sender.isProbe ? lastResponseMs : nowMs;
+        lastLargeResponseMs = sender.requestBytes > SMALL_BYTES ? nowMs : lastLargeResponseMs;
+        sender.responses++;
         sender.requests--;
         sender.nextSendMs = nowMs + sender.pauseMs;
         sender.longestRequestMs = Math.max(sender.longestRequestMs, nowMs - sentAtMs);
-        if (sender.requests == 0) {
+        if (sender.requests == 0 || sender.reconnects) {
+          sender.socket = null;
           close();
         }
       }

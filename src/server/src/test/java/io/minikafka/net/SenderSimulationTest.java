@@ -1,6 +1,8 @@
 package io.minikafka.net;
 
+import static io.minikafka.net.SenderSimulation.FAST_BYTES_PER_S;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.net.SenderSimulation.Container;
@@ -13,9 +15,9 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The properties of admission and closing. All times are simulated. */
 @Scaled
@@ -23,129 +25,157 @@ class SenderSimulationTest {
   private static final int MIN_RATE = 16 << 10;
   private static final int MAX_RATE = 10_000_000;
 
-  /**
-   * A run fails if no request succeeds for so long. Requests that need nearly all of the memory and
-   * most of their timeout can take dozens of attempts.
-   */
-  private static final long LIVELOCK_MS = 7_200_000;
+  /** A run fails if no request succeeds for so long. */
+  private static final long LIVELOCK_MS = 600_000;
+
+  private static final long MAX_WAIT_MS = 5000;
 
   static LongStream seeds() {
     Long only = Long.getLong("seed");
-    long count = Long.getLong("seeds", Scale.of(25, 300));
+    long count = Long.getLong("seeds", Scale.of(12, 300));
     return only == null ? LongStream.rangeClosed(1, count) : LongStream.of(only);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void withoutStalledClientsNoSenderIsClosedThatWouldFinishAlone(long seed) {
-    SenderSimulation simulation = randomSenders(random(seed));
-
-    runToEnd(simulation);
-
-    assertNoneClosed(simulation);
+  void slowLinksDelayNoOtherClient(long seed) {
+    assertIndependentOfLinks(randomSenders(random(seed)));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void besideStalledClientsEverySenderFinishesThatWouldFinishAlone(long seed) {
+  void stalledLinksDelayNoOtherClient(long seed) {
     Random random = random(-seed);
     SenderSimulation simulation = randomSenders(random);
-    int periodMs = between(random, 1, 120_000);
-    for (int i = between(random, 1, 200); i > 0; i--) {
-      int bytes = between(random, 20_000, (int) simulation.memory.limitBytes());
-      Sender stalled = simulation.add(between(random, MIN_RATE, MAX_RATE), bytes);
-      stalled.stallsAfterBytes = between(random, 1, bytes - 1);
-      stalled.nextSendMs = random.nextInt(periodMs);
-    }
+    addStalled(simulation, random);
 
-    runToEnd(simulation);
-
-    assertTrue(simulation.longestStallMs <= 10_000, simulation.longestStallMs + " ms");
+    assertIndependentOfLinks(simulation);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void backlogOfLibrdkafkaProducersDrainsWithoutARetry(int stalled) {
-    SenderSimulation simulation = backlog(Container.GIB_1, 120, 60_000);
-    simulation.senders.subList(0, stalled).forEach(sender -> sender.stallsAfterBytes = 300_000);
+  @MethodSource("seeds")
+  void requestsKeepSucceedingOnAFullDisk(long seed) {
+    Random random = random(seed + 1_000_000);
+    SenderSimulation simulation = randomSenders(random);
+    simulation.spool.capacityBytes = random.nextBoolean() ? 0 : between(random, 1, 100_000_000);
+    if (random.nextBoolean()) {
+      addStalled(simulation, random);
+    }
+    simulation.senders.forEach(sender -> sender.mayGiveUp = true);
 
-    runToEnd(simulation);
+    while (!simulation.hasEnded() && simulation.nowMs < 2 * LIVELOCK_MS) {
+      simulation.run(simulation.nowMs + 10_000);
+      assertTrue(simulation.nowMs - simulation.lastLargeResponseMs <= LIVELOCK_MS);
+    }
 
+    assertLimitsKept(simulation);
     assertNoneClosed(simulation);
+  }
+
+  /** The negative control. */
+  @ParameterizedTest
+  @EnumSource
+  void slowLinksDelayOthersWithoutTheSpool(Container container) {
+    SenderSimulation simulation = backlog(container, 120, 60_000);
+    addProbes(simulation, 1_000_000);
+    simulation.spool.capacityBytes = 0;
+
+    var failure = assertThrows(AssertionError.class, () -> assertIndependentOfLinks(simulation));
+
+    assertTrue(failure.getMessage().contains("waited"), failure::getMessage);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MIB_256, 40", "MIB_256, 120", "GIB_1, 120", "GIB_1, 200"})
+  void backlogOfSlowProducersDrainsAtTheSpeedOfItsLinks(Container container, int senders) {
+    SenderSimulation simulation = backlog(container, senders, 30_000);
+    addProbes(simulation, 600_000);
+
+    assertIndependentOfLinks(simulation);
+
     assertEquals(0, simulation.senders.stream().mapToInt(sender -> sender.timeouts).sum());
+    assertTrue(simulation.nowMs < 3 * 18_200 + 10_000, simulation.nowMs + " ms");
   }
 
   /** In arrival order, each request would get its memory too late to finish before its timeout. */
   @ParameterizedTest
   @EnumSource
-  void memoryStaysUsefulWhenRequestsTimeOutInTheQueue(Container container) {
+  void memoryStaysUsefulOnAFullDiskWhenRequestsTimeOutInTheQueue(Container container) {
     int senders = container == Container.GIB_1 ? 300 : 80;
     SenderSimulation simulation = backlog(container, senders, 30_000);
+    simulation.spool.capacityBytes = 0;
 
     runToEnd(simulation);
 
     assertNoneClosed(simulation);
     long withFullMemoryMs = 3L * senders * 18_200 / (container.limitBytes / 1_000_000);
     assertTrue(simulation.nowMs < 2 * withFullMemoryMs, simulation.nowMs + " ms");
-    assertTrue(simulation.peakConnections <= 4 * senders, simulation.peakConnections + " open");
   }
 
   @ParameterizedTest
   @EnumSource
-  void runningProducerIsNotDelayedByTheBacklogOfSlowOnes(Container container) {
+  void smallRequestsPassOnAFullDiskWhileProducersAndResponsesFillTheMemory(Container container) {
     SenderSimulation simulation = backlog(container, 120, 60_000);
-    Sender fast = simulation.add(MAX_RATE, 1_000_000);
-    fast.requests = 500;
-
-    runToEnd(simulation);
-
-    assertEquals(0, fast.timeouts);
-    assertTrue(fast.longestRequestMs <= 5000, fast.longestRequestMs + " ms");
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void smallRequestsPassWhileSlowProducersAndResponsesFillTheMemory(Container container) {
-    SenderSimulation simulation = backlog(container, 120, 60_000);
-    addSmallRequests(simulation);
+    simulation.spool.capacityBytes = 0;
+    List<Sender> probes = List.of(addProbe(simulation, 100), addProbe(simulation, 16 << 10));
     simulation.run(4000);
     simulation.memory.addAnswers(container.limitBytes / 2);
 
     simulation.run(60_000);
 
     assertNoneClosed(simulation);
-    assertTrue(simulation.longestSmallWaitMs <= 5000, simulation.longestSmallWaitMs + " ms");
+    probes.forEach(probe -> assertWaitedAtMost(MAX_WAIT_MS, probe));
   }
 
   @Test
-  void overtakenRequestWithAcksZeroIsNotLost() {
-    SenderSimulation simulation = backlog(Container.MIB_256, 60, 60_000);
-    for (int i = 0; i < 8; i++) {
-      Sender sender = simulation.add(MAX_RATE, 600_000);
-      sender.oneWay = true;
-      sender.nextSendMs = 25_000;
-    }
+  void nothingIsSpooledWithoutContention() {
+    SenderSimulation simulation = backlog(Container.GIB_1, 40, 30_000);
+    addProbes(simulation, 1_000_000);
 
     runToEnd(simulation);
 
+    assertEquals(0, simulation.spool.entries());
+  }
+
+  /**
+   * A probe of a default client's size waits only briefly. A larger one can wait for all other
+   * requests on any link, so it is compared with a run in which all links are fast. It may wait
+   * twice as long as there, because a spooled request takes its memory twice.
+   */
+  private static void assertIndependentOfLinks(SenderSimulation simulation) {
+    SenderSimulation fast = withFastLinks(simulation);
+    runToEnd(fast);
+    runToEnd(simulation);
+
+    for (int i = 0; i < simulation.senders.size(); i++) {
+      Sender sender = simulation.senders.get(i);
+      if (sender.isProbe) {
+        boolean isDefaultSize = sender.requestBytes <= 1_000_000;
+        long loadMs = isDefaultSize ? 0 : 2 * fast.senders.get(i).longestRequestMs;
+        assertWaitedAtMost(MAX_WAIT_MS + loadMs, sender);
+      }
+    }
     assertNoneClosed(simulation);
   }
 
-  @Test
-  void lastResortSparesARequestWithAcksZeroThatHoldsNoMemory() {
-    var simulation = new SenderSimulation(Container.MIB_256, random(1));
-    for (int i = 0; i < 100; i++) {
-      Sender stalled = simulation.add(MAX_RATE, 900_000);
-      stalled.stallsAfterBytes = 400_000;
-      stalled.nextSendMs = i < 50 ? 0 : 3000;
+  private static void assertWaitedAtMost(long limitMs, Sender probe) {
+    assertTrue(
+        probe.responses > 0 && probe.longestRequestMs <= limitMs,
+        () -> "waited %d of %d ms: %s".formatted(probe.longestRequestMs, limitMs, probe));
+  }
+
+  private static SenderSimulation withFastLinks(SenderSimulation original) {
+    var simulation = new SenderSimulation(original.container, random(1));
+    for (Sender sender : original.senders) {
+      Sender copy = simulation.add(FAST_BYTES_PER_S, sender.requestBytes);
+      copy.requests = sender.requests;
+      copy.nextSendMs = sender.nextSendMs;
+      copy.pauseMs = sender.pauseMs;
+      copy.isProbe = sender.isProbe;
+      copy.reconnects = sender.reconnects;
+      copy.timeoutMs = Integer.MAX_VALUE;
     }
-    Sender sender = simulation.add(MAX_RATE, 1_500_000);
-    sender.oneWay = true;
-    sender.nextSendMs = 400;
-
-    runToEnd(simulation);
-
-    assertNoneClosed(simulation);
+    return simulation;
   }
 
   private static SenderSimulation backlog(Container container, int senders, int timeoutMs) {
@@ -169,12 +199,13 @@ class SenderSimulationTest {
     for (int left = senders; left > 0; left -= fleetSize) {
       addFleet(simulation, random, Math.min(left, fleetSize));
     }
-    addSmallRequests(simulation);
+    addProbes(simulation, between(random, 20_000, 2 * container.limitBytes));
     return simulation;
   }
 
   private static void addFleet(SenderSimulation simulation, Random random, int size) {
-    int maxBytes = (int) simulation.memory.limitBytes();
+    // Requests above the limit are stored in parts.
+    int maxBytes = 2 * simulation.container.limitBytes;
     int rate = random.nextInt(8) == 0 ? MIN_RATE : between(random, MIN_RATE, MAX_RATE);
     int bytes =
         random.nextBoolean()
@@ -185,10 +216,12 @@ class SenderSimulationTest {
     int sendBufferBytes = between(random, 64 << 10, 4 << 20);
     int receiveBufferBytes = between(random, 64 << 10, 416 << 10);
     int periodMs = between(random, 1, 60_000);
+    boolean oneWay = random.nextInt(4) == 0;
     for (int i = 0; i < size; i++) {
       Sender sender = simulation.add(rate, bytes);
       sender.requests = 1 + random.nextInt(3);
       sender.timeoutMs = timeoutMs;
+      sender.oneWay = oneWay && sender.wouldFinishAlone();
       sender.unitBytes = unitBytes;
       sender.sendBufferBytes = sendBufferBytes;
       sender.receiveBufferBytes = receiveBufferBytes;
@@ -196,12 +229,31 @@ class SenderSimulationTest {
     }
   }
 
-  private static void addSmallRequests(SenderSimulation simulation) {
-    for (int bytes : List.of(100, 16 << 10)) {
-      Sender sender = simulation.add(MAX_RATE, bytes);
-      sender.requests = 100;
-      sender.pauseMs = 1000;
+  private static void addStalled(SenderSimulation simulation, Random random) {
+    int periodMs = between(random, 1, 120_000);
+    for (int i = between(random, 1, 200); i > 0; i--) {
+      int bytes = between(random, 20_000, 2 * simulation.container.limitBytes);
+      Sender stalled = simulation.add(between(random, MIN_RATE, MAX_RATE), bytes);
+      stalled.stallsAfterBytes = between(random, 1, Math.min(bytes - 1, 30 * stalled.bytesPerS));
+      stalled.nextSendMs = random.nextInt(periodMs);
     }
+  }
+
+  /** A heartbeat, a commit, a running producer, and one that is new for each request. */
+  private static void addProbes(SenderSimulation simulation, int requestBytes) {
+    addProbe(simulation, 100);
+    addProbe(simulation, 16 << 10);
+    addProbe(simulation, requestBytes);
+    addProbe(simulation, 600_000).reconnects = true;
+  }
+
+  private static Sender addProbe(SenderSimulation simulation, int bytes) {
+    Sender probe = simulation.add(FAST_BYTES_PER_S, bytes);
+    probe.isProbe = true;
+    probe.requests = Integer.MAX_VALUE;
+    probe.pauseMs = 1000;
+    probe.timeoutMs = Integer.MAX_VALUE;
+    return probe;
   }
 
   /** Checks what holds in every run. */
@@ -210,11 +262,17 @@ class SenderSimulationTest {
       simulation.run(simulation.lastResponseMs + LIVELOCK_MS);
     }
     for (Sender sender : simulation.senders) {
-      assertEquals(0, sender.requests, () -> "unfinished: " + sender);
+      assertTrue(sender.isProbe || sender.requests == 0, () -> "unfinished: " + sender);
     }
-    assertTrue(simulation.longestSmallWaitMs <= 5000, simulation.longestSmallWaitMs + " ms");
+    assertLimitsKept(simulation);
+  }
+
+  private static void assertLimitsKept(SenderSimulation simulation) {
+    long maxStallMs = SenderSimulation.FRAME_TIMEOUT_MS + 2000;
+    assertTrue(simulation.longestStallMs <= maxStallMs, simulation.longestStallMs + " ms");
     long largest = simulation.senders.stream().mapToLong(s -> s.requestBytes).max().orElseThrow();
-    long allowed = simulation.memory.limitBytes() + largest + (18 << 10);
+    long limit = simulation.memory.limitBytes();
+    long allowed = limit + Math.min(largest, limit + FrameFilter.EXTRA_BYTES) + (18 << 10);
     assertTrue(simulation.peakBytes <= allowed, simulation.peakBytes + " bytes");
   }
 

@@ -2,47 +2,50 @@ package io.minikafka.net;
 
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.net.WireProtocol.Framing;
-import io.minikafka.net.memory.FrameMemory;
-import io.minikafka.net.memory.NetMemory;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.Queue;
 
 /**
  * The broker's side of a connection in {@link SenderSimulation}: the real decoder, admission and
  * closing rules, wired as in {@link Connection}. Its buffers count bytes without storing them.
  */
 final class SimulatedConnection extends ChannelInboundHandlerAdapter implements Admission.Client {
-  private final FrameMemory frameMemory;
+  private static final ByteBuffer SCRATCH = ByteBuffer.allocate(54 << 20);
+
+  private final SenderSimulation simulation;
+  private final SlowFrameTimer timer;
   private final Admission admission;
   private final FrameDecoder decoder;
   private final ConnectionTimeouts timeouts;
-  private final NetMemory memory;
   private final EmbeddedChannel channel;
   private final Runnable onRequest;
+  private int frameBytes;
   boolean oneWay;
   private long requests;
   private long busyBytes;
 
   /**
-   * @param onRequest runs when a request is complete; {@link #respond} must follow
+   * @param onRequest runs when a request is stored
    */
-  SimulatedConnection(
-      NetSettings settings, NetMemory memory, Consumer<Runnable> loop, Runnable onRequest) {
-    this.memory = memory;
+  SimulatedConnection(SenderSimulation simulation, Runnable onRequest) {
+    this.simulation = simulation;
     this.onRequest = onRequest;
-    frameMemory = new FrameMemory(memory, loop, this::resume);
-    admission = new Admission(settings, memory, frameMemory, this);
+    NetSettings settings = simulation.settings;
+    admission = new Admission(settings, simulation.memory, simulation.spooler, this);
     decoder = new FrameDecoder(settings.maxFrameBytes(), withoutStorage(admission));
-    timeouts = new ConnectionTimeouts(settings, decoder, frameMemory);
+    timeouts = new ConnectionTimeouts(settings, decoder);
+    timer = new SlowFrameTimer(decoder, () -> false, simulation::nextTick);
     channel = new EmbeddedChannel(decoder, this);
   }
 
@@ -57,8 +60,18 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
                     : method.invoke(real, args));
   }
 
-  private void resume() {
-    decoder.resume();
+  @Override
+  public void execute(Runnable work) {
+    simulation.execute(work);
+  }
+
+  @Override
+  public void resumeLater() {
+    execute(decoder::resume);
+  }
+
+  boolean isSpooling() {
+    return decoder.isSpooling();
   }
 
   boolean isReading() {
@@ -67,42 +80,62 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
 
   /** Reads the length of a request and its first bytes. */
   void readStart(int frameBytes, int bytes) {
-    channel.pipeline().fireChannelRead(Unpooled.buffer().writeIntLE(frameBytes).writeZero(bytes));
+    this.frameBytes = frameBytes;
+    read(Unpooled.buffer().writeIntLE(frameBytes).writeZero(bytes));
   }
 
   void read(int bytes) {
-    channel.pipeline().fireChannelRead(new CountingBuffer(bytes).writerIndex(bytes));
+    read(new CountingBuffer(bytes).writerIndex(bytes));
+  }
+
+  private void read(ByteBuf bytes) {
+    channel.pipeline().fireChannelRead(bytes).fireChannelReadComplete();
   }
 
   Optional<ConnectionTimeouts.Close> check(long intervalMs) {
+    boolean contended = simulation.memory.isContended();
     var state =
-        new ConnectionTimeouts.ConnectionState(
-            true, requests, false, null, 0, 0, memory.isContended());
+        new ConnectionTimeouts.ConnectionState(true, false, requests, false, null, 0, 0, contended);
     return timeouts.check(intervalMs, state);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object frame) {
+    long bytes = admission.handOver();
+    boolean isLast = decoder.oversized() == null || !decoder.oversized().isSplitting();
     requests++;
-    busyBytes = frameMemory.handOver();
-    onRequest.run();
+    busyBytes += bytes;
+    simulation.store(
+        frameBytes,
+        () -> {
+          busyBytes -= bytes;
+          simulation.memory.releaseFrame(bytes);
+          resumeLater();
+          if (isLast) {
+            onRequest.run();
+          }
+        });
   }
 
-  void respond() {
-    memory.release(busyBytes);
-    busyBytes = 0;
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    timer.start();
   }
 
   @Override
   public void clientGone() {
     decoder.end();
     admission.end();
-    frameMemory.end();
+  }
+
+  @Override
+  public boolean maySpool(ByteBuffer frame) {
+    return true;
   }
 
   @Override
   public Framing framing(int firstFour, int fifth) {
-    return oneWay ? new Framing(ByteOrder.LITTLE_ENDIAN, 1, _ -> true) : NativeProtocol.FRAMING;
+    return oneWay ? new Framing(ByteOrder.LITTLE_ENDIAN, 1, true) : NativeProtocol.FRAMING;
   }
 
   @Override
@@ -133,9 +166,20 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
     throw new AssertionError(reason);
   }
 
+  /** Splits the frame into parts of the largest size. */
   @Override
   public FrameFilter oversizedFrameFilter() {
-    throw new AssertionError("no request exceeds the limit");
+    Queue<FrameFilter.Step> steps = new ArrayDeque<>();
+    for (int left = frameBytes; left > 0; ) {
+      int bytes = Math.min(left, simulation.settings.maxFrameBytes());
+      left -= bytes;
+      steps.add(new FrameFilter.Keep(bytes));
+      steps.add(
+          left > 0
+              ? new FrameFilter.Split(bytes, ByteBuffer.allocate(0))
+              : new FrameFilter.Finish());
+    }
+    return _ -> steps.remove();
   }
 
   @Override
@@ -143,7 +187,7 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
 
   private static final class CountingBuffer extends UnpooledHeapByteBuf {
     CountingBuffer(int capacity) {
-      super(ByteBufAllocator.DEFAULT, 0, capacity);
+      super(UnpooledByteBufAllocator.DEFAULT, 0, capacity);
     }
 
     @Override
@@ -154,6 +198,26 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
     @Override
     public ByteBuf setBytes(int index, ByteBuf source, int sourceIndex, int length) {
       return this;
+    }
+
+    @Override
+    public ByteBuf getBytes(int index, byte[] target, int targetIndex, int length) {
+      return this;
+    }
+
+    @Override
+    public ByteBuf getBytes(int index, ByteBuf target, int targetIndex, int length) {
+      return this;
+    }
+
+    @Override
+    public boolean hasArray() {
+      return false;
+    }
+
+    @Override
+    public ByteBuffer nioBuffer(int index, int length) {
+      return SCRATCH.slice(0, length);
     }
   }
 }

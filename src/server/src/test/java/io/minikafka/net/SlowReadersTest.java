@@ -30,6 +30,7 @@ class SlowReadersTest extends DataPortHarness {
         200,
         600_000,
         10_000,
+        false,
         30_000,
         1 << 20,
         TOTAL_BYTES,

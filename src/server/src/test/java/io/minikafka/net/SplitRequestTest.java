@@ -79,7 +79,19 @@ class SplitRequestTest extends DataPortHarness {
   @Override
   protected NetSettings settings() {
     return new NetSettings(
-        "127.0.0.1", 0, 2, 8 << 20, 100, 60_000, 30_000, 30_000, 32 << 20, 64 << 20, 16 << 10, 0);
+        "127.0.0.1",
+        0,
+        2,
+        8 << 20,
+        100,
+        60_000,
+        30_000,
+        false,
+        30_000,
+        32 << 20,
+        64 << 20,
+        16 << 10,
+        0);
   }
 
   @Test

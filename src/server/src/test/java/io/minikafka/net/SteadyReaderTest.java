@@ -23,6 +23,7 @@ class SteadyReaderTest extends DataPortHarness {
         100,
         600_000,
         30_000,
+        false,
         30_000,
         32 << 20,
         TOTAL_BYTES,

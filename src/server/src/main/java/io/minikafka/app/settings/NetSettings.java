@@ -8,6 +8,8 @@ import io.smallrye.config.WithDefault;
 
 /** Limits of the data port, {@code minikafka.net.*}. */
 public interface NetSettings {
+  String DEFAULT_FRAME_TIMEOUT_MS = "30000";
+
   /**
    * Network threads. 0 uses one per 128 MiB of memory, up to one per processor. More threads can
    * lower the largest request.
@@ -50,9 +52,12 @@ public interface NetSettings {
   @KafkaProperty("connections.max.idle.ms")
   long idleTimeoutMs();
 
-  /** Time allowed to send one frame. Slow senders are closed sooner under memory pressure. */
+  /**
+   * Time allowed to send one frame. Unless you set it, a request in the temporary file gets this
+   * time for every 16 KiB.
+   */
   @Local
-  @WithDefault("30000")
+  @WithDefault(DEFAULT_FRAME_TIMEOUT_MS)
   @Range(min = 1, max = DAY_MS)
   long frameTimeoutMs();
 

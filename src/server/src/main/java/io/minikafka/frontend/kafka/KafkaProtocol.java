@@ -24,8 +24,7 @@ public final class KafkaProtocol implements WireProtocol {
   private static final System.Logger LOG = System.getLogger(KafkaProtocol.class.getName());
 
   /** The shortest frame is a PLAIN token with a one-byte name and password. */
-  private static final Framing FRAMING =
-      new Framing(ByteOrder.BIG_ENDIAN, 4, OneWayRequests::mayStartWith);
+  private static final Framing FRAMING = new Framing(ByteOrder.BIG_ENDIAN, 4, /* oneWay= */ true);
 
   private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofSeconds(10));
   private final Supplier<CompletableFuture<ApiTable>> loader;
@@ -46,6 +45,11 @@ public final class KafkaProtocol implements WireProtocol {
   @Override
   public FrameFilter oversizedFrameFilter(int maxFrameBytes) {
     return new OversizedProduce(maxFrameBytes);
+  }
+
+  @Override
+  public boolean isProduce(ByteBuffer frame) {
+    return frame.getShort(frame.position()) == KafkaApi.PRODUCE;
   }
 
   @Override

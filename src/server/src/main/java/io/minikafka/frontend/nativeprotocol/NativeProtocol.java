@@ -56,6 +56,11 @@ public final class NativeProtocol implements WireProtocol {
   }
 
   @Override
+  public boolean isProduce(ByteBuffer frame) {
+    return Api.of(frame.get(frame.position())).orElse(null) == Api.PRODUCE;
+  }
+
+  @Override
   public boolean mayBeDeparture(ByteBuffer frame) {
     return Api.of(frame.get(frame.position())).orElse(null) == Api.LEAVE_GROUP;
   }

@@ -7,6 +7,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -15,15 +17,15 @@ import java.util.function.Function;
  * Accounts for the memory that all connections use for request frames and unsent responses. Frames
  * and responses share one limit, {@link #limitBytes()}. Thread-safe.
  *
- * <p><b>Frames</b> reserve an initial amount, and more only as their bytes arrive. A frame that
- * does not fit waits in a {@link FrameQueue}. Small and large frames have separate queues, in which
- * {@linkplain IncomingFrame#isProven proven} frames (those unlikely to stall) go first. Part of the
- * memory is kept for proven frames, and part for small frames. While frames wait ({@link
- * #isContended}), slow clients are disconnected.
+ * <p><b>Frames</b> reserve their whole length, so they never wait half read. A frame is admitted
+ * whenever usage is below its threshold, however long the frame is. Otherwise it waits in a {@link
+ * FrameQueue}, of which small and large frames each have one.
  *
- * <p>To prevent a deadlock between partly read frames, one frame per queue may exceed the limit.
- * The next such <em>overdraft</em> begins only when the frames' usage is back within the limit.
- * Frames thus exceed the limit by at most one large and one small frame.
+ * <p>Large frames have the lowest threshold, which leaves a reserve for small frames. The bytes by
+ * which the last large frame exceeds that threshold, the <em>overshoot</em>, do not count against
+ * the reserve. For example, with a limit of 8 MiB, large frames are admitted below 7 MiB. If one of
+ * 3 MiB arrives at 6 MiB, usage is 9 MiB, and small frames can raise it to 10 MiB. Frames thus
+ * exceed the limit by at most one large frame and a few small ones.
  *
  * <p><b>Responses</b> always get memory if they are small. A large response may be refused ({@link
  * #answerRoom}) or spilled to a file ({@link #hasSpaceFor}). While responses use over a quarter of
@@ -44,40 +46,32 @@ public final class NetMemory implements BufferPool {
   /** A response may take one eighth of the free memory, so that some always remains. */
   private static final int SHARE = 8;
 
-  /** The memory that each kind of frame may fill, in sixteenths of the limit. */
-  private static final int LARGE_PROVEN = 15;
-
-  private static final int SMALL_UNPROVEN = 13;
-  private static final int LARGE_UNPROVEN = 12;
+  /** The reservation of the longest small frame: 16 KiB, and the overhead of a request. */
+  private static final int SMALL_BYTES = 17 << 10;
 
   private final long limitBytes;
-  private final long largeLimitBytes;
   private final RequestHeap heap;
   private final Function<ByteBuffer, Optional<Blob>> spill;
   private final AtomicLong failedSpills = new AtomicLong();
   private final AtomicLong pausedConnections = new AtomicLong();
 
-  /** The bytes reserved for frames, excluding current overdrafts. */
+  private final AtomicLong arrivals = new AtomicLong();
   private final AtomicLong frames = new AtomicLong();
-
   private final AtomicLong answers = new AtomicLong();
-
   private final AtomicLong backlog = new AtomicLong();
 
   private final Object lock = new Object();
 
-  // Guarded by lock, except for their volatile fields.
-  private final FrameQueue small;
-  private final FrameQueue large;
-
-  /** Guarded by lock. */
-  private long queuedFrames;
+  // Changed only under the lock.
+  private final FrameQueue small = new FrameQueue();
+  private final FrameQueue large = new FrameQueue();
+  private volatile long overshootBytes;
 
   /**
    * Returns the highest limit that this process can afford, both for all frames together and for
    * one frame. That is a quarter of what remains of Netty's direct memory after {@code otherBytes},
-   * but at least a sixteenth of all direct memory. The other three quarters are for an overdraft,
-   * the old buffers of growing frames, and responses.
+   * but at least a sixteenth of all direct memory. The other three quarters are for the overshoot,
+   * the reads of paused connections, and responses.
    *
    * @param otherBytes direct memory kept for the overhead of Netty's pool and for other users
    */
@@ -100,13 +94,6 @@ public final class NetMemory implements BufferPool {
     this.heap = new RequestHeap(heapLimitBytes);
     this.spill = spill;
     this.limitBytes = limitBytes;
-    this.largeLimitBytes = sixteenths(LARGE_PROVEN);
-    this.small = new FrameQueue(this::takeWithin, limitBytes, sixteenths(SMALL_UNPROVEN));
-    this.large = new FrameQueue(this::takeWithin, largeLimitBytes, sixteenths(LARGE_UNPROVEN));
-  }
-
-  private long sixteenths(int count) {
-    return limitBytes - limitBytes * (16 - count) / 16;
   }
 
   public long limitBytes() {
@@ -114,7 +101,7 @@ public final class NetMemory implements BufferPool {
   }
 
   public long usedBytes() {
-    return frames.get() + small.overdrawnBytes() + large.overdrawnBytes() + answers.get();
+    return frames.get() + answers.get();
   }
 
   public RequestHeap heap() {
@@ -136,9 +123,7 @@ public final class NetMemory implements BufferPool {
 
   /** Returns how many frames wait for memory. */
   public int waiting() {
-    synchronized (lock) {
-      return small.size() + large.size();
-    }
+    return small.size() + large.size();
   }
 
   /** Whether so little memory is free that copies should be avoided. */
@@ -146,27 +131,9 @@ public final class NetMemory implements BufferPool {
     return usedBytes() > limitBytes / 2;
   }
 
-  /** Whether so much memory is free that a frame may begin with a large buffer. */
-  public boolean isRoomy() {
-    return usedBytes() < limitBytes / 4;
-  }
-
-  /** Whether {@code bytes} is a small part of the free memory, and no frame waits. */
-  public boolean hasPlentyFor(long bytes) {
-    return !isContended() && bytes <= (largeLimitBytes - load()) / SHARE;
-  }
-
   /** Whether any frame waits for memory. */
   public boolean isContended() {
-    return small.hasWaiters() || large.hasWaiters();
-  }
-
-  /**
-   * Returns a counter that rises while the queue moves ({@link FrameQueue#progress}). Only large
-   * frames count, because a small one never waits once it is admitted.
-   */
-  long queueProgress() {
-    return large.progress();
+    return waiting() > 0;
   }
 
   /**
@@ -177,100 +144,89 @@ public final class NetMemory implements BufferPool {
     return answers.get() > limitBytes / 4;
   }
 
-  /** Whether any frame of this frame's queue has the overdraft. */
-  boolean isOverdrawn(IncomingFrame frame) {
-    return queue(frame).isOverdrawn();
-  }
-
-  /** See {@link FrameQueue#isOverloaded}. */
-  boolean isOverloaded() {
-    return large.isOverloaded();
+  /** Returns the next {@link Reservation#arrival}. */
+  public long nextArrival() {
+    return arrivals.incrementAndGet();
   }
 
   /**
-   * Records an abandoned frame: a large frame waited for memory, and its connection closed before
-   * the response.
-   */
-  void frameAbandoned() {
-    synchronized (lock) {
-      large.frameAbandoned();
-    }
-  }
-
-  void reportRate(IncomingFrame frame, boolean stalled) {
-    synchronized (lock) {
-      queue(frame).reportRate(frame, stalled);
-    }
-  }
-
-  /** Reserves memory for a frame, unless too little is free or a frame of the same kind waits. */
-  boolean tryTake(IncomingFrame frame, long bytes) {
-    FrameQueue queue = queue(frame);
-    return queue.take(frame.isProven(), bytes) || takeBeyond(queue, frame, bytes);
-  }
-
-  private boolean takeBeyond(FrameQueue queue, IncomingFrame frame, long bytes) {
-    if (!queue.isOverdrawn()) {
-      return false;
-    }
-    synchronized (lock) {
-      return queue.overdrawMore(frame, bytes);
-    }
-  }
-
-  /**
-   * Queues a reservation, which is granted when memory is free.
+   * Reserves a frame's memory, or queues the frame and returns false. Free the memory with {@link
+   * #releaseFrame} or {@link #cancel}.
    *
-   * @param frame the same instance until {@link #frameEnded}
-   * @param begun the frame already holds memory, so it precedes similarly sized frames that hold
-   *     none
-   * @param onGranted called once, on any thread, possibly before this returns
+   * @param complete whether all of the frame has arrived. Half of the reserve is only for such
+   *     frames, so that stalled senders cannot delay a heartbeat.
    */
-  Reservation takeLater(IncomingFrame frame, boolean begun, long bytes, Runnable onGranted) {
-    Reservation reservation;
-    synchronized (lock) {
-      if (frame.number == 0) {
-        frame.number = ++queuedFrames;
-      }
-      reservation = new Reservation(frame, bytes, begun, onGranted);
-      queue(frame).add(reservation);
+  public boolean reserve(Reservation frame, boolean complete) {
+    FrameQueue queue = queue(frame.bytes());
+    // Most frames are small, so they avoid the lock. Each event loop can thus admit one too many.
+    if (queue == small && (complete || small.size() == 0) && admitsSmall(complete)) {
+      take(frame);
+      return true;
     }
-    // Another thread may have released memory before it could see this reservation.
+    synchronized (lock) {
+      if (queue == large && large.size() == 0 && admitsLarge()) {
+        take(frame);
+        return true;
+      }
+      queue.add(frame);
+    }
+    // Another thread may have released memory before it could see this frame.
     grant();
-    return reservation;
+    return false;
   }
 
-  /**
-   * Records that a frame has stopped growing, because it is complete or its connection has closed.
-   */
-  void frameEnded(IncomingFrame frame, boolean complete) {
-    FrameQueue queue = queue(frame);
-    if (!queue.isOverdrawn()) {
+  /** Removes a frame from its queue, or releases its memory if that has been granted. */
+  public void cancel(Reservation frame) {
+    boolean waited;
+    synchronized (lock) {
+      waited = queue(frame.bytes()).remove(frame);
+    }
+    if (!waited) {
+      releaseFrame(frame.bytes());
+    }
+  }
+
+  /** Releases the memory of one frame. */
+  public void releaseFrame(long bytes) {
+    if (queue(bytes) == small) {
+      release(bytes);
       return;
     }
     synchronized (lock) {
-      frames.addAndGet(queue.ended(frame, complete));
+      frames.addAndGet(-bytes);
+      overshootBytes = Math.max(0, overshootBytes - bytes);
     }
-    grant();
+    grantIfSomebodyWaits();
   }
 
-  /** Cancels a closed connection's reservation, and releases its memory if already granted. */
-  void cancel(Reservation reservation) {
-    boolean giveBack;
-    synchronized (lock) {
-      giveBack = reservation.cancel();
-      queue(reservation.frame()).remove(reservation);
-    }
-    if (giveBack) {
-      release(reservation.bytes());
-    } else {
-      // The cancelled reservation may have blocked one that fits.
-      grant();
-    }
+  private FrameQueue queue(long bytes) {
+    return bytes <= SMALL_BYTES ? small : large;
   }
 
-  private FrameQueue queue(IncomingFrame frame) {
-    return frame.isSmall() ? small : large;
+  /** Without the second case, small frames could starve large ones. */
+  private boolean admitsLarge() {
+    return load() < largeThreshold() || (overshootBytes == 0 && load() < limitBytes);
+  }
+
+  private long largeThreshold() {
+    return limitBytes - limitBytes / 8;
+  }
+
+  /**
+   * Responses count only once they exceed the limit by themselves, because slow readers can keep
+   * the sum above it until a heartbeat has timed out.
+   */
+  private boolean admitsSmall(boolean complete) {
+    long threshold = complete ? limitBytes : limitBytes - limitBytes / 16;
+    return (answers.get() <= limitBytes ? frames.get() - overshootBytes : load()) < threshold;
+  }
+
+  private Reservation take(Reservation frame) {
+    frames.addAndGet(frame.bytes());
+    if (queue(frame.bytes()) == large) {
+      overshootBytes = Math.clamp(load() - largeThreshold(), 0, frame.bytes());
+    }
+    return frame;
   }
 
   /** Counts more memory for a received frame, even beyond the limit. Later frames then wait. */
@@ -278,6 +234,7 @@ public final class NetMemory implements BufferPool {
     frames.addAndGet(bytes);
   }
 
+  /** Releases memory that {@link #addToFrames} has counted. */
   public void release(long bytes) {
     frames.addAndGet(-bytes);
     grantIfSomebodyWaits();
@@ -308,40 +265,16 @@ public final class NetMemory implements BufferPool {
   }
 
   private void grant() {
-    while (true) {
-      Reservation next;
-      synchronized (lock) {
-        boolean mayOverdraw = load() <= limitBytes;
-        // Small frames may overdraw as long as frames and responses each fit the limit separately.
-        // Waiting for their sum to fit could make a heartbeat time out, because slow clients can
-        // keep the sum above the limit.
-        next = small.grant(mayOverdraw || Math.max(frames.get(), answers.get()) <= limitBytes);
-        if (next == null) {
-          next = large.grant(mayOverdraw);
-        }
+    List<Reservation> granted = new ArrayList<>();
+    synchronized (lock) {
+      while (large.size() > 0 && admitsLarge()) {
+        granted.add(take(large.removeNext()));
       }
-      if (next == null) {
-        return;
-      }
-      next.notifyGranted();
-    }
-  }
-
-  /**
-   * Reserves memory only if usage stays within {@code limit}. Exceeding it could cause a deadlock:
-   * the frame might need an overdraft to finish, but no overdraft begins while usage is over the
-   * limit.
-   */
-  private boolean takeWithin(long bytes, long limit) {
-    while (true) {
-      long now = frames.get();
-      if (now + answersLoad() + bytes > limit) {
-        return false;
-      }
-      if (frames.compareAndSet(now, now + bytes)) {
-        return true;
+      while (small.size() > 0 && admitsSmall(false)) {
+        granted.add(take(small.removeNext()));
       }
     }
+    granted.forEach(frame -> frame.onGranted().run());
   }
 
   /** Returns the usage that counts when frames are admitted. */

@@ -19,96 +19,108 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(BufferLeaks.class)
 class NetMemoryTest {
-  private static final int LIMIT = 16_000;
-  private static final int MOST_BYTES = 9_000;
+  private static final int LIMIT = 8 << 20;
+  private static final int MIB = 1 << 20;
+  private static final int SMALL = 16 << 10;
 
   private final NetMemory memory = new NetMemory(LIMIT, 1 << 20, _ -> Optional.empty());
   private final List<Integer> granted = new ArrayList<>();
 
-  private static IncomingFrame proven(int bytes) {
-    return IncomingFrame.of(bytes, bytes, 0);
-  }
-
-  private static IncomingFrame unproven(int bytes) {
-    return IncomingFrame.of(bytes, 0, 0);
-  }
-
-  private static IncomingFrame small() {
-    return proven(100);
-  }
-
-  private static IncomingFrame large() {
-    return proven(1 << 20);
-  }
-
-  private Reservation begin(IncomingFrame frame, int number, long bytes) {
-    return memory.takeLater(frame, false, bytes, () -> granted.add(number));
-  }
-
+  /** Reserves memory or queues the frame; {@link #granted} gets its number either way. */
   private Reservation reserve(int number, long bytes) {
-    return begin(small(), number, bytes);
+    var frame = new Reservation(bytes, memory.nextArrival(), () -> granted.add(number));
+    if (memory.reserve(frame, false)) {
+      granted.add(number);
+    }
+    return frame;
   }
 
-  private Reservation growLater(IncomingFrame frame, int number, long bytes) {
-    return memory.takeLater(frame, true, bytes, () -> granted.add(number));
+  /** Does not leave the frame in its queue. */
+  private boolean admits(long bytes, boolean complete) {
+    var frame = new Reservation(bytes, memory.nextArrival(), () -> {});
+    int waiting = memory.waiting();
+    if (memory.reserve(frame, complete) || memory.waiting() == waiting) {
+      return true;
+    }
+    memory.cancel(frame);
+    return false;
   }
 
-  /** Takes it whether there is room or not, as if there had been. */
-  private void fill(long bytes) {
-    memory.release(-bytes);
+  private int fill(long bytes, boolean complete) {
+    int frames = 0;
+    while (admits(bytes, complete)) {
+      frames++;
+    }
+    return frames;
   }
 
   @Test
-  void reservesUpToTheLimit() {
-    assertTrue(memory.tryTake(small(), 15_000));
-    assertFalse(memory.tryTake(small(), 1_001));
-    assertTrue(memory.tryTake(small(), 1_000));
+  void frameOfAnyLengthIsAdmittedBelowTheThreshold() {
+    assertTrue(admits(6 * MIB, false));
+    assertTrue(admits(3 * LIMIT, false));
+    assertFalse(admits(MIB, true));
+    memory.releaseFrame(3 * LIMIT);
+    assertTrue(admits(MIB, false));
   }
 
   @Test
-  void frameThatBeginsLargerThanTheLimitCanGrow() {
-    FrameMemory frameMemory = new FrameMemory(memory, Runnable::run, () -> {});
-    assertEquals(2 * LIMIT, frameMemory.begin(1_000_000, 0, 2 * LIMIT));
-    assertTrue(frameMemory.grow(500_000));
-  }
+  void smallFramesHaveAReserveOfWhichHalfIsForCompleteOnes() {
+    assertTrue(admits(6 * MIB, false));
+    assertTrue(admits(3 * MIB, false));
+    reserve(1, MIB);
 
-  @Test
-  void whoWaitsIsServedInOrder() {
-    fill(LIMIT + 1);
-    reserve(1, 10_000);
-    reserve(2, 10);
-    assertFalse(memory.tryTake(small(), 1), "behind those who wait");
+    assertEquals(MIB / 2 / SMALL, fill(SMALL, false));
+    reserve(2, SMALL);
+    assertEquals(MIB / 2 / SMALL, fill(SMALL, true));
+    assertEquals(10 * MIB, memory.usedBytes());
     assertEquals(List.of(), granted);
-    memory.release(10_011);
-    assertEquals(List.of(1, 2), granted);
-    assertEquals(LIMIT, memory.usedBytes());
   }
 
   @Test
-  void reservationThatFitsIsGrantedAtOnce() {
-    reserve(1, 10);
+  void smallFramesCannotStarveALargeOne() {
+    fill(SMALL, true);
+    for (int i = 0; i < 100; i++) {
+      reserve(0, SMALL);
+    }
+    reserve(1, MIB);
+    reserve(2, MIB);
+
+    memory.releaseFrame(SMALL);
     assertEquals(List.of(1), granted);
+    memory.releaseFrame(MIB);
+    assertEquals(List.of(1, 2), granted);
   }
 
   @Test
-  void whoGivesUpMakesWay() {
-    fill(LIMIT + 1);
-    Reservation first = reserve(1, 15_000);
-    reserve(2, 10);
-    assertEquals(List.of(), granted);
+  void oldestAndShortestTakeTurnsAndTheNewestOfSimilarOnesIsTheShortest() {
+    int[] bytes = {5 * MIB, 4 * MIB, MIB, 3 * MIB, MIB + 1000, 100_000, 2 * MIB};
+    memory.addToFrames(LIMIT);
+    for (int i = 0; i < bytes.length; i++) {
+      reserve(i, bytes[i]);
+    }
+
+    memory.release(1);
+    for (int i = 1; i < bytes.length; i++) {
+      assertEquals(i, granted.size());
+      memory.releaseFrame(bytes[granted.getLast()]);
+    }
+
+    assertEquals(List.of(0, 5, 1, 4, 2, 6, 3), granted);
+  }
+
+  @Test
+  void cancellingEndsAWaitOrReleasesTheMemory() {
+    Reservation first = reserve(1, LIMIT);
+    Reservation second = reserve(2, LIMIT);
+    Reservation third = reserve(3, LIMIT);
+
+    memory.cancel(second);
     memory.cancel(first);
-    memory.release(11);
-    assertEquals(List.of(2), granted);
-    assertEquals(LIMIT, memory.usedBytes());
-  }
+    assertEquals(List.of(1, 3), granted);
+    memory.cancel(third);
 
-  @Test
-  void grantThatNobodyWantsAnyMoreIsGivenBack() {
-    Reservation granted = reserve(1, 10);
-    memory.cancel(granted);
     assertEquals(0, memory.usedBytes());
-    memory.cancel(granted);
-    assertEquals(0, memory.usedBytes());
+    assertFalse(memory.isContended());
   }
 
   @Test
@@ -117,7 +129,7 @@ class NetMemoryTest {
     assertEquals(512 << 10, large.room());
     large.addAnswers(2 << 20);
     assertEquals(256 << 10, large.room());
-    assertTrue(large.tryTake(large(), 5 << 20));
+    large.addToFrames(5 << 20);
     assertEquals(128 << 10, large.room());
     large.addAnswers(10 << 20);
     assertEquals(NetMemory.LEAST_ROOM_BYTES, large.room());
@@ -156,15 +168,12 @@ class NetMemoryTest {
           .start(
               () -> {
                 for (int round = 0; round < rounds; round++) {
-                  int bytes = 1 + random.nextInt(MOST_BYTES);
-                  IncomingFrame frame = random.nextBoolean() ? proven(bytes) : unproven(bytes);
-                  if (!memory.tryTake(frame, bytes)) {
-                    CountDownLatch mine = new CountDownLatch(1);
-                    Reservation reservation =
-                        memory.takeLater(frame, false, bytes, mine::countDown);
+                  int bytes = 1 + random.nextInt(random.nextBoolean() ? SMALL : LIMIT);
+                  CountDownLatch mine = new CountDownLatch(1);
+                  var frame = new Reservation(bytes, memory.nextArrival(), mine::countDown);
+                  if (!memory.reserve(frame, random.nextBoolean())) {
                     if (random.nextInt(4) == 0) {
-                      memory.cancel(reservation);
-                      memory.frameEnded(frame, true);
+                      memory.cancel(frame);
                       continue;
                     }
                     try {
@@ -175,11 +184,10 @@ class NetMemoryTest {
                       return;
                     }
                   }
-                  if (memory.usedBytes() > LIMIT + MOST_BYTES) {
+                  if (memory.usedBytes() > 2L * LIMIT + 4L * SMALL) {
                     over.incrementAndGet();
                   }
-                  memory.frameEnded(frame, true);
-                  memory.release(bytes);
+                  memory.releaseFrame(bytes);
                 }
                 done.countDown();
               });
@@ -190,207 +198,35 @@ class NetMemoryTest {
   }
 
   @Test
-  void oneFrameThatWasBegunMayGoBeyondTheLimitWhateverItIsThatFillsIt() {
-    IncomingFrame first = large();
-    fill(15_000);
-    assertFalse(memory.tryTake(first, 5_000));
-    begin(large(), 9, 9_000);
-    growLater(first, 1, 5_000);
-    growLater(large(), 2, 5_000);
-    assertEquals(List.of(9), granted, "nobody else wanted to");
-    memory.frameEnded(first, true);
-    assertEquals(List.of(9), granted, "it is not the one");
-    assertTrue(memory.isContended());
-  }
-
-  @Test
-  void framesGoBeyondTheLimitByOneAtATimeUntilWhatItTookIsBack() {
-    IncomingFrame first = large();
-    fill(15_000);
-    growLater(first, 1, 5_000);
-    growLater(large(), 2, 5_000);
-    assertEquals(List.of(1), granted);
-    assertTrue(memory.tryTake(first, 1_000), "it waits for nobody");
-
-    memory.frameEnded(first, true);
-    assertEquals(List.of(1), granted, "it is whole, and has to be answered");
-    assertEquals(21_000, memory.usedBytes());
-    memory.release(6_000);
-    assertEquals(List.of(1, 2), granted);
-    assertFalse(memory.isContended());
-  }
-
-  @Test
-  void whoClosesWhileItWaitsIsNotGrantedWhatItGivesBack() {
-    FrameMemory frameMemory = new FrameMemory(memory, Runnable::run, () -> {});
-    assertTrue(frameMemory.begin(1 << 20, 1 << 20, 6_000) > 0);
-    fill(11_000);
-    assertFalse(frameMemory.grow(12_000));
-    IncomingFrame next = large();
-    growLater(next, 2, 6_000);
-    assertEquals(List.of(), granted);
-
-    frameMemory.end();
-
-    assertEquals(List.of(2), granted);
-    assertEquals(17_000, memory.usedBytes());
-    memory.frameEnded(next, true);
-    memory.release(17_000);
-    assertTrue(memory.tryTake(large(), 14_000));
-    assertFalse(memory.tryTake(small(), 2_001), "nothing is left of what it had been granted");
-  }
-
-  @Test
-  void smallFramesHaveRoomWhereLargeOnesFillTheirs() {
-    assertTrue(memory.tryTake(large(), 15_000));
-    assertFalse(memory.tryTake(large(), 1_000));
-    IncomingFrame beyond = large();
-    growLater(beyond, 1, 50_000);
-    growLater(large(), 2, 1_000);
-    assertEquals(List.of(1), granted);
-
-    assertTrue(memory.tryTake(small(), 1_000), "whatever large ones wait for");
-    assertFalse(memory.tryTake(small(), 1));
-    reserve(3, 2_000);
-    assertEquals(List.of(1, 3), granted, "one of either size beyond the limit");
-    reserve(4, 2_000);
-    memory.release(2_000);
-    assertEquals(List.of(1, 3, 4), granted);
-  }
-
-  @Test
-  void answersKeepFramesOutOfHalfOfTheLimitUntilTheyFillItTwice() {
-    memory.addAnswers(4_000);
+  void responsesTakeAtMostHalfFromLargeFramesUntilTheyExceedTheLimit() {
+    memory.addAnswers(LIMIT / 4);
     assertFalse(memory.hasManyAnswers());
-    memory.addAnswers(8_000);
+    memory.addAnswers(LIMIT / 2);
     assertTrue(memory.hasManyAnswers());
-    assertTrue(memory.tryTake(small(), 8_000));
-    assertFalse(memory.tryTake(small(), 1));
-    memory.addAnswers(8_000);
-    memory.release(4_000);
-    assertFalse(memory.tryTake(small(), 1));
-    assertEquals(24_000, memory.usedBytes());
-    memory.release(4_000);
-    memory.releaseAnswers(20_000);
-    assertTrue(memory.tryTake(small(), 16_000));
+    assertEquals(4, fill(MIB, false));
+    memory.releaseFrame(4 * MIB);
+
+    memory.addAnswers(LIMIT / 2);
+    assertEquals(2, fill(MIB, false));
   }
 
   @Test
-  void roomThatAnswersGiveBackIsGrantedAtOnce() {
-    memory.addAnswers(8_000);
-    fill(8_001);
-    begin(large(), 1, 1_000);
+  void responsesStopSmallFramesOnlyBeyondTheLimit() {
+    fill(MIB, false);
+    memory.addAnswers(LIMIT);
+    assertTrue(admits(100, false));
+    memory.addAnswers(1);
+    assertFalse(admits(100, true));
+  }
+
+  @Test
+  void memoryThatResponsesFreeIsGrantedAtOnce() {
+    memory.addAnswers(LIMIT / 2);
+    memory.addToFrames(LIMIT / 2);
+    reserve(1, MIB);
     assertEquals(List.of(), granted);
-    memory.releaseAnswers(1_001);
+    memory.releaseAnswers(1);
     assertEquals(List.of(1), granted);
-  }
-
-  @Test
-  void whatIsNotProvenLeavesRoomToWhatIs() {
-    assertTrue(memory.tryTake(unproven(1 << 20), 12_000));
-    assertFalse(memory.tryTake(unproven(1 << 20), 1));
-    assertTrue(memory.tryTake(unproven(100), 1_000));
-    assertFalse(memory.tryTake(unproven(100), 1));
-    assertTrue(memory.tryTake(large(), 2_000));
-    assertFalse(memory.tryTake(large(), 1));
-    assertTrue(memory.tryTake(small(), 1_000));
-    assertFalse(memory.tryTake(small(), 1));
-  }
-
-  @Test
-  void provenFramesGoBeforeOthersThatCameFirst() {
-    IncomingFrame stands = unproven(1 << 20);
-    fill(LIMIT);
-    growLater(stands, 1, 10);
-    growLater(unproven(1 << 20), 2, 1_000);
-    begin(large(), 3, 1_000);
-    growLater(large(), 4, 1_000);
-    assertEquals(List.of(1), granted);
-    memory.release(4_000);
-    assertEquals(List.of(1, 4, 3), granted, "those that were begun first");
-    memory.release(3_000);
-    assertEquals(List.of(1, 4, 3, 2), granted);
-  }
-
-  @Test
-  void whoGoesBeyondTheLimitIsOfEitherKindOrHasWaitedLongestInTurns() {
-    List<IncomingFrame> frames =
-        List.of(large(), proven(64 << 20), large(), unproven(32 << 20), large(), unproven(1 << 20));
-    fill(LIMIT);
-    for (int i = 0; i < frames.size(); i++) {
-      begin(frames.get(i), i, 20_000);
-    }
-    for (int i : List.of(0, 5, 1, 2, 3, 4)) {
-      assertEquals(i, granted.getLast());
-      memory.frameEnded(frames.get(i), true);
-      memory.release(20_000);
-    }
-    assertEquals(List.of(0, 5, 1, 2, 3, 4), granted);
-  }
-
-  @Test
-  void newestFramesGoFirstAfterAnAbandonedOneUntilTheOldestHasCompleted() {
-    List<IncomingFrame> frames = new ArrayList<>();
-    fill(LIMIT + 1);
-    for (int i = 0; i < 8; i++) {
-      frames.add(large());
-      begin(frames.get(i), i, 20_000);
-    }
-    memory.frameAbandoned();
-    memory.release(1);
-    for (int i = 0; i < 8; i++) {
-      memory.frameEnded(frames.get(granted.getLast()), true);
-      memory.release(20_000);
-    }
-    assertEquals(List.of(7, 6, 0, 5, 1, 2, 3, 4), granted);
-  }
-
-  @Test
-  void shortFramesGoBeforeLongOnesThatAreOnlyAnnounced() {
-    fill(LIMIT + 1);
-    growLater(unproven(64 << 20), 1, 10);
-    begin(unproven(1 << 20), 2, 10);
-    memory.release(5_000);
-    assertEquals(List.of(2, 1), granted);
-  }
-
-  @Test
-  void frameIsProvenWhenAllOfItIsHereOrItsClientHasSentAPartOfSoMuch() {
-    assertTrue(IncomingFrame.of(1_000, 1_000, 0).isProven());
-    assertFalse(IncomingFrame.of(1_000, 999, 0).isProven());
-    assertFalse(IncomingFrame.of(32_000, 0, 1_999).isProven());
-    assertTrue(IncomingFrame.of(32_000, 0, 2_000).isProven());
-  }
-
-  @Test
-  void roomOfAClientCountsWhatItHasDelivered() {
-    FrameMemory frameMemory = new FrameMemory(memory, Runnable::run, () -> {});
-    assertEquals(10, frameMemory.begin(160_000, 0, 10));
-    memory.release(frameMemory.handOver());
-    fill(LIMIT);
-    growLater(unproven(1 << 20), 1, 0);
-    memory.release(3_000);
-    assertEquals(0, new FrameMemory(memory, Runnable::run, () -> {}).begin(2_560_000, 0, 10));
-    assertEquals(0, frameMemory.begin(2_560_001 + 16, 0, 10), "more than is believed");
-    frameMemory.end();
-
-    FrameMemory known = new FrameMemory(memory, Runnable::run, () -> {});
-    known.begin(160_000, 160_000, 10);
-    memory.release(known.handOver());
-    assertEquals(10, known.begin(2_560_000, 0, 10), "proven by the one before");
-    known.end();
-  }
-
-  @Test
-  void onlyTheRateOfTheFrameBeyondTheLimitDecidesTheQueuesProgress() {
-    IncomingFrame beyond = large();
-    fill(LIMIT);
-    growLater(beyond, 1, 5_000);
-    memory.reportRate(large(), false);
-    assertEquals(0, memory.queueProgress());
-    memory.reportRate(large(), true);
-    memory.reportRate(beyond, false);
-    assertEquals(1, memory.queueProgress());
   }
 
   @Test

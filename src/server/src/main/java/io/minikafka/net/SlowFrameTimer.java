@@ -1,0 +1,52 @@
+package io.minikafka.net;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Moves a frame to the spool if it arrives slowly while other frames wait for memory. A slow link
+ * thus holds memory no longer than a fast one. Event loop only.
+ */
+final class SlowFrameTimer {
+  /** Enough for a request of the default size on a local network. */
+  static final long GRACE_MS = 50;
+
+  private final FrameDecoder decoder;
+  private final BooleanSupplier unreadInput;
+  private final Consumer<Runnable> afterGrace;
+  private boolean running;
+
+  /**
+   * @param unreadInput see {@link FrameReads#hasUnreadInput}
+   * @param afterGrace runs a task on the event loop after {@link #GRACE_MS}
+   */
+  SlowFrameTimer(FrameDecoder decoder, BooleanSupplier unreadInput, Consumer<Runnable> afterGrace) {
+    this.decoder = decoder;
+    this.unreadInput = unreadInput;
+    this.afterGrace = afterGrace;
+  }
+
+  /** Call it after each burst of reads. */
+  void start() {
+    if (!running && decoder.maySpool()) {
+      running = true;
+      long frame = decoder.frameNumber();
+      long receivedBytes = decoder.receivedBytes();
+      afterGrace.accept(() -> expire(frame, receivedBytes));
+    }
+  }
+
+  private void expire(long frame, long receivedBytes) {
+    running = false;
+    // If the broker is slower than the link, spooling would only add to its work.
+    boolean brokerIsSlower = decoder.receivedBytes() > receivedBytes && unreadInput.getAsBoolean();
+    if (frame == decoder.frameNumber()
+        && decoder.maySpool()
+        && decoder.othersWait()
+        && !brokerIsSlower) {
+      decoder.spool();
+    } else {
+      start();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.minikafka.net;
+
+import io.minikafka.Timers;
+import io.minikafka.disk.Spool;
+import io.minikafka.time.LogRateLimiter;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** Runs the I/O of all spooled frames on one thread, so that no event loop blocks. Thread-safe. */
+public final class Spooler {
+  private static final System.Logger LOG = System.getLogger(Spooler.class.getName());
+
+  final Spool spool;
+  private final Executor thread;
+  private final Timers timers;
+  private final AtomicInteger pending = new AtomicInteger();
+  private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofMinutes(1));
+
+  interface Io {
+    void run() throws IOException;
+  }
+
+  /**
+   * @param thread one thread that no fsync waits for; it must accept every task
+   */
+  public Spooler(Spool spool, Executor thread, Timers timers) {
+    this.spool = spool;
+    this.thread = thread;
+    this.timers = timers;
+  }
+
+  /** How many operations are waiting or running. */
+  int pending() {
+    return pending.get();
+  }
+
+  /**
+   * @param done told whether {@code io} succeeded, on the spooler's thread
+   */
+  void submit(Io io, Consumer<Boolean> done) {
+    pending.incrementAndGet();
+    thread.execute(
+        () -> {
+          boolean succeeded = false;
+          try {
+            io.run();
+            succeeded = true;
+          } catch (IOException e) {
+            warn(e);
+          } finally {
+            pending.decrementAndGet();
+            done.accept(succeeded);
+          }
+        });
+  }
+
+  private void warn(IOException failure) {
+    if (warnings.tryAcquire(timers.nanoTime())) {
+      LOG.log(
+          Level.WARNING,
+          ("Cannot keep a slow request in a temporary file: %s. Producers on slow links can now"
+                  + " delay others. Check the data directory's free space, and the open file limit."
+                  + " Logged at most once a minute.")
+              .formatted(failure.getMessage()));
+    }
+  }
+}

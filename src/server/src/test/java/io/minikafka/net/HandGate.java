@@ -1,0 +1,121 @@
+package io.minikafka.net;
+
+import io.minikafka.HandTimers;
+import io.minikafka.frontend.nativeprotocol.NativeProtocol;
+import io.minikafka.net.WireProtocol.Framing;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Supplier;
+
+/** A decoder's gate that the test opens and closes. Disk operations wait for {@link #runSpool}. */
+final class HandGate implements FrameDecoder.Gate {
+  final List<Integer> asked = new ArrayList<>();
+  final List<Integer> bad = new ArrayList<>();
+  final TestSpool spool = TestSpool.inMemory();
+  private final Queue<Runnable> diskOperations = new ArrayDeque<>();
+  final Spooler spooler = new Spooler(spool, diskOperations::add, new HandTimers());
+  boolean open = true;
+  boolean memoryShort;
+  boolean othersWait;
+  int gone;
+  int releasedFrames;
+  int spoolFailures;
+  long backlogLeft;
+  Framing framing = NativeProtocol.FRAMING;
+  Supplier<FrameFilter> filter = FrameDecoder.Gate.super::oversizedFrameFilter;
+  private boolean one;
+
+  void letInOne() {
+    one = true;
+  }
+
+  /** Returns false if no operation was pending. */
+  boolean runOneDiskOperation() {
+    Runnable next = diskOperations.poll();
+    if (next != null) {
+      next.run();
+    }
+    return next != null;
+  }
+
+  void runSpool() {
+    while (runOneDiskOperation()) {}
+  }
+
+  @Override
+  public Framing framing(int firstFour, int fifth) {
+    return framing;
+  }
+
+  @Override
+  public boolean reserveBacklog(int bytes) {
+    backlogLeft -= bytes;
+    return backlogLeft >= 0;
+  }
+
+  @Override
+  public boolean admit(int frameBytes, boolean complete) {
+    asked.add(frameBytes);
+    boolean admitted = open || one;
+    one = false;
+    return admitted;
+  }
+
+  @Override
+  public ByteBuf allocate(ByteBufAllocator forSmall, int bytes) {
+    return forSmall.directBuffer(bytes, bytes);
+  }
+
+  @Override
+  public void release(ByteBuf frame) {
+    if (frame != null) {
+      frame.release();
+      releasedFrames++;
+    }
+  }
+
+  @Override
+  public boolean maySpool(ByteBuffer frame) {
+    return true;
+  }
+
+  @Override
+  public SpooledFrame newSpooledFrame(int bufferBytes, int totalBytes) {
+    return new SpooledFrame(spooler, Runnable::run, bufferBytes, totalBytes);
+  }
+
+  @Override
+  public void spoolFailed() {
+    spoolFailures++;
+  }
+
+  @Override
+  public boolean isMemoryShort() {
+    return memoryShort;
+  }
+
+  @Override
+  public boolean othersWait() {
+    return othersWait;
+  }
+
+  @Override
+  public void clientGone() {
+    gone++;
+  }
+
+  @Override
+  public FrameFilter oversizedFrameFilter() {
+    return filter.get();
+  }
+
+  @Override
+  public void badLength(int frameBytes) {
+    bad.add(frameBytes);
+  }
+}
