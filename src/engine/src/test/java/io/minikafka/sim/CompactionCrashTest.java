@@ -98,7 +98,7 @@ class CompactionCrashTest {
   @CsvSource({
     "SEGMENT_NOT_FORCED, 7, 400",
     "SECOND_NAME_NOT_FORCED, 8, 430",
-    "REMOVAL_NOT_FORCED, 10, 270",
+    "REMOVAL_NOT_FORCED, 15, 370",
     "ORIGINALS_FIRST, 7, 0"
   })
   void swapThatLeavesAStepOutIsFound(SwapFaultDisk.Fault fault, long firstSeed, long firstPoint) {

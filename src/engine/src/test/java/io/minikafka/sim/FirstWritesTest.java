@@ -152,6 +152,25 @@ class FirstWritesTest {
   }
 
   @Test
+  void aSinglePartitionsDirectoriesDoNotWaitForEachOthersFsync() throws IOException {
+    start(1);
+    List<String> meanwhile = new ArrayList<>();
+    disk.fault =
+        (action, path) -> {
+          if (action.equals("force") && path.equals(directory(fresh.getFirst()))) {
+            disk.events.clear();
+            broker.process.worker.runAll();
+            meanwhile.addAll(disk.events);
+          }
+        };
+
+    broker.write(List.of(fresh.getFirst()));
+
+    Path topic = directory(fresh.getFirst()).getParent();
+    assertEquals(List.of("force " + topic.getFileName(), "force data"), meanwhile);
+  }
+
+  @Test
   void waitingPartitionsOccupyOneWorkerForOneRoundAtATime() throws IOException {
     start(70);
 

@@ -137,7 +137,7 @@ public final class FirstSegmentRounds {
   private Set<Path> fsyncDirectories(List<FirstSegment> segments) {
     List<Path> directories =
         segments.stream().flatMap(segment -> segment.directories().stream()).distinct().toList();
-    int threads = Math.min(MAX_FSYNC_THREADS, Math.min(segments.size(), directories.size()));
+    int threads = Math.min(MAX_FSYNC_THREADS, directories.size());
     Set<Path> durable = ConcurrentHashMap.newKeySet();
     ConcurrentFsyncs.run(
         directories,
