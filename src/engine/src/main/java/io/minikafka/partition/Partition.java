@@ -15,6 +15,7 @@ import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.PartitionHash;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -590,6 +591,20 @@ public final class Partition {
       queue.end(refused, this::closeStore);
     }
     return ended.copy();
+  }
+
+  /**
+   * Returns the reason that was given to {@link #close}; empty while the partition is open. A
+   * request that overlaps the close can fail with an I/O error from a healthy disk. It must report
+   * this reason instead.
+   */
+  public Optional<Refusal> closeReason() {
+    return Optional.ofNullable(closed.get()).map(Refused::refusal);
+  }
+
+  /** Returns the refusal for a request that an I/O error has ended; see {@link #closeReason}. */
+  public Refusal storageFailure(String message) {
+    return closeReason().orElseGet(() -> Refusal.of(BrokerError.STORAGE_FAILED, message));
   }
 
   private void closeStore() {

@@ -57,6 +57,7 @@ public class FakeStore implements PartitionStore {
   public volatile Pressure pressure = Pressure.NONE;
   volatile Runnable duringAppend = () -> {};
   public volatile Optional<Fault> appendFault = Optional.empty();
+  public volatile Fault beforeFileAccess = () -> {};
   public volatile Optional<IOException> readFailure = Optional.empty();
   public volatile Optional<RuntimeException> readBug = Optional.empty();
   public volatile Optional<IOException> closeFailure = Optional.empty();
@@ -277,6 +278,7 @@ public class FakeStore implements PartitionStore {
   }
 
   private void failRead() throws IOException {
+    beforeFileAccess.inject();
     if (readFailure.isPresent()) {
       throw readFailure.get();
     }
@@ -349,6 +351,11 @@ public class FakeStore implements PartitionStore {
   @Override
   public AppendTimeLookup appendTime(long offset, long limitOffset) {
     return new AppendTimeLookup.Unknown();
+  }
+
+  @Override
+  public void prepareTrim(long offset) throws IOException {
+    beforeFileAccess.inject();
   }
 
   @Override

@@ -460,12 +460,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       at.awaitsBucket = true;
       return failed(partition, BrokerError.BUCKET_UNAVAILABLE);
     } catch (IOException | UncheckedIOException | CorruptEntryException e) {
-      data.locator().warn(LOG, "Reading", partition.id(), e);
-      return failed(
-          partition,
-          e instanceof CorruptEntryException
-              ? BrokerError.CORRUPT_MESSAGE
-              : BrokerError.STORAGE_FAILED);
+      return failed(partition, data.locator().onReadFailed(LOG, "Reading", partition, e));
     }
   }
 

@@ -120,7 +120,7 @@ public final class ImportAppend {
       return Result.done(oldStart);
     } catch (IOException e) {
       return Result.refused(
-          BrokerError.STORAGE_FAILED, "Cannot move the log start: " + e.getMessage());
+          partition.storageFailure("Cannot move the log start: " + e.getMessage()));
     }
   }
 

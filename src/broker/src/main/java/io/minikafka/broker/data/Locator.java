@@ -4,6 +4,7 @@ import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
 import io.minikafka.partition.Partition;
+import io.minikafka.record.CorruptEntryException;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -100,6 +101,18 @@ public final class Locator {
 
   private static List<Target> all(Topic topic) {
     return topic.partitions().stream().map(partition -> new Target(topic, partition)).toList();
+  }
+
+  /** Returns the error for a failed read, and logs it unless the partition was closed meanwhile. */
+  BrokerError onReadFailed(System.Logger log, String what, Partition partition, Exception e) {
+    Optional<Refusal> closed = partition.closeReason();
+    if (closed.isPresent()) {
+      return closed.get().error();
+    }
+    warn(log, what, partition.id(), e);
+    return e instanceof CorruptEntryException
+        ? BrokerError.CORRUPT_MESSAGE
+        : BrokerError.STORAGE_FAILED;
   }
 
   /** Logs a storage failure as one line that names the topic. */

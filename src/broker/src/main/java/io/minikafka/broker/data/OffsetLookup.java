@@ -126,8 +126,7 @@ public final class OffsetLookup {
     } catch (DownloadPendingException | BucketException e) {
       throw e;
     } catch (IOException e) {
-      data.locator().warn(LOG, "Timestamp lookup in", partition.id(), e);
-      error = BrokerError.STORAGE_FAILED;
+      error = data.locator().onReadFailed(LOG, "Timestamp lookup in", partition, e);
     }
     PartitionStore.Snapshot now = partition.snapshot();
     long end = query.isolation.end(partition);

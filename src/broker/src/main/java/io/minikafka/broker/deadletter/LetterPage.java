@@ -119,7 +119,7 @@ public record LetterPage(
         return Result.refused(BrokerError.DAMAGED_RANGE, gap.message());
       }
       if (gap.reason() == Skipped.Reason.UNREADABLE) {
-        return Result.refused(BrokerError.STORAGE_FAILED, gap.message());
+        return Result.refused(gap.storageFailure());
       }
     }
     if (next < range.to()) {

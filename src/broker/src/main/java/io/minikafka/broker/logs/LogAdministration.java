@@ -266,8 +266,10 @@ public final class LogAdministration {
                   found.subList(0, size), OptionalLong.of(found.get(size).baseOffset())));
     } catch (IOException e) {
       return Result.refused(
-          BrokerError.STORAGE_FAILED,
-          "Cannot list the segments of %s: %s".formatted(target.text(), e.getMessage()));
+          target
+              .partition()
+              .storageFailure(
+                  "Cannot list the segments of %s: %s".formatted(target.text(), e.getMessage())));
     }
   }
 

@@ -81,8 +81,10 @@ final class LogRepairs {
       case null -> {
         if (failure instanceof IOException e) {
           yield Result.refused(
-              BrokerError.STORAGE_FAILED,
-              "repairing %s failed: %s".formatted(target.text(), e.getMessage()));
+              target
+                  .partition()
+                  .storageFailure(
+                      "repairing %s failed: %s".formatted(target.text(), e.getMessage())));
         }
         throw new CompletionException(failure);
       }

@@ -134,8 +134,14 @@ final class TailFeed implements Feed<TailItem> {
       trouble = scan.read();
     } catch (IOException e) {
       trouble =
-          refuse(
-              ReadErrors.of(e), "reading %s failed: %s".formatted(target.text(), e.getMessage()));
+          target
+              .partition()
+              .closeReason()
+              .or(
+                  () ->
+                      refuse(
+                          ReadErrors.of(e),
+                          "reading %s failed: %s".formatted(target.text(), e.getMessage())));
     }
   }
 

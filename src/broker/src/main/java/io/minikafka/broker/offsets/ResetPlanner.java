@@ -157,6 +157,11 @@ final class ResetPlanner {
     try {
       ColdLookups.run(topics, aims.length, i -> aims[i] = aim(question, chosen.get(i), now));
     } catch (IOException e) {
+      Optional<Refusal> closed =
+          chosen.stream().flatMap(one -> one.partition().closeReason().stream()).findFirst();
+      if (closed.isPresent()) {
+        return Result.refused(closed.get());
+      }
       LOG.log(Level.WARNING, String.valueOf(e.getMessage()));
       IOException cause = e.getCause() instanceof IOException lookup ? lookup : e;
       return Result.refused(ReadErrors.of(cause), String.valueOf(e.getMessage()));

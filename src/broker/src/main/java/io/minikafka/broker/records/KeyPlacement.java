@@ -2,7 +2,7 @@ package io.minikafka.broker.records;
 
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.codec.Bytes;
-import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.serde.ClientHash;
 import io.minikafka.topic.Topic;
@@ -43,9 +43,9 @@ final class KeyPlacement {
         .forEach(partition -> sample(new Target(topic, partition), skipped));
     skipped.removeIf(range -> range.reason() != Skipped.Reason.UNREADABLE);
     if (keys == 0 && !skipped.isEmpty()) {
+      Refusal why = skipped.getFirst().storageFailure();
       return Result.refused(
-          BrokerError.STORAGE_FAILED,
-          "cannot tell how the topic's keys are partitioned: " + skipped.getFirst().message());
+          why.error(), "cannot tell how the topic's keys are partitioned: " + why.message());
     }
     ClientHash best = ClientHash.MURMUR2;
     int toBeat = keys / 2;

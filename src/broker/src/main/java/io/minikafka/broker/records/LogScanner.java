@@ -18,6 +18,7 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.RecordCursor;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,9 +74,11 @@ final class LogScanner {
     return position;
   }
 
-  /** The error for a range that was skipped as unreadable. */
-  BrokerError readError() {
-    return bucketFailure == null ? BrokerError.STORAGE_FAILED : BrokerError.BUCKET_UNAVAILABLE;
+  /** The refusal for a range that was skipped as unreadable. */
+  Refusal refusal(Skipped range) {
+    return bucketFailure == null
+        ? range.storageFailure()
+        : Refusal.of(BrokerError.BUCKET_UNAVAILABLE, range.message());
   }
 
   long bytes() {
@@ -106,7 +109,8 @@ final class LogScanner {
       long end = Math.clamp(target.partition().maintenance().remoteEnd(), position + 1, to);
       skip(target, end, Reason.UNREADABLE, "cannot be read: " + e.getMessage(), visitor);
     } catch (IOException e) {
-      skip(target, to, Reason.UNREADABLE, "cannot be read: " + e.getMessage(), visitor);
+      String cause = target.partition().closeReason().map(Refusal::message).orElse(e.getMessage());
+      skip(target, to, Reason.UNREADABLE, "cannot be read: " + cause, visitor);
     }
     position = Math.min(position, to);
   }
@@ -314,7 +318,7 @@ final class LogScanner {
             if (range.reason() == Reason.CORRUPT) {
               result = Result.refused(BrokerError.DAMAGED_RANGE, range.message());
             } else if (range.reason() == Reason.UNREADABLE) {
-              result = Result.refused(scanner.readError(), range.message());
+              result = Result.refused(scanner.refusal(range));
             }
           }
         };

@@ -1,6 +1,7 @@
 package io.minikafka.broker.records;
 
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.result.Refusal;
 
 /**
  * Offsets {@code [from, to)} that could not be read.
@@ -14,6 +15,11 @@ public record Skipped(Target target, long from, long to, Reason reason, String d
     DELETED,
     UNREADABLE,
     PENDING
+  }
+
+  /** Returns the refusal for a range that is {@link Reason#UNREADABLE}. */
+  public Refusal storageFailure() {
+    return target.partition().storageFailure(message());
   }
 
   public String message() {

@@ -60,7 +60,7 @@ public final class TailScan implements LogScanner.Visitor {
       return Optional.empty();
     }
     if (range.reason() == Skipped.Reason.UNREADABLE) {
-      return refuse(scanner.readError(), range.message());
+      return Optional.of(scanner.refusal(range));
     }
     Optional<Refusal> known = refusalAt(range.from());
     if (known.isEmpty() && range.reason() == Skipped.Reason.LOST) {

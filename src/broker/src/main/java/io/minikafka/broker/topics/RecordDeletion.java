@@ -172,9 +172,9 @@ final class RecordDeletion {
       IOException failure = failures.get(step);
       if (failure != null) {
         return Result.refused(
-            BrokerError.STORAGE_FAILED,
-            "deleting records of partition %d of topic '%s' failed (%s); completed: %s"
-                .formatted(number(step), deletion.topic.name(), failure.getMessage(), done));
+            step.partition.storageFailure(
+                "deleting records of partition %d of topic '%s' failed (%s); completed: %s"
+                    .formatted(number(step), deletion.topic.name(), failure.getMessage(), done)));
       }
     }
     return Result.done(done);
