@@ -129,10 +129,7 @@ final class ActiveSegmentLimit {
       try {
         active.log.roll();
       } catch (IOException e) {
-        context
-            .observer()
-            .onUpkeepFailed(
-                active.log.openLog().id(), "housekeeping", String.valueOf(e.getMessage()));
+        active.log.openLog().reportUpkeepFailure("housekeeping", e);
       }
     }
   }

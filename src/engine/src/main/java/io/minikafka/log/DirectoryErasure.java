@@ -74,7 +74,9 @@ public final class DirectoryErasure {
         try {
           log.eraseBelowStart(rewrite);
         } catch (IOException e) {
-          failures.put(log.openLog().id(), String.valueOf(e.getMessage()));
+          if (!log.openLog().isClosed()) {
+            failures.put(log.openLog().id(), String.valueOf(e.getMessage()));
+          }
         }
       }
     }

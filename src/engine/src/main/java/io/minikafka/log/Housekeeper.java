@@ -70,9 +70,7 @@ final class Housekeeper {
         }
         log.compactSoon();
       } catch (IOException e) {
-        context
-            .observer()
-            .onUpkeepFailed(log.openLog().id(), "housekeeping", String.valueOf(e.getMessage()));
+        log.openLog().reportUpkeepFailure("housekeeping", e);
       }
     }
     if (due.isEmpty()) {

@@ -289,9 +289,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
       }
     } catch (IOException e) {
       // The next roll or retention check tries again.
-      log.context()
-          .observer()
-          .onUpkeepFailed(log.id(), "retention", String.valueOf(e.getMessage()));
+      log.reportUpkeepFailure("retention", e);
     }
   }
 

@@ -5,6 +5,7 @@ import io.minikafka.Timers;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.DirectorySettings;
+import io.minikafka.log.segment.SegmentRetiredException;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -142,6 +143,11 @@ public final class LogCleaner {
 
   private void failed(@Nullable LogCompactor log, Throwable e) {
     if (log == null || log.log().isClosed()) {
+      return;
+    }
+    if (e instanceof SegmentRetiredException) {
+      // Retention or an offload has removed a segment, so start again without it.
+      request(log);
       return;
     }
     boolean wants = e instanceof DiskFullException || e instanceof OpenFileLimitException;

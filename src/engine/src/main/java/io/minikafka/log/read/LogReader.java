@@ -42,7 +42,7 @@ public final class LogReader {
   /** Limits the segments in one response, so that tiny segments cannot pin too many descriptors. */
   private static final int MAX_PARTS = 64;
 
-  /** A read is retried if it meets a deleted segment, a wrong index or corruption. */
+  /** A read is retried if it meets a missing file, a wrong index or corruption. */
   private static final int ATTEMPTS = 4;
 
   /**
@@ -61,9 +61,10 @@ public final class LogReader {
   public ReadResult read(long offset, int maxBytes, boolean atLeastOne, long limitOffset)
       throws IOException {
     for (int attempt = 1; ; attempt++) {
-      LogState state = log.state();
       try {
-        return read(state, new Answer(state, offset, maxBytes, true), atLeastOne, limitOffset);
+        return log.withCurrentState(
+            state ->
+                read(state, new Answer(state, offset, maxBytes, true), atLeastOne, limitOffset));
       } catch (SuspectSegmentException | BadEntryException e) {
         if (e instanceof SuspectSegmentException suspect) {
           if (suspect.inEntry) {

@@ -6,6 +6,7 @@ import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.OpenLog.StateTask;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.TimeLookup;
@@ -90,21 +91,16 @@ public final class LogTimes {
     return overDamage ? new AppendTimeLookup.Unknown() : first;
   }
 
-  private interface Lookup<T> {
-    T in(LogState state) throws IOException;
-  }
-
-  private TimeLookup retrying(Lookup<TimeLookup> lookup) throws IOException {
+  private TimeLookup retrying(StateTask<TimeLookup> lookup) throws IOException {
     return retrying(lookup, TimeLookup.NONE);
   }
 
-  private <T> T retrying(Lookup<T> lookup, T unreadable) throws IOException {
+  private <T> T retrying(StateTask<T> lookup, T unreadable) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        LogState state = log.state();
-        return state.readable() ? lookup.in(state) : unreadable;
+        return log.withCurrentState(state -> state.readable() ? lookup.run(state) : unreadable);
       } catch (NoSuchFileException | BadEntryException e) {
-        // Retention deleted a segment meanwhile, or an index was wrong and has been rebuilt.
+        // A file is missing, or an index was wrong and has been rebuilt.
         if (attempt == ATTEMPTS) {
           throw new IOException("lookup by time in %s: %s".formatted(log.id(), e.getMessage()), e);
         }

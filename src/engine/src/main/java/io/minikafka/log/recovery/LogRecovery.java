@@ -407,7 +407,8 @@ public final class LogRecovery {
       return new DamageRanges(all, !verdict.refusal().isEmpty()).from(start(verdict), firstBase);
     }
 
-    private void tell(PartitionListing listing, DamageRanges damage, String refusal) {
+    private void tell(PartitionListing listing, DamageRanges damage, String refusal)
+        throws IOException {
       for (DamageRange range : damage.ranges()) {
         observer.onDamage(id, range.from(), range.to(), range.what());
       }
@@ -415,7 +416,12 @@ public final class LogRecovery {
         observer.onOffline(id, refusal);
       }
       for (PartitionListing.IndexFile orphan : listing.orphans()) {
-        unrecognizedFiles.setAside(orphan.file(), "an index without its segment");
+        if (orphan.baseOffset() < localStart()) {
+          // A power failure can keep the deletion of a segment, but undo that of its indexes.
+          disk.delete(orphan.file());
+        } else {
+          unrecognizedFiles.setAside(orphan.file(), "an index without its segment");
+        }
       }
       for (Path inTheWay : listing.inTheWay()) {
         unrecognizedFiles.setAside(inTheWay, "has a log file name but is not a regular file");

@@ -189,9 +189,7 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
       try {
         FutureAppendTimes.mark(log, time);
       } catch (IOException e) {
-        context
-            .observer()
-            .onUpkeepFailed(log.openLog().id(), "retention", String.valueOf(e.getMessage()));
+        log.openLog().reportUpkeepFailure("retention", e);
       }
     }
   }

@@ -144,9 +144,10 @@ public final class IndexFiles {
     }
   }
 
+  /** Deletes the indexes first, so that a killed process leaves none without its segment. */
   void deleteSegment(SealedSegment segment) throws IOException {
-    disk.delete(LogFiles.log(directory, segment.baseOffset()));
     LogFiles.deleteIndexes(disk, directory, segment.baseOffset());
+    disk.delete(LogFiles.log(directory, segment.baseOffset()));
   }
 
   private void write(Path file, ByteBuffer content) throws IOException {

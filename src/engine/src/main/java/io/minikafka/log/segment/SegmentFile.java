@@ -9,7 +9,6 @@ import io.minikafka.record.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -70,11 +69,11 @@ public final class SegmentFile {
   /**
    * Keeps the file open until {@link #unlease}.
    *
-   * @throws NoSuchFileException if the segment was retired
+   * @throws SegmentRetiredException if the segment was retired
    */
   public synchronized DiskFile lease() throws IOException {
     if (retired) {
-      throw new NoSuchFileException(path().toString(), null, "the segment was deleted or replaced");
+      throw new SegmentRetiredException(path());
     }
     DiskFile file = open;
     if (file == null) {

@@ -11,15 +11,18 @@ import io.minikafka.log.recovery.RecoveredLog;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.LogRules;
 import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.segment.SegmentRetiredException;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.StoreOfflineException;
 import io.minikafka.partition.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that all operations on one open log share. The offsets and segments are in an immutable
@@ -178,6 +181,38 @@ public final class OpenLog {
 
   public LogState state() {
     return state;
+  }
+
+  /** Work on one snapshot of the log, which may be repeated. */
+  public interface StateTask<T> {
+    T run(LogState state) throws IOException;
+  }
+
+  /**
+   * Runs a task on the current state. If compaction, retention or an offload removes a segment that
+   * the task needs, the task runs again on the new state. The attempts need no limit, because each
+   * follows a completed change of the log.
+   *
+   * @throws SegmentRetiredException if the log has been closed
+   */
+  public <T> T withCurrentState(StateTask<T> task) throws IOException {
+    while (true) {
+      LogState seen = state;
+      try {
+        return task.run(seen);
+      } catch (SegmentRetiredException e) {
+        if (closed || state.equals(seen)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Reports a failed maintenance task, unless the log was closed while the task ran. */
+  public void reportUpkeepFailure(String task, IOException cause) {
+    if (!closed) {
+      context.observer().onUpkeepFailed(id, task, String.valueOf(cause.getMessage()));
+    }
   }
 
   public Disk disk() {

@@ -74,7 +74,10 @@ public final class LogTrimmer {
    * @return whether to write a checkpoint and then call {@link #apply}
    */
   public boolean announce() throws IOException {
-    LogState now = log.state();
+    return log.withCurrentState(this::announce);
+  }
+
+  private boolean announce(LogState now) throws IOException {
     if (log.isClosed() || now.isOffline()) {
       return false;
     }
@@ -258,8 +261,11 @@ public final class LogTrimmer {
 
   /** See {@link io.minikafka.partition.admin.LogMaintenance#deletionOutlook}; may block. */
   public DeletionOutlook outlook(long offset) throws IOException {
+    return log.withCurrentState(now -> outlook(now, offset));
+  }
+
+  private DeletionOutlook outlook(LogState now, long offset) throws IOException {
     StoreSettings settings = log.settings();
-    LogState now = log.state();
     int ordinal = now.ordinalOf(offset);
     if (ordinal < 0 || now.isOffline() || !deletes(settings)) {
       return DeletionOutlook.NONE;

@@ -5,6 +5,7 @@ import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.Section;
+import io.minikafka.log.segment.SegmentRetiredException;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.AppendTimeLookup;
@@ -111,12 +112,12 @@ public final class RemoteRetention {
         }
       }
       failing = false;
+    } catch (SegmentRetiredException _) {
+      // The next retention check finds the segment's replacement.
     } catch (IOException e) {
       // The next roll or retention check tries again.
-      if (!failing && !log.isClosed()) {
-        log.context()
-            .observer()
-            .onUpkeepFailed(log.id(), "retention", String.valueOf(e.getMessage()));
+      if (!failing) {
+        log.reportUpkeepFailure("retention", e);
       }
       failing = true;
     } finally {
