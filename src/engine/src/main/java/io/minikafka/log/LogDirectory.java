@@ -710,7 +710,7 @@ public final class LogDirectory implements PartitionStores {
 
   /**
    * Looks for files that another program has deleted, because writes and fsyncs of such files still
-   * succeed. Also looks for file handles that no longer work ({@link DeadHandleCheck}). May block.
+   * succeed. Also looks for logs that need a restart ({@link RestartCheck}). May block.
    */
   public void checkFiles() {
     if (lock.isDeleted()) {
@@ -719,7 +719,7 @@ public final class LogDirectory implements PartitionStores {
           .report("the data directory", new NoSuchFileException(LogFiles.lock(data).toString()));
     } else {
       logs.values().forEach(PartitionLog::goOfflineIfDeleted);
-      logs.values().forEach(log -> DeadHandleCheck.run(log.openLog()));
+      logs.values().forEach(log -> RestartCheck.run(log.openLog()));
     }
   }
 
@@ -735,7 +735,7 @@ public final class LogDirectory implements PartitionStores {
     if (lock.isDeleted()) {
       return "files were deleted while the broker was running";
     }
-    return cause instanceof DeadHandleCheck.DeadHandleException
+    return cause instanceof RestartCheck.RestartNeededException
         ? String.valueOf(cause.getMessage())
         : "fsync of %s failed: %s".formatted(what, cause);
   }

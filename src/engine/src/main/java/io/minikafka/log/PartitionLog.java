@@ -70,8 +70,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * published {@link LogState}. {@link PartitionStore} states the threading rules.
  *
  * <p>A failed append is rolled back. If the rollback must truncate bytes, it raises the log epoch,
- * a counter stored in batch headers. If that truncation fails, the log goes offline. A failed fsync
- * takes the whole data directory offline.
+ * a counter stored in batch headers. If that truncation fails, the log goes offline until a
+ * restart; see {@link RestartCheck}. A failed fsync takes the whole data directory offline.
  */
 public final class PartitionLog implements PartitionStore, LogMaintenance, RetainedLog {
   private final OpenLog log;
@@ -509,6 +509,11 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
     }
     try {
       flusher.acknowledge(writer.closeWith(() -> flusher.flushAndClose(log::markClosed)));
+    } catch (OpenFileLimitException e) {
+      // No fsync has failed, so the other logs are safe. Being offline makes the next start recover
+      // this log, unless its topic is deleted.
+      log.goOffline("cannot fsync the closed log: " + e.getMessage());
+      throw e;
     } catch (IOException e) {
       log.fsyncFailed(e);
       throw e;

@@ -161,7 +161,7 @@ public final class SegmentReplacement {
     try {
       swap.rollBack();
     } catch (IOException e) {
-      log.goOffline(
+      log.goOfflineUntilRecovery(
           "a segment swap failed (%s) and could not be rolled back: %s"
               .formatted(cause.getMessage(), e.getMessage()));
     }
@@ -185,7 +185,8 @@ public final class SegmentReplacement {
       originals.forEach(original -> bases.add(original.baseOffset()));
       swap.finish(bases);
     } catch (IOException e) {
-      log.goOffline("restart the broker to finish a failed segment swap: " + e.getMessage());
+      log.goOfflineUntilRecovery(
+          "restart the broker to finish a failed segment swap: " + e.getMessage());
       throw e;
     }
   }

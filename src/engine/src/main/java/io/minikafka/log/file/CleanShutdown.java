@@ -24,6 +24,9 @@ public final class CleanShutdown {
   /** The logs that this process has closed. They may have changed since the previous shutdown. */
   private final Set<PartitionId> closedHere = ConcurrentHashMap.newKeySet();
 
+  /** The logs that were offline at their close, which the next startup must recover. */
+  private final Set<PartitionId> closedOffline = ConcurrentHashMap.newKeySet();
+
   /** Whether the next startup must run recovery. It is never reset. */
   private volatile boolean unclean;
 
@@ -40,7 +43,7 @@ public final class CleanShutdown {
 
   public void closed(PartitionId id, boolean isOffline) {
     if (isOffline) {
-      markUnclean();
+      closedOffline.add(id);
     }
     closedHere.add(id);
   }
@@ -48,6 +51,7 @@ public final class CleanShutdown {
   /** Call it once the files of these topics are deleted. */
   public void forgetTopics(Set<UUID> topicIds) {
     closedHere.removeIf(id -> topicIds.contains(id.topicId()));
+    closedOffline.removeIf(id -> topicIds.contains(id.topicId()));
   }
 
   public boolean wasClean() {
@@ -64,7 +68,7 @@ public final class CleanShutdown {
    * @param known the partitions in the checkpoint
    */
   public boolean mayBeMarked(Collection<PartitionId> known) throws IOException {
-    return !unclean && (was || everyLogWasOpened(known));
+    return !unclean && closedOffline.isEmpty() && (was || everyLogWasOpened(known));
   }
 
   /**

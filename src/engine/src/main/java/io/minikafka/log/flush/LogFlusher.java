@@ -288,15 +288,23 @@ public final class LogFlusher extends FlushTarget {
       if (!log.state().isOffline()) {
         durable = flushLocked();
       }
-      if (!log.context().failure().hasOccurred()) {
-        log.sync().forceJournaled();
-      }
+      forceJournaled();
+    } catch (OpenFileLimitException e) {
+      forceJournaled();
+      throw e;
     } finally {
       thenClosed.run();
       lock.unlock();
       unflushed.remove(counted.getAndSet(0));
     }
     return durable;
+  }
+
+  /** The journal discards a closed log's entries, so their segment must be fsynced first. */
+  private void forceJournaled() throws IOException {
+    if (!log.context().failure().hasOccurred()) {
+      log.sync().forceJournaled();
+    }
   }
 
   /** Returns the new durable offset, or -1 if it did not rise. */

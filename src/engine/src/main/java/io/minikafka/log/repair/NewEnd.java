@@ -78,7 +78,8 @@ final class NewEnd {
         log.sync().directoryChanged();
         log.damage().saveIfPossible();
       } catch (IOException e) {
-        log.goOffline("restart the broker to finish a failed repair: " + e.getMessage());
+        log.goOfflineUntilRecovery(
+            "restart the broker to finish a failed repair: " + e.getMessage());
         throw e;
       }
       return true;

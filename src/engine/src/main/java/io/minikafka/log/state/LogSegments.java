@@ -109,7 +109,7 @@ public final class LogSegments {
         log.context().forceDirectory(log.directory(), log.id().toString());
       }
     } catch (IOException e) {
-      log.goOffline(
+      log.goOfflineUntilRecovery(
           "restart the broker to finish a change of its remote segments: " + e.getMessage());
       throw e;
     }

@@ -64,6 +64,7 @@ public final class OpenLog {
   private volatile StoreSettings settings;
   private volatile PartitionStore.Listener listener = NO_LISTENER;
   private volatile boolean closed;
+  private volatile @Nullable Long needsRecoverySinceNanos;
   private volatile List<AppendMark> appendMarks = List.of();
 
   public OpenLog(Path directory, RecoveredLog recovered, StoreSettings settings, LogContext context)
@@ -370,14 +371,35 @@ public final class OpenLog {
 
   /** Refuses all further appends. The first reason is kept. */
   public void goOffline(String reason) {
+    goOffline(reason, null);
+  }
+
+  /**
+   * Goes offline because an I/O error has interrupted a change of the log's files, which only
+   * recovery can finish or roll back. The broker exits for that once the volume works again.
+   */
+  public void goOfflineUntilRecovery(String reason) {
+    goOffline(reason, context.timers().nanoTime());
+  }
+
+  /** Whether {@link #goOfflineUntilRecovery} took the log offline at least this long ago. */
+  public boolean hasNeededRecoveryFor(Duration duration) {
+    Long since = needsRecoverySinceNanos;
+    return since != null && context.timers().nanoTime() - since >= duration.toNanos();
+  }
+
+  private void goOffline(String reason, @Nullable Long interruptedAtNanos) {
     synchronized (stateLock) {
       if (state.isOffline()) {
         return;
       }
       state = state.withOffline(reason);
+      needsRecoverySinceNanos = interruptedAtNanos;
     }
-    // Report on the worker, because the caller may hold a lock.
-    context.worker().execute(() -> reportOffline(reason));
+    if (!closed) {
+      // Report on the worker, because the caller may hold a lock.
+      context.worker().execute(() -> reportOffline(reason));
+    }
   }
 
   private void reportOffline(String reason) {

@@ -148,7 +148,7 @@ final class AppendAttempt {
         force();
       }
     } catch (IOException e) {
-      log.goOffline("cannot roll back a failed append: " + e.getMessage());
+      log.goOfflineUntilRecovery("cannot roll back a failed append: " + e.getMessage());
     }
   }
 
@@ -161,11 +161,11 @@ final class AppendAttempt {
     return true;
   }
 
-  private void force() {
+  private void force() throws IOException {
+    if (!newSegments.isEmpty()) {
+      log.context().forceDirectory(log.directory(), log.id().toString());
+    }
     try {
-      if (!newSegments.isEmpty()) {
-        log.disk().forceDirectory(log.directory());
-      }
       log.sync().force(active.file());
     } catch (IOException e) {
       log.fsyncFailed(e);

@@ -125,7 +125,7 @@ final class FirstSegment implements AutoCloseable {
       try {
         log.disk().delete(segment.file().path());
       } catch (IOException e) {
-        log.goOffline("cannot delete an unused segment: " + e.getMessage());
+        log.goOfflineUntilRecovery("cannot delete an unused segment: " + e.getMessage());
       }
     }
   }

@@ -82,7 +82,7 @@ final class PaddingWriter {
     try {
       active.out().truncate(content.endPosition());
     } catch (IOException e) {
-      log.goOffline("cannot truncate the active segment: " + e.getMessage());
+      log.goOfflineUntilRecovery("cannot truncate the active segment: " + e.getMessage());
       throw e;
     }
     try {

@@ -104,7 +104,8 @@ final class SpareSegment {
       try {
         log.disk().delete(file);
       } catch (IOException second) {
-        log.goOffline("a new segment could neither be opened nor removed: " + second.getMessage());
+        log.goOfflineUntilRecovery(
+            "a new segment could neither be opened nor removed: " + second.getMessage());
       }
       throw e;
     }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A volume reconnects and invalidates the open files, or fails in a way that no restart cures. */
-class DeadHandlesTest {
+/** The broker exits for the faults of a volume that only a restart cures, and for no others. */
+class RestartCheckTest {
   private static final String EIO = "Input/output error";
 
   @TempDir Path data;
@@ -204,6 +204,151 @@ class DeadHandlesTest {
     bench.append(store, 1, LogBench.MIB);
 
     assertEquals(List.of(0L, 1L), bench.bases());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"append", "padding", "roll", "swap", "swap rollback"})
+  void anInterruptedChangeIsFatalOnceTheVolumeWorks(String change) throws IOException {
+    interrupt(change);
+    List<String> names = bench.disk.list(bench.partition());
+    var records = KeyedLog.read(store, 0, LogBench.MIB);
+    runChecks(29);
+    assertEquals(List.of(), bench.fatal);
+
+    runChecks(1);
+
+    assertExitsForRecovery();
+    assertEquals(names, bench.disk.list(bench.partition()));
+    bench.restart(store);
+    store = bench.open();
+    assertEquals(records, KeyedLog.read(store, 0, LogBench.MIB));
+    bench.append(store, "after");
+    runChecks(100);
+    assertEquals(1, bench.fatal.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"open", "create", "write", "truncate", "force", "rename", "delete"})
+  void theExitForARecoveryWaitsWhileAnyOperationFails(String failing) throws IOException {
+    interrupt("append");
+    failInPartition(failing);
+    runChecks(100);
+    assertEquals(List.of(), bench.fatal);
+
+    bench.disk.fault = (_, _) -> {};
+    runChecks(1);
+    assertExitsForRecovery();
+  }
+
+  @Test
+  void theExitForARecoveryWaitsForFreeSpace() throws IOException {
+    bench.settings =
+        new DirectorySettingsBuilder()
+            .paddingBytes(Padding.BLOCK_BYTES)
+            .reservedDiskBytes(8)
+            .build();
+    bench.restart(store);
+    store = bench.open();
+    interrupt("append");
+    bench.disk.mostFreeBytes = 0;
+    runChecks(100);
+    assertEquals(List.of(), bench.fatal);
+
+    bench.disk.mostFreeBytes = Long.MAX_VALUE;
+    runChecks(1);
+    assertExitsForRecovery();
+  }
+
+  /** The test writes cannot see a fault of one file. */
+  @Test
+  void aFailedRecoveryCausesNoSecondExit() throws IOException {
+    interrupt("swap");
+    fail(new IOException(EIO), "rename");
+    runChecks(30);
+    assertExitsForRecovery();
+
+    bench.restart(store);
+    store = bench.open();
+    runChecks(100);
+
+    assertTrue(store.snapshot().isOffline());
+    assertEquals(1, bench.fatal.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeletedSegmentIsNotFatal(boolean rollbackFails) throws IOException {
+    if (rollbackFails) {
+      interrupt("append");
+    }
+    Files.delete(bench.logFile(0));
+    runChecks(100);
+
+    assertTrue(store.snapshot().isOffline());
+    assertEquals(List.of(), bench.fatal);
+  }
+
+  @Test
+  void aCorruptTailIsNotFatal() throws IOException {
+    store.close();
+    bench.close();
+    Files.write(bench.logFile(0), new byte[segment().length]);
+    bench.directory = bench.openDirectory();
+    store = bench.open();
+    runChecks(100);
+
+    assertTrue(store.snapshot().isOffline());
+    assertEquals(List.of(), bench.fatal);
+  }
+
+  /** Takes the log offline with a fault that ends at once. */
+  private void interrupt(String change) throws IOException {
+    for (int i = 0; i < 5; i++) {
+      bench.append(store, 1, 10_000);
+    }
+    store.flush(1);
+    switch (change) {
+      case "append" -> {
+        failInPartition("write", "truncate");
+        assertAppendFails();
+      }
+      case "padding" -> {
+        failInPartition("truncate");
+        assertThrows(IOException.class, () -> bench.append(store, 1, LogBench.MIB));
+      }
+      case "roll" -> {
+        bench.append(store, 1, LogBench.MIB);
+        failInPartition("open", "delete");
+        assertThrows(IOException.class, () -> bench.append(store, 1, LogBench.MIB));
+      }
+      default -> {
+        // The next flush compacts the two small segments into one.
+        ((PartitionLog) store).roll();
+        bench.append(store, "second segment");
+        store.configure(KeyedLog.compacting(LogBench.MIB));
+        String failing = change.equals("swap") ? "delete .*log" : "rename .*swap|delete .*cleaned";
+        bench.disk.fault =
+            (action, path) -> Volume.Handle.failIf((action + " " + path).matches(failing));
+        ((PartitionLog) store).roll();
+      }
+    }
+    bench.disk.fault = (_, _) -> {};
+    assertTrue(store.snapshot().isOffline());
+  }
+
+  private void failInPartition(String... actions) {
+    bench.disk.fault =
+        (action, path) -> {
+          if (path.startsWith(bench.partition()) && List.of(actions).contains(action)) {
+            throw new IOException(EIO);
+          }
+        };
+  }
+
+  private void assertExitsForRecovery() {
+    assertEquals(1, bench.fatal.size());
+    String reason = bench.fatal.getFirst();
+    assertTrue(reason.contains("its volume works again") && reason.contains(EIO), reason);
   }
 
   @Test
