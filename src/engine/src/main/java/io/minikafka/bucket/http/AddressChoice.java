@@ -1,27 +1,37 @@
 package io.minikafka.bucket.http;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
+
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses among the addresses of one host. It has no clock. Thread-safe.
+ * Chooses among the addresses of one host. Thread-safe.
  *
  * <ol>
  *   <li>Requests go to the address that has worked.
  *   <li>From its second fault in a row, each fault starts a trial of the next other address. A
  *       first stall does too, unless that address has failed.
  *   <li>If the trial works, its address takes over. Otherwise requests return at once.
+ *   <li>A fault is forgotten after five minutes. Every five minutes, a read that nothing waits for
+ *       rechecks the addresses that the resolver prefers to the working one. The first that
+ *       responds without a stall takes over.
  * </ol>
  *
  * <p>One error starts no trial, because the other address may hang for longer than a cluster's
- * lease lasts. Until an address has worked, each fault leads to the next one.
+ * lease lasts. Until an address has worked, each fault leads to the next one. That also holds from
+ * a recheck until a write has worked, because an address may serve only reads.
  */
 final class AddressChoice {
+  static final long FORGET_NANOS = MINUTES.toNanos(5);
+
   private static final int MAX_MARKS = 32;
 
   /** Each address that a call tries holds a thread for as long as it is silent. */
@@ -46,11 +56,24 @@ final class AddressChoice {
     FAILED
   }
 
+  private record Fault(Mark mark, long nanos) {}
+
+  private final LongSupplier nanoClock;
+
   // Guarded by this. The latest mark is last.
-  private final SequencedMap<InetAddress, Mark> marks = new LinkedHashMap<>();
+  private final SequencedMap<InetAddress, Fault> marks = new LinkedHashMap<>();
   private List<InetAddress> resolved = List.of();
   private @Nullable InetAddress working;
   private @Nullable InetAddress trial;
+
+  /** The first look-up that had the present addresses. Later ones may only shuffle them. */
+  private List<InetAddress> preference = List.of();
+
+  /** Each change postpones it, so a name whose addresses rotate is never rechecked. */
+  private long recheckAtNanos;
+
+  /** Whether only a recheck, and no write, has shown that the working address works. */
+  private boolean onlyRechecked;
 
   /** Of the working address, since its last success. */
   private long faults;
@@ -66,15 +89,25 @@ final class AddressChoice {
   private long lastWrite;
   private long lastReturn;
 
+  AddressChoice(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
   /** One request, which keeps the choice that held at its start. */
   final class Attempt {
     final @Nullable InetAddress trial;
+
+    /** A recheck connects to its trial alone. */
+    final boolean isRecheck;
+
     private final boolean writes;
     private final long number = ++attempts;
     private boolean counted;
+    private boolean stalled;
 
-    private Attempt(@Nullable InetAddress trial, boolean writes) {
+    private Attempt(@Nullable InetAddress trial, boolean isRecheck, boolean writes) {
       this.trial = trial;
+      this.isRecheck = isRecheck;
       this.writes = writes;
     }
 
@@ -89,6 +122,7 @@ final class AddressChoice {
 
     void report(InetAddress address, Outcome outcome) {
       synchronized (AddressChoice.this) {
+        stalled |= outcome == Outcome.STALLED;
         if (outcome == Outcome.WORKED) {
           onSuccess(address, this);
         } else if (!isOutdated(address)) {
@@ -105,7 +139,31 @@ final class AddressChoice {
   }
 
   synchronized Attempt begin(boolean writes) {
-    return new Attempt(trial, writes);
+    long now = nanoClock.getAsLong();
+    marks.values().removeIf(fault -> now - fault.nanos >= FORGET_NANOS);
+    return new Attempt(trial, false, writes);
+  }
+
+  /** The addresses that the caller must now recheck, in order. Usually there are none. */
+  synchronized List<InetAddress> takeRechecks() {
+    if (preferred().isEmpty() || nanoClock.getAsLong() - recheckAtNanos < 0) {
+      return List.of();
+    }
+    postponeRecheck();
+    return preferred();
+  }
+
+  synchronized Attempt beginRecheck(InetAddress address) {
+    return new Attempt(address, true, false);
+  }
+
+  /** The addresses that come before the working one. */
+  private List<InetAddress> preferred() {
+    return preference.subList(0, working == null ? 0 : Math.max(0, preference.indexOf(working)));
+  }
+
+  private void postponeRecheck() {
+    recheckAtNanos = nanoClock.getAsLong() + FORGET_NANOS;
   }
 
   /**
@@ -117,6 +175,10 @@ final class AddressChoice {
    */
   synchronized List<InetAddress> candidates(List<InetAddress> all, @Nullable InetAddress first) {
     resolved = all;
+    if (!Set.copyOf(all).equals(Set.copyOf(preference))) {
+      preference = all;
+      postponeRecheck();
+    }
     working = working != null && all.contains(working) ? working : null;
     trial = trial != null && all.contains(trial) ? trial : null;
     List<InetAddress> ranked = ranked(first);
@@ -133,8 +195,16 @@ final class AddressChoice {
   private void onSuccess(InetAddress address, Attempt attempt) {
     marks.remove(address);
     onlyWritesFail |= writeFailed && address.equals(working);
-    boolean eligible = address.equals(working) || faults > 0;
+    boolean eligible =
+        attempt.isRecheck
+            ? !attempt.stalled && preferred().contains(address)
+            : address.equals(working) || faults > 0;
     if (working == null || (eligible && (attempt.writes || !onlyWritesFail))) {
+      if (!address.equals(working)) {
+        postponeRecheck();
+        onlyRechecked = attempt.isRecheck;
+      }
+      onlyRechecked &= !attempt.writes;
       working = address;
       trial = null;
       faults = 0;
@@ -147,7 +217,7 @@ final class AddressChoice {
 
   private void onFault(InetAddress address, Outcome outcome, Attempt attempt) {
     boolean slow = outcome == Outcome.STALLED && address.equals(working);
-    marks.putLast(address, slow ? Mark.SLOW : Mark.FAILED);
+    marks.putLast(address, new Fault(slow ? Mark.SLOW : Mark.FAILED, nanoClock.getAsLong()));
     if (marks.size() > MAX_MARKS) {
       marks.pollFirstEntry();
     }
@@ -160,7 +230,7 @@ final class AddressChoice {
       writeFailed |= attempt.writes && !slow;
       onlyWritesFail &= attempt.writes;
       InetAddress next = bestExcept(address);
-      trial = faults > 1 || (slow && mark(next) != Mark.FAILED) ? next : null;
+      trial = faults > 1 || ((slow || onlyRechecked) && mark(next) != Mark.FAILED) ? next : null;
     } else if (address.equals(trial)) {
       trial = null;
       lastReturn = attempts;
@@ -173,17 +243,18 @@ final class AddressChoice {
 
   /** Among equal marks the oldest is first, so each address gets a turn during an outage. */
   private List<InetAddress> ranked(@Nullable InetAddress first) {
-    InetAddress preferred = first == null ? working : first;
+    InetAddress chosen = first == null ? working : first;
     List<InetAddress> byAge = List.copyOf(marks.keySet());
     return resolved.stream()
         .sorted(
-            Comparator.comparing((InetAddress address) -> !address.equals(preferred))
+            Comparator.comparing((InetAddress address) -> !address.equals(chosen))
                 .thenComparing(this::mark)
                 .thenComparingInt(byAge::indexOf))
         .toList();
   }
 
   private Mark mark(@Nullable InetAddress address) {
-    return marks.getOrDefault(address, Mark.NONE);
+    Fault fault = marks.get(address);
+    return fault == null ? Mark.NONE : fault.mark;
   }
 }

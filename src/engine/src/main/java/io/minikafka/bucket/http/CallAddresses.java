@@ -31,6 +31,13 @@ final class CallAddresses extends EventListener {
     }
   }
 
+  private record OneAddress(InetAddress address) implements Dns {
+    @Override
+    public List<InetAddress> lookup(String host) {
+      return List.of(address);
+    }
+  }
+
   private final AddressChoice choice;
   private final AddressChoice.Attempt attempt;
 
@@ -40,9 +47,9 @@ final class CallAddresses extends EventListener {
   /** Several while their connections race. */
   private final Set<InetAddress> inUse = ConcurrentHashMap.newKeySet();
 
-  CallAddresses(AddressChoice choice, Request request, Proxy proxy) {
+  CallAddresses(AddressChoice choice, AddressChoice.Attempt attempt, Proxy proxy) {
     this.choice = choice;
-    this.attempt = choice.begin(!request.method().equals("GET"));
+    this.attempt = attempt;
     this.direct = proxy.type() == Proxy.Type.DIRECT;
   }
 
@@ -75,7 +82,14 @@ final class CallAddresses extends EventListener {
   }
 
   Dns resolver(Dns names) {
-    return new Resolver(names, choice, attempt.trial);
+    return attempt.isRecheck
+        ? new OneAddress(Objects.requireNonNull(attempt.trial))
+        : new Resolver(names, choice, attempt.trial);
+  }
+
+  /** A recheck's delay or failure says nothing about the connections that are in use. */
+  boolean isRecheck() {
+    return attempt.isRecheck;
   }
 
   boolean mayReuseConnection() {

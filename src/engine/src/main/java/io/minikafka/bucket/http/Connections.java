@@ -7,6 +7,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.bucket.http.AddressChoice.Outcome;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
@@ -108,7 +109,11 @@ final class Connections {
             .addNetworkInterceptor(this::sendOnConnection);
   }
 
-  Call newCall(Request request, @Nullable RequestBody body) throws RequestFailure {
+  /**
+   * @param recheck one of {@link #takeRechecks}, or null for the usual choice of an address
+   */
+  Call newCall(Request request, @Nullable RequestBody body, @Nullable InetAddress recheck)
+      throws RequestFailure {
     URI uri = request.uri();
     HttpUrl url = HttpUrl.parse(uri.toASCIIString());
     if (url == null) {
@@ -120,11 +125,14 @@ final class Connections {
     }
     boolean defaultPort = url.port() == HttpUrl.defaultPort(url.scheme());
     Proxy proxy = proxies.select(uri);
-    String peer =
-        proxy.address() instanceof InetSocketAddress via
-            ? via.toString()
-            : url.host() + ":" + url.port();
-    AddressChoice choice = choices.computeIfAbsent(peer, _ -> new AddressChoice());
+    AddressChoice choice =
+        choices.computeIfAbsent(
+            proxy.address() instanceof InetSocketAddress via ? via.toString() : peer(uri),
+            _ -> new AddressChoice(nanoClock));
+    AddressChoice.Attempt attempt =
+        recheck == null
+            ? choice.begin(!request.method().equals("GET"))
+            : choice.beginRecheck(recheck);
     var builder =
         new okhttp3.Request.Builder()
             .url(url)
@@ -132,7 +140,7 @@ final class Connections {
             // OkHttp respells hosts, but signatures and the choice of a proxy use them as written.
             .header("Host", uri.getHost() + (defaultPort ? "" : ":" + url.port()))
             .tag(Proxy.class, proxy)
-            .tag(CallAddresses.class, new CallAddresses(choice, request, proxy))
+            .tag(CallAddresses.class, new CallAddresses(choice, attempt, proxy))
             .header("Accept-Encoding", "identity")
             .header("User-Agent", "minikafka");
     for (var header : request.headers().entrySet()) {
@@ -148,6 +156,16 @@ final class Connections {
       proxies.authorization(uri).ifPresent(value -> builder.header(PROXY_AUTHORIZATION, value));
     }
     return clients.build().newCall(builder.build());
+  }
+
+  /** See {@link AddressChoice#takeRechecks}. A host behind a proxy has none. */
+  List<InetAddress> takeRechecks(URI uri) {
+    AddressChoice choice = choices.get(peer(uri));
+    return choice == null ? List.of() : choice.takeRechecks();
+  }
+
+  private static String peer(URI uri) {
+    return uri.getScheme() + "://" + uri.getRawAuthority();
   }
 
   /**
@@ -201,12 +219,16 @@ final class Connections {
       if (firstUse == null) {
         used.report(Outcome.FAILED);
       }
-      closeIdle();
+      if (!used.isRecheck()) {
+        closeIdle();
+      }
       // The server may have closed the connection while the request was on its way.
       throw firstUse != null && chain.request().method().equals("GET") ? new StaleException() : e;
     }
-    usualNanos.accumulateAndGet(
-        nanoClock.getAsLong() - now, (usual, took) -> usual + (took - usual) / 8);
+    if (!used.isRecheck()) {
+      usualNanos.accumulateAndGet(
+          nanoClock.getAsLong() - now, (usual, took) -> usual + (took - usual) / 8);
+    }
     if (response.code() == 407) {
       used.report(Outcome.FAILED);
       throw new ProxyRefusedException();

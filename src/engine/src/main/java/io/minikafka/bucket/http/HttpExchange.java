@@ -11,6 +11,7 @@ import io.minikafka.bucket.http.RequestFailure.Retry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.NoRouteToHostException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -55,11 +56,12 @@ final class HttpExchange implements AutoCloseable, Watchdog.Listener {
       Request request,
       @Nullable Upload upload,
       Limits limits,
-      Watchdog.Probe probe)
+      Watchdog.Probe probe,
+      @Nullable InetAddress recheck)
       throws RequestFailure {
     this.http = http;
     uri = request.uri();
-    call = http.connections().newCall(request, upload == null ? null : new Body(upload));
+    call = http.connections().newCall(request, upload == null ? null : new Body(upload), recheck);
     addresses = CallAddresses.of(call);
     expectsContinue = request.headers().containsKey("Expect");
     watchdog =
@@ -140,7 +142,9 @@ final class HttpExchange implements AutoCloseable, Watchdog.Listener {
   @Override
   public void onStall() {
     addresses.report(Outcome.STALLED);
-    http.connections().closeIdle();
+    if (!addresses.isRecheck()) {
+      http.connections().closeIdle();
+    }
   }
 
   @Override

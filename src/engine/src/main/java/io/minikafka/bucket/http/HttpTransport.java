@@ -6,6 +6,7 @@ import io.minikafka.bucket.Bucket.Source;
 import io.minikafka.protocol.Pem;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -19,7 +20,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import okhttp3.Dns;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +52,7 @@ public final class HttpTransport implements AutoCloseable {
     this.idleTimeout = options.idleTimeout();
     this.proxies = new Proxies(settings);
     this.connections =
-        openConnections(
-            proxies, options.resolver(), names.caBundle(), settings.file(names.caBundle()));
+        openConnections(proxies, options, names.caBundle(), settings.file(names.caBundle()));
   }
 
   Connections connections() {
@@ -103,7 +102,15 @@ public final class HttpTransport implements AutoCloseable {
   HttpExchange exchange(
       Request request, @Nullable Upload upload, Limits limits, Watchdog.Probe probe)
       throws RequestFailure {
-    HttpExchange exchange = new HttpExchange(this, request, upload, limits, probe);
+    return register(new HttpExchange(this, request, upload, limits, probe, null));
+  }
+
+  /** A read from one of {@link Connections#takeRechecks}. */
+  HttpExchange recheck(Request request, InetAddress address, Limits limits) throws RequestFailure {
+    return register(new HttpExchange(this, request, null, limits, () -> {}, address));
+  }
+
+  private HttpExchange register(HttpExchange exchange) throws RequestFailure {
     // Before the check, so that a concurrent close cannot miss it.
     inFlight.add(exchange);
     try {
@@ -145,7 +152,7 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   private static Connections openConnections(
-      Proxies proxies, Dns resolver, String variable, Optional<Path> bundle) {
+      Proxies proxies, ClientOptions options, String variable, Optional<Path> bundle) {
     try {
       SSLContext tls;
       TrustManagerFactory trust;
@@ -159,7 +166,11 @@ public final class HttpTransport implements AutoCloseable {
         tls = SSLContext.getDefault();
       }
       return new Connections(
-          proxies, tls, (X509TrustManager) trust.getTrustManagers()[0], resolver, System::nanoTime);
+          proxies,
+          tls,
+          (X509TrustManager) trust.getTrustManagers()[0],
+          options.resolver(),
+          options.nanoClock());
     } catch (IOException | GeneralSecurityException e) {
       throw Environment.unreadable(bundle.isPresent() ? variable : "Java's trust store", e);
     }

@@ -8,12 +8,14 @@ import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.bucket.http.HttpExchange.Head;
 import io.minikafka.text.Printable;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -63,7 +65,8 @@ final class Requests<C extends Credential> {
   private volatile OptionalLong serverOriginMs = OptionalLong.empty();
 
   /**
-   * @param probe a small request that tells a slow upload from a stalled server
+   * @param probe a small listing that tells a slow upload from a stalled server, and rechecks
+   *     addresses
    */
   Requests(StorageApi<C> api, HttpTransport http, Call probe, ClientOptions options) {
     this.counters = options.counters();
@@ -85,6 +88,35 @@ final class Requests<C extends Credential> {
       String message =
           Printable.of("%s %s: %s".formatted(call.operation(), call.subject(), e.getMessage()));
       throw new BucketException(e.kind, message, null, e.detail, e.retryAfter);
+    } finally {
+      // Not before the call, whose look-up may show that the addresses have changed.
+      startRechecks();
+    }
+  }
+
+  private void startRechecks() {
+    List<InetAddress> due = http.connections().takeRechecks(probe.request().get().uri());
+    if (!due.isEmpty()) {
+      Thread.ofPlatform().daemon().name("bucket-recheck").start(() -> due.forEach(this::recheck));
+    }
+  }
+
+  /** One attempt, without redirects. Its failure is not counted, because no caller has failed. */
+  private void recheck(InetAddress address) {
+    Limits limits = http.limits(0);
+    try {
+      Request signed = api.authorize(probe.request().get(), 0, credentials.get(limits));
+      try (HttpExchange exchange = http.recheck(signed, address, limits)) {
+        counters.addRequest(probe.operation());
+        Response response = exchange.readAll(exchange.send());
+        if (response.status() == 200) {
+          // Any web server can respond with that status.
+          var _ = api.page(response);
+          exchange.confirmAddressIf(true);
+        }
+      }
+    } catch (IOException | RequestFailure | IllegalArgumentException _) {
+      // The exchange has reported the fault to the choice of addresses.
     }
   }
 

@@ -1,8 +1,8 @@
 /**
  * What the providers' clients share: connections, proxies, time limits, retries, streaming and the
  * refresh of credentials. A provider implements {@link io.minikafka.bucket.http.StorageApi}.
- * Requests run on the caller's thread, through OkHttp. Other threads connect, refresh addresses and
- * apply the time limits.
+ * Requests run on the caller's thread, through OkHttp. Other threads connect, refresh and recheck
+ * addresses, and apply the time limits.
  *
  * <p>Sharing one client instead of using the SDKs saves memory.
  */

@@ -21,7 +21,8 @@ class AddressChoiceTest {
   private static final InetAddress IPV6 = InetAddress.ofLiteral("::1");
   private static final List<InetAddress> BOTH = List.of(IPV4, IPV6);
 
-  private final AddressChoice choice = new AddressChoice();
+  private long nanos;
+  private final AddressChoice choice = new AddressChoice(() -> nanos);
 
   @Test
   void aLateErrorIsASingleError() {
@@ -81,6 +82,30 @@ class AddressChoiceTest {
       fail(InetAddress.ofLiteral("127.0.1." + i));
     }
     assertEquals(BOTH, candidates(BOTH));
+  }
+
+  @Test
+  void aMarkLastsFiveMinutes() {
+    request(IPV4, FAILED);
+    request(IPV6, WORKED);
+    nanos += AddressChoice.FORGET_NANOS - 1;
+    request(IPV6, STALLED);
+    request(IPV6, WORKED);
+    nanos++;
+    request(IPV6, STALLED);
+    request(IPV4, WORKED);
+  }
+
+  @Test
+  void anAddressThatReturnsToTheNameIsRechecked() {
+    request(IPV4, WORKED);
+    assertEquals(List.of(IPV6), candidates(List.of(IPV6)));
+    choice.begin(true).report(IPV6, WORKED);
+    request(IPV6, WORKED);
+    assertEquals(List.of(), choice.takeRechecks());
+    nanos += AddressChoice.FORGET_NANOS;
+    assertEquals(List.of(IPV4), choice.takeRechecks());
+    assertEquals(List.of(), choice.takeRechecks());
   }
 
   private AddressChoice.Attempt request(InetAddress expected, Outcome... outcomes) {

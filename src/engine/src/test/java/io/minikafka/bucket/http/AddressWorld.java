@@ -1,5 +1,7 @@
 package io.minikafka.bucket.http;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.minikafka.bucket.http.AddressChoice.Outcome;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -7,6 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,20 +41,31 @@ final class AddressWorld {
 
   /**
    * @param healthy whether a healthy address has responded
+   * @param address the index of the last address that the request used, or -1
    */
-  record Result(long startMs, long endMs, boolean healthy) {}
+  record Result(long startMs, long endMs, boolean healthy, int address) {}
 
   private record Event(long ms, long sequence, Runnable action) {}
 
-  private record Pooled(@Nullable InetAddress trial, InetAddress address) {}
+  private record Pooled(@Nullable InetAddress trial, InetAddress address, long openedMs) {}
 
+  final List<InetAddress> addresses;
   Outcome wrongResponse = Outcome.FAILED;
 
-  private final AddressChoice choice = new AddressChoice();
+  /** For each address. */
+  List<Integer> responseMs = List.of(RESPONSE_MS, RESPONSE_MS, RESPONSE_MS);
+
+  /** If a connection is replaced during a run, its successor can be the first to meet a fault. */
+  long maxAgeNanos = Long.MAX_VALUE;
+
+  boolean onlyWritesFail;
+  Supplier<List<InetAddress>> lookUp;
+  int rechecks;
+
+  private final AddressChoice choice = new AddressChoice(() -> MILLISECONDS.toNanos(this.nowMs));
   private final PriorityQueue<Event> events =
       new PriorityQueue<>(Comparator.comparingLong(Event::ms).thenComparingLong(Event::sequence));
   private final List<Pooled> pool = new ArrayList<>();
-  private final List<InetAddress> addresses;
   private final int everyMs;
   private final int timeoutMs;
   private List<Behavior> behaviors = List.of();
@@ -60,6 +75,7 @@ final class AddressWorld {
 
   AddressWorld(int count, int everyMs, int timeoutMs) {
     this.addresses = AddressesTest.parse("127.0.0.1 127.0.0.2 127.0.0.3").subList(0, count);
+    this.lookUp = () -> addresses;
     this.everyMs = everyMs;
     this.timeoutMs = timeoutMs;
   }
@@ -75,7 +91,19 @@ final class AddressWorld {
     List<Result> results = new ArrayList<>();
     for (int ms = 0; ms < durationMs; ms += everyMs) {
       int startMs = ms;
-      schedule(ms, () -> new Call(startMs, results).start());
+      boolean writes = startMs / everyMs % 3 != 0;
+      schedule(
+          ms,
+          () ->
+              new Call(
+                      choice.begin(writes),
+                      writes,
+                      startMs,
+                      result -> {
+                        results.add(result);
+                        recheck(choice.takeRechecks());
+                      })
+                  .start());
     }
     while (!events.isEmpty() && events.element().ms < endMs) {
       Event event = events.remove();
@@ -86,45 +114,68 @@ final class AddressWorld {
     return results;
   }
 
-  private void schedule(int delayMs, Runnable action) {
-    events.add(new Event(nowMs + delayMs, sequence++, action));
+  private void recheck(List<InetAddress> due) {
+    if (!due.isEmpty()) {
+      rechecks++;
+      new Call(
+              choice.beginRecheck(due.getFirst()),
+              false,
+              0,
+              _ -> recheck(due.subList(1, due.size())))
+          .start();
+    }
   }
 
-  private Behavior behavior(InetAddress address) {
-    return behaviors.get(addresses.indexOf(address));
+  private void schedule(int delayMs, Runnable action) {
+    events.add(new Event(nowMs + delayMs, sequence++, action));
   }
 
   private final class Call {
     private final long beganMs = nowMs;
     private final int startMs;
-    private final List<Result> results;
+    private final boolean writes;
+    private final Consumer<Result> onEnd;
     private final AddressChoice.Attempt attempt;
     private final List<InetAddress> inUse = new ArrayList<>();
+    private long openedMs = nowMs;
     private boolean ended;
 
-    Call(int startMs, List<Result> results) {
+    Call(AddressChoice.Attempt attempt, boolean writes, int startMs, Consumer<Result> onEnd) {
+      this.attempt = attempt;
+      this.writes = writes;
       this.startMs = startMs;
-      this.results = results;
-      attempt = choice.begin(startMs / everyMs % 3 != 0);
+      this.onEnd = onEnd;
+    }
+
+    private Behavior behavior(InetAddress address) {
+      return onlyWritesFail && !writes
+          ? Behavior.HEALTHY
+          : behaviors.get(addresses.indexOf(address));
     }
 
     void start() {
       after(STALL_MS, this::stall);
       after(timeoutMs, () -> end(Outcome.TIMED_OUT, false));
+      if (attempt.isRecheck) {
+        connect(List.of(Objects.requireNonNull(attempt.trial)));
+        return;
+      }
       pool.removeIf(
           idle ->
-              behavior(idle.address) == Behavior.REFUSES_CONNECTIONS
+              MILLISECONDS.toNanos(nowMs - idle.openedMs) > maxAgeNanos
+                  || behavior(idle.address) == Behavior.REFUSES_CONNECTIONS
                   || behavior(idle.address) == Behavior.STALLS_HANDSHAKES);
       for (Pooled idle : List.copyOf(pool)) {
         if (Objects.equals(idle.trial, attempt.trial)) {
           pool.remove(idle);
           if (attempt.mayReuse(idle.address)) {
+            openedMs = idle.openedMs;
             send(idle.address);
             return;
           }
         }
       }
-      connect(choice.candidates(addresses, attempt.trial));
+      connect(choice.candidates(lookUp.get(), attempt.trial));
     }
 
     private void connect(List<InetAddress> candidates) {
@@ -156,11 +207,12 @@ final class AddressWorld {
 
     private void send(InetAddress address) {
       inUse.add(address);
+      int usualMs = responseMs.get(addresses.indexOf(address));
       switch (behavior(address)) {
-        case HEALTHY -> respond(RESPONSE_MS, Outcome.WORKED);
-        case SINGLE_ERRORS -> respond(RESPONSE_MS, takeFault() ? Outcome.FAILED : Outcome.WORKED);
-        case SINGLE_DELAYS -> respond(takeFault() ? DELAY_MS : RESPONSE_MS, Outcome.WORKED);
-        case WRONG_RESPONSES -> respond(RESPONSE_MS, wrongResponse);
+        case HEALTHY -> respond(usualMs, Outcome.WORKED);
+        case SINGLE_ERRORS -> respond(usualMs, takeFault() ? Outcome.FAILED : Outcome.WORKED);
+        case SINGLE_DELAYS -> respond(takeFault() ? DELAY_MS : usualMs, Outcome.WORKED);
+        case WRONG_RESPONSES -> respond(usualMs, wrongResponse);
         case REFUSES_CONNECTIONS, SILENT, STALLS_HANDSHAKES, STALLS_RESPONSES -> {}
       }
     }
@@ -176,20 +228,25 @@ final class AddressWorld {
       after(
           delayMs,
           () -> {
-            pool.add(new Pooled(attempt.trial, address));
+            if (!attempt.isRecheck) {
+              pool.add(new Pooled(attempt.trial, address, openedMs));
+            }
             end(outcome, behavior(address).isHealthy());
           });
     }
 
     private void stall() {
       report(Outcome.STALLED);
-      pool.clear();
+      if (!attempt.isRecheck) {
+        pool.clear();
+      }
     }
 
     private void end(Outcome outcome, boolean healthy) {
       report(outcome);
       ended = true;
-      results.add(new Result(startMs, startMs + nowMs - beganMs, healthy));
+      int address = inUse.isEmpty() ? -1 : addresses.indexOf(inUse.getLast());
+      onEnd.accept(new Result(startMs, startMs + nowMs - beganMs, healthy, address));
     }
 
     private void report(Outcome outcome) {

@@ -85,12 +85,12 @@ class ConnectionsTest {
   @Test
   void aMalformedHeaderIsNotQuoted() {
     Request bad = request.with(Map.of("X-Amz-Security-Token", "secret\n"));
-    var failure = assertThrows(RequestFailure.class, () -> connections.newCall(bad, null));
+    var failure = assertThrows(RequestFailure.class, () -> connections.newCall(bad, null, null));
     assertFalse(failure.toString().contains("secret"), failure.toString());
   }
 
   private void send() throws Exception {
-    try (var response = connections.newCall(request, null).execute()) {
+    try (var response = connections.newCall(request, null, null).execute()) {
       assertEquals(200, response.code());
     }
   }

@@ -9,6 +9,7 @@ import io.minikafka.FreePorts;
 import io.minikafka.bucket.BucketClient;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.RequestCounters;
+import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.bucket.http.SocketServer.Handler;
 import io.minikafka.bucket.http.SocketServer.Received;
@@ -21,11 +22,13 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ServerSocketFactory;
 import okhttp3.Dns;
@@ -53,6 +56,7 @@ class FailingAddressTest {
   private final int port = FreePorts.next();
   private final Map<String, String> environment = S3Server.environment(port);
   private final List<SocketServer> servers = new ArrayList<>();
+  private final AtomicLong skippedNanos = new AtomicLong();
   @AutoClose private BucketClient bucket;
 
   @AfterEach
@@ -271,6 +275,81 @@ class FailingAddressTest {
     assertTrue(received().getFirst().head().startsWith("PUT http://"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {TWO_ADDRESSES, "::1 127.0.0.1", "127.0.0.1 ::1"})
+  void returnsToTheFirstAddressAfterAListingInTheBackground(String addresses) throws Exception {
+    leaveFirstAddress(addresses);
+    SocketServer first = servers.getFirst();
+    first.handler = FailingAddressTest::listOrStore;
+    Poll.await(
+        () -> {
+          skippedNanos.addAndGet(AddressChoice.FORGET_NANOS);
+          assertWrites();
+          return first.received.stream().anyMatch(one -> one.head().startsWith("PUT"));
+        });
+    assertTrue(first.received.getFirst().head().startsWith("GET"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hangs", "closes", "refuses", "is a web server"})
+  void aFailedRecheckAffectsNoWrite(String fault) throws Exception {
+    leaveFirstAddress(TWO_ADDRESSES);
+    SocketServer first = servers.getFirst();
+    first.handler =
+        switch (fault) {
+          case "hangs" -> Received::skipBody;
+          case "closes" -> request -> request.socket().close();
+          case "refuses" -> error(403, "AccessDenied");
+          default -> request -> request.respond(200, "Server: web");
+        };
+    for (int round = 1; round <= 3; round++) {
+      int rechecks = round;
+      skippedNanos.addAndGet(AddressChoice.FORGET_NANOS);
+      Poll.await(
+          () -> {
+            assertWrites();
+            return first.received.size() == rechecks;
+          });
+    }
+    assertTrue(first.received.stream().allMatch(one -> one.head().startsWith("GET")));
+    assertEquals(0, bucket.requests().failures(Operation.LIST));
+  }
+
+  @Test
+  void aProxyIsNeverRechecked() throws Exception {
+    environment.remove("no_proxy");
+    environment.put("http_proxy", "s3.test:" + port);
+    listen("127.0.0.2", ServerSocketFactory.getDefault());
+    open("http", TWO_ADDRESSES);
+    assertWrites();
+    listen("127.0.0.1", ServerSocketFactory.getDefault());
+    for (int i = 0; i < 10; i++) {
+      skippedNanos.addAndGet(AddressChoice.FORGET_NANOS);
+      assertWrites();
+    }
+    assertEquals(11, bucket.requests().requests());
+  }
+
+  /** The first address refuses connections until the second has worked. */
+  private void leaveFirstAddress(String addresses) throws IOException {
+    List<String> all = List.of(addresses.split(" "));
+    listen(all.getLast(), ServerSocketFactory.getDefault());
+    open("http", addresses);
+    assertWrites();
+    listen(all.getFirst(), ServerSocketFactory.getDefault());
+    Collections.reverse(servers);
+  }
+
+  private static void listOrStore(Received request) throws IOException {
+    if (request.head().startsWith("GET")) {
+      String body = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
+      request.write(
+          "HTTP/1.1 200 X\r\nContent-Length: %s\r\n\r\n%s".formatted(body.length(), body));
+    } else {
+      request.succeed();
+    }
+  }
+
   private void assertLeaves(Handler fault) throws IOException {
     breakAddressInUse(fault);
     assertWriteFails();
@@ -377,6 +456,7 @@ class FailingAddressTest {
                 Clock.systemUTC(),
                 Duration.ofMinutes(3),
                 new RequestCounters(),
-                resolver));
+                resolver,
+                () -> System.nanoTime() + skippedNanos.get()));
   }
 }

@@ -109,7 +109,8 @@ class LeaseAddressesTest {
             Clock.systemUTC(),
             Duration.ofSeconds(3),
             new RequestCounters(),
-            _ -> List.of(InetAddress.getLoopbackAddress(), hung.getInetAddress()));
+            _ -> List.of(InetAddress.getLoopbackAddress(), hung.getInetAddress()),
+            System::nanoTime);
     return new PacedBucket(
         Buckets.open("s3://logs", options), this::nanos, skippedNanos::addAndGet);
   }
