@@ -2,12 +2,16 @@ package io.minikafka.bucket.s3;
 
 import io.minikafka.bucket.http.Environment;
 import io.minikafka.text.Printable;
+import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
@@ -15,8 +19,16 @@ import software.amazon.awssdk.profiles.ProfileFile;
  * empty value counts as unset. A bad value throws {@link IllegalArgumentException}.
  */
 final class AwsSettings extends Environment {
+  private static final System.Logger LOG = System.getLogger(AwsSettings.class.getName());
+
+  /** A process opens several clients with the same settings. */
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
   private final Map<String, String> environment;
   private final Map<String, String> profile = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  /** The {@code [services NAME]} section that the profile names. */
+  private final Map<String, String> services = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   /** Reads the profile's files now. */
   AwsSettings(Map<String, String> environment) {
@@ -68,7 +80,26 @@ final class AwsSettings extends Environment {
   Optional<URI> endpoint(String service) {
     String specific = "AWS_ENDPOINT_URL_" + service;
     String name = variable(specific).isPresent() ? specific : "AWS_ENDPOINT_URL";
+    if (variable(name).isEmpty()) {
+      String nested = service.toLowerCase(Locale.ROOT) + ".endpoint_url";
+      String advice = "to use that endpoint, set " + specific;
+      if (services.containsKey(nested)) {
+        warnIgnored("%s in [services %s]".formatted(nested, profile.get("services")), advice);
+      } else if (property(nested).isPresent()) {
+        warnIgnored(nested, advice);
+      }
+    }
     return url(name);
+  }
+
+  /** For a part of the profile that AWS's own tools would apply. */
+  void warnIgnored(String setting, String advice) {
+    String warning =
+        Printable.of(
+            "Ignoring %s of the AWS profile '%s'; %s".formatted(setting, profileName(), advice));
+    if (WARNED.add(warning)) {
+      LOG.log(Level.WARNING, warning);
+    }
   }
 
   private boolean readProfile(String variable, String defaultName, ProfileFile.Type type) {
@@ -92,6 +123,9 @@ final class AwsSettings extends Environment {
       throw new IllegalArgumentException("%s: %s".formatted(file.get(), e.getMessage()), e);
     }
     parsed.profile(profileName()).ifPresent(found -> profile.putAll(found.properties()));
+    property("services")
+        .flatMap(name -> parsed.getSection("services", name))
+        .ifPresent(section -> services.putAll(section.properties()));
     return parsed.profile(profileName()).isPresent();
   }
 }

@@ -32,21 +32,27 @@ record Keys(String id, String secret, @Nullable String token, String origin, Dur
     return new Keys(id, secret, token, origin, Credential.halfOf(lifetime));
   }
 
-  /** A profile that names an unsupported source must not fall through to another identity. */
+  /**
+   * A profile that names an unsupported source must not fall through to another identity. Beside
+   * keys, such a source causes only a warning, because brokers have been running with those keys.
+   */
   static boolean inProfile(AwsSettings settings) {
-    if (settings.property("aws_access_key_id").isPresent()
-        || settings.property("aws_secret_access_key").isPresent()) {
-      return true;
-    }
+    boolean hasKeys =
+        settings.property("aws_access_key_id").isPresent()
+            || settings.property("aws_secret_access_key").isPresent();
     for (String source :
         List.of("role_arn", "sso_session", "sso_start_url", "credential_process")) {
-      if (settings.property(source).isPresent()) {
+      if (settings.property(source).isEmpty()) {
+        continue;
+      }
+      if (!hasKeys) {
         throw new IllegalArgumentException(
             "the AWS profile '%s' uses %s, which is not supported; set %s and %s"
                 .formatted(settings.profileName(), source, ID, SECRET));
       }
+      settings.warnIgnored(source, "requests use the profile's own keys");
     }
-    return false;
+    return hasKeys;
   }
 
   static boolean inEnvironment(AwsSettings settings) {
