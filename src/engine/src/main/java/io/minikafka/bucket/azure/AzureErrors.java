@@ -60,7 +60,7 @@ record AzureErrors(String container, Account account, InstantSource clock) {
 
   /** For a successful status from something else, such as a proxy's sign-in page. */
   RequestFailure notAzure() {
-    return RequestFailure.badEndpoint(notAzureAdvice());
+    return RequestFailure.malformed(notAzureAdvice());
   }
 
   private String notAzureAdvice() {

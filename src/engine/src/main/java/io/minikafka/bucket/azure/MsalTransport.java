@@ -72,7 +72,7 @@ final class MsalTransport implements IHttpClient {
         code = ": " + library.errorCode();
       }
     }
-    return RequestFailure.badEndpoint("the response has no valid token" + code);
+    return RequestFailure.malformed("the response has no valid token" + code);
   }
 
   private RequestFailure failure(Response response) {

@@ -114,12 +114,12 @@ final class DefaultCredentials {
     } catch (TokenTransport.Failed e) {
       throw e.failure.withMessage(problem + e.failure.getMessage());
     } catch (IOException | RuntimeException e) {
-      throw RequestFailure.badEndpoint(
+      throw RequestFailure.malformed(
           problem + TokenTransport.redact(String.valueOf(e.getMessage())));
     }
     // The HTTP client would reject other characters with a message that quotes the header.
     if (!token.getTokenValue().matches("[!-~]+")) {
-      throw RequestFailure.badEndpoint(problem + "the token is malformed");
+      throw RequestFailure.malformed(problem + "the token is malformed");
     }
     Instant expiry = Objects.requireNonNull(token.getExpirationTime()).toInstant();
     return new Token(

@@ -186,7 +186,7 @@ public final class GcsApi implements StorageApi<Token> {
 
   @Override
   public RequestFailure unexpectedResponse() {
-    return RequestFailure.badEndpoint(errors.notGoogle());
+    return RequestFailure.malformed(errors.notGoogle());
   }
 
   private static boolean isGeneration(String version) {

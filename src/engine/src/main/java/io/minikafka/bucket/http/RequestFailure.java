@@ -70,6 +70,14 @@ public final class RequestFailure extends Exception {
     return new RequestFailure(Kind.REFUSED, Retry.NEVER, message, Detail.BAD_ENDPOINT);
   }
 
+  /**
+   * For a successful status with an invalid body. The service itself can send one, so only its
+   * repetition shows a wrong endpoint.
+   */
+  public static RequestFailure malformed(String message) {
+    return new RequestFailure(Kind.REFUSED, Retry.SOON, message, Detail.BAD_ENDPOINT);
+  }
+
   public static RequestFailure refused(String message) {
     return new RequestFailure(Kind.REFUSED, Retry.NEVER, message);
   }

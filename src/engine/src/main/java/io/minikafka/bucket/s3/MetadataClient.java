@@ -44,7 +44,7 @@ record MetadataClient(HttpTransport http, InstantSource clock) {
     String secret = fields.getOrDefault("SecretAccessKey", "");
     String token = fields.getOrDefault("Token", "");
     if (id.isEmpty() || secret.isEmpty() || token.isEmpty()) {
-      throw RequestFailure.refused(
+      throw RequestFailure.malformed(
           "the response has no keys: "
               + Response.describe(200, fields.getOrDefault("Code", ""), ""));
     }
@@ -53,7 +53,7 @@ record MetadataClient(HttpTransport http, InstantSource clock) {
       // During an outage, EC2 serves keys past their expiry, and S3 still accepts them.
       return Keys.temporary(id, secret, token, origin, Duration.between(clock.instant(), expiry));
     } catch (DateTimeParseException e) {
-      throw RequestFailure.refused("the response has no valid Expiration");
+      throw RequestFailure.malformed("the response has no valid Expiration");
     }
   }
 

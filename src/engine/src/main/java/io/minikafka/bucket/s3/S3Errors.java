@@ -78,7 +78,7 @@ record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
 
   /** For a successful status from something else, such as the server's web console. */
   RequestFailure notS3() {
-    return RequestFailure.badEndpoint(notS3Advice());
+    return RequestFailure.malformed(notS3Advice());
   }
 
   /** S3 passes on the throttling of KMS, with status 400 and several codes. */

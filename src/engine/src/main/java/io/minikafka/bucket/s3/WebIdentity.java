@@ -2,10 +2,12 @@ package io.minikafka.bucket.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.http.Environment;
 import io.minikafka.bucket.http.HttpTransport;
 import io.minikafka.bucket.http.Request;
 import io.minikafka.bucket.http.RequestFailure;
+import io.minikafka.bucket.http.RequestFailure.Retry;
 import io.minikafka.bucket.http.Response;
 import io.minikafka.bucket.http.Xml;
 import io.minikafka.text.BearerToken;
@@ -90,7 +92,7 @@ final class WebIdentity {
           Duration.between(
               clock.instant(), OffsetDateTime.parse(response.text(RESULT + "Expiration")));
     } catch (DateTimeParseException e) {
-      throw RequestFailure.badEndpoint(
+      throw RequestFailure.malformed(
           endpoint + " did not respond as STS does; check AWS_ENDPOINT_URL_STS");
     }
     return Keys.temporary(
@@ -110,10 +112,14 @@ final class WebIdentity {
     if (S3Errors.isThrottling(status, code)) {
       return RequestFailure.throttled(problem);
     }
-    return status >= 500 || code.equals("IDPCommunicationError")
-        ? RequestFailure.unavailable(problem)
-        : RequestFailure.refused(
-            "%s; check %s, the role's trust policy and %s".formatted(problem, ROLE, TOKEN_FILE));
+    if (status >= 500 || code.equals("IDPCommunicationError")) {
+      return RequestFailure.unavailable(problem);
+    }
+    // STS also calls a token invalid if it has failed to fetch the issuer's keys.
+    return new RequestFailure(
+        Kind.REFUSED,
+        code.equals("InvalidIdentityToken") ? Retry.SOON : Retry.NEVER,
+        "%s; check %s, the role's trust policy and %s".formatted(problem, ROLE, TOKEN_FILE));
   }
 
   private static String encode(String value) {

@@ -192,6 +192,13 @@ class AzureBucketTest {
         "az://logs/eu", new ClientOptions(environment, clock, Duration.ofSeconds(10)));
   }
 
+  @Test
+  void oneMalformedListingIsRetried() throws IOException {
+    server.script(ScriptedServer.respond(200, "<EnumerationResults>"), listing("", ""));
+    assertEquals(List.of(), bucket.list("", false, null).objects());
+    assertEquals(2, server.received.size());
+  }
+
   static void assertFails(Kind kind, String expected, Executable call) {
     BucketException e = assertThrows(BucketException.class, call);
     assertTrue(e.getMessage().contains(expected), e.getMessage());

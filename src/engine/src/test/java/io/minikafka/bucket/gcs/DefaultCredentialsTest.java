@@ -197,7 +197,7 @@ class DefaultCredentialsTest {
         new String[] {
           SECRET, "{}", "{\"access_token\":\"%s\\n\",\"expires_in\":60}".formatted(SECRET)
         }) {
-      tokens.http.next.add(_ -> Response.text(200, body));
+      tokens.http.always(Response.text(200, body));
       assertFails(REFUSED, "cannot get a token from the metadata server", this::store);
     }
   }

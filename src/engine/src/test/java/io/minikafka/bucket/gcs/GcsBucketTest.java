@@ -179,14 +179,17 @@ class GcsBucketTest {
             () -> bucket.create("key", ONE),
             () -> bucket.read("key", 9),
             () -> bucket.list("", false, null))) {
-      server.http.next.add(_ -> Response.text(status, body));
+      server.http.always(Response.text(status, body));
       assertTrue(assertFails(REFUSED, "did not respond as Google", call).mayBeOutage());
     }
   }
 
   @Test
-  void anIncompleteListingFails() {
-    server.http.next.add(_ -> Response.text(200, "{\"kind\":\"storage#objects\",\"items\":["));
+  void anIncompleteListingFailsOnlyIfItIsRepeated() throws IOException {
+    Response incomplete = Response.text(200, "{\"kind\":\"storage#objects\",\"items\":[");
+    server.http.next.add(_ -> incomplete);
+    assertEquals(List.of(), bucket.list("", false, null).objects());
+    server.http.always(incomplete);
     assertFails(REFUSED, "did not respond as Google", () -> bucket.list("", false, null));
   }
 

@@ -85,6 +85,16 @@ final class MockServer implements AutoCloseable {
     server.start();
   }
 
+  /** Gives this response to every further request. */
+  void always(Response response) {
+    next.clear();
+    next.add(
+        _ -> {
+          always(response);
+          return response;
+        });
+  }
+
   String authority() {
     return "127.0.0.1:" + server.getAddress().getPort();
   }

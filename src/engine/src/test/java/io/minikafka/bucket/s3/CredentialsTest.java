@@ -145,6 +145,32 @@ class CredentialsTest {
   }
 
   @Test
+  void oneInvalidTokenOrMalformedResponseOfStsIsRetried() throws IOException {
+    for (HttpHandler once : List.of(stsError(400, "InvalidIdentityToken"), respond(200, "<Assu"))) {
+      openWithWebIdentity();
+      sts.script(once, keys("first"));
+      assertEquals("first", keyOfNextRequest());
+      bucket.close();
+    }
+  }
+
+  @Test
+  void aLastingInvalidTokenIsARefusalAfterAFewAttempts() throws IOException {
+    openWithWebIdentity();
+    sts.script(stsError(400, "InvalidIdentityToken"));
+    assertFails(Kind.REFUSED, "the role's trust policy", this::keyOfNextRequest);
+    assertEquals(4, sts.received.size());
+  }
+
+  @Test
+  void oneMalformedResponseOfAnAgentIsRetried() throws IOException {
+    environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", metadataUrl() + "/v1/credentials");
+    open();
+    metadata.script(respond(200, "{\"Code\": \"Succ"), roleKeys("first"));
+    assertEquals("first", keyOfNextRequest());
+  }
+
+  @Test
   void anInstanceRoleUsesASessionTokenAndIsRenewed() throws IOException {
     useInstanceRole();
     open();

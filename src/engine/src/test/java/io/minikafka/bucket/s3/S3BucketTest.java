@@ -339,6 +339,14 @@ class S3BucketTest {
   }
 
   @Test
+  void oneMalformedListingIsRetried() throws IOException {
+    String start = "<ListBucketResult><IsTruncated>false</IsTruncated>";
+    server.script(respond(200, start), respond(200, start + "</ListBucketResult>"));
+    assertFalse(bucket.hasObjects(""));
+    assertEquals(2, server.received.size());
+  }
+
+  @Test
   void aProxysPageMayBeAnOutageButADenialIsNot() {
     Executable list = () -> bucket.list("", true, null);
     for (int status : new int[] {200, 404, 403}) {
