@@ -7,6 +7,7 @@ import io.minikafka.log.file.CompactionHistory;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.EntryCursor;
 import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.state.BucketAccess;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.log.state.RetentionTime;
@@ -95,6 +96,11 @@ final class Compaction {
       OpenLog log, CompactionHistory history, CompactionBuffers buffers) throws IOException {
     Cleanup cleanup = log.settings().cleanup();
     if (!cleanup.compacts() || log.isClosed() || log.state().isOffline()) {
+      return Optional.empty();
+    }
+    // Only the owner may replace remote segments, and a broker starts before it knows the owner.
+    if (log.state().content().remoteCount() > 0
+        && log.context().bucket().filter(BucketAccess::isOwned).isEmpty()) {
       return Optional.empty();
     }
     RetentionTime time = log.context().holds().time();

@@ -43,6 +43,11 @@ final class OffloadRig {
           public void onUpkeepFailed(PartitionId partition, String what, String reason) {
             warnings.add(what + ": " + reason);
           }
+
+          @Override
+          public void onCompactionFailed(PartitionId partition, boolean full, String reason) {
+            warnings.add("compaction: " + reason);
+          }
         };
     bench.bucket = Optional.of(setup(bucket, uploads, maxSegments, 1));
     respond(MemoryBucket.Fault.NONE);

@@ -413,6 +413,30 @@ class OffloadTest {
     assertFalse(rig.bench.directory.remoteSegmentIds().orElseThrow().contains(original));
   }
 
+  /** After a crash, a broker learns only from its first recovery point that it is the owner. */
+  @Test
+  void theCompactionOfRemoteSegmentsWaitsSilentlyForOwnership() throws IOException {
+    start(SETTINGS);
+    rig.store.close();
+    var tiering = new Tiering(true, Tiering.UNLIMITED, 0);
+    KeyedLog log =
+        new KeyedLog(rig.bench, LogBench.segments(KeyedLog.SEGMENT).withTiering(tiering));
+    rig.store = log.store;
+    log.append("a=" + "x".repeat(700)).append("a=" + "y".repeat(700)).seal();
+    rig.waitSeconds(70);
+    assertNotEquals("", rig.ranges());
+
+    rig.owned = false;
+    log.configure(KeyedLog.compacting(KeyedLog.SEGMENT).withTiering(tiering));
+    rig.waitSeconds(70);
+    assertEquals(List.of(), rig.warnings);
+    assertEquals(0, log.read().firstKey());
+
+    rig.owned = true;
+    rig.waitSeconds(70);
+    assertEquals(1, log.read().firstKey());
+  }
+
   /** The offload commits after each number of compaction steps in turn. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
