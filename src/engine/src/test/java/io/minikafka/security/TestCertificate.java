@@ -41,12 +41,22 @@ public record TestCertificate(Path cert, Path key) {
     return issue(name, 1, List.of("127.0.0.1"), keyType);
   }
 
+  /** Valid for 127.0.0.1, but not for localhost. */
+  public TestCertificate issueForAddressOnly(String name) throws IOException {
+    return sign(name, 1, "IP:127.0.0.1", EC);
+  }
+
   private TestCertificate issue(String name, int days, List<String> addresses, String keyType)
       throws IOException {
-    Path dir = cert.getParent();
-    var names = new StringBuilder("subjectAltName=DNS:localhost");
+    var names = new StringBuilder("DNS:localhost");
     addresses.forEach(one -> names.append(one.matches("[0-9.]+") ? ",IP:" : ",DNS:").append(one));
-    Files.writeString(dir.resolve("names"), names);
+    return sign(name, days, names.toString(), keyType);
+  }
+
+  private TestCertificate sign(String name, int days, String altNames, String keyType)
+      throws IOException {
+    Path dir = cert.getParent();
+    Files.writeString(dir.resolve("names"), "subjectAltName=" + altNames);
     openssl(
         dir,
         "req -nodes -newkey %2$s -subj /CN=%1$s -keyout %1$s.key -out request"

@@ -96,6 +96,8 @@ public final class PeerTls {
     Files.createDirectories(file.getParent());
     PeerTls tls = new PeerTls(sources, file);
     System.setProperty("zookeeper.client.secure", "true");
+    // The unused SASL client looks up an address's reverse name, which TLS would then verify.
+    System.setProperty("zookeeper.sasl.client", "false");
     System.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
     for (String prefix : List.of("zookeeper.ssl.", "zookeeper.ssl.quorum.")) {
       for (String store : List.of("keyStore", "trustStore")) {
