@@ -88,7 +88,7 @@ public final class BucketTopicHistory implements TopicHistory {
         new TopicPoints(bucket, executor, catalog -> SavedCatalog.decode(catalog).names());
     this.executor = executor;
     this.listings = new LimitedExecutor(executor, 1);
-    this.uncaptured = new UncapturedDeletions(engine.logs.meta());
+    this.uncaptured = new UncapturedDeletions(engine.logs.meta(), engine.wallClock, historyMs);
     this.deleted = new DeletedTopics(engine.logs.meta(), engine.wallClock, historyMs);
     this.access = new RestoredAccess(engine.security, new StoredPoints(bucket, executor));
     this.captures =

@@ -59,6 +59,17 @@ record PointChoice(Topics topics) {
                         .formatted(name, name)));
   }
 
+  /**
+   * Whether {@link #choose} would have preferred a deleted topic to the chosen point, had any of
+   * its records reached the bucket.
+   */
+  boolean wouldPrefer(UncapturedDeletions.Named lost, SavedTopic chosen, List<SavedTopic> points) {
+    return !lost.topic().equals(chosen.id())
+        && topics.topic(lost.topic()).isEmpty()
+        && points.stream().noneMatch(one -> one.id().equals(lost.topic()) && one.endOffsets() > 0)
+        && (lost.timeMs() >= chosen.timeMs() || chosen.endOffsets() == 0);
+  }
+
   /** The last point of each topic that is deleted and has not been restored. Keeps the order. */
   List<SavedTopic> deleted(List<SavedTopic> newestFirst) {
     Map<UUID, SavedTopic> last = new LinkedHashMap<>();

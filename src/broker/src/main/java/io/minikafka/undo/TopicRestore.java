@@ -144,12 +144,7 @@ final class TopicRestore {
                 losses.add(
                     "the later recovery point of %s is unreadable"
                         .formatted(Instant.ofEpochMilli(timeMs))));
-    long unsaved = uncaptured.endOffsets(point.id()) - point.endOffsets();
-    if (unsaved > 0 && choice.deleted(points).contains(point)) {
-      losses.add(
-          "the topic was deleted before its last %s reached the bucket"
-              .formatted(Counted.grouped(unsaved, "offset")));
-    }
+    addUncapturedLosses(uncaptured, point, points);
     List<String> notes = notes(point, points, live);
     decision.note().ifPresent(notes::addFirst);
     requireAccepted();
@@ -164,7 +159,7 @@ final class TopicRestore {
       return new Outcome(
           draft, choice.describe(point), 0, List.of(), List.of(), aside, losses, notes);
     }
-    usedOffsets.read(history, uncaptured, saved.partitions());
+    usedOffsets.read(history, uncaptured, request.target(), saved.partitions());
     origins.expect(origin);
     try (var staging = new Staging(topics.staged(), engine.logs(), feed)) {
       Staging.Ready ready = stage(staging, download, request.target());
@@ -214,6 +209,26 @@ final class TopicRestore {
           notes);
     } finally {
       origins.endRestore();
+    }
+  }
+
+  private void addUncapturedLosses(
+      UncapturedDeletions uncaptured, SavedTopic point, List<SavedTopic> points)
+      throws IOException {
+    long unsaved = uncaptured.endOffsets(point.id()) - point.endOffsets();
+    if (unsaved > 0 && choice.deleted(points).contains(point)) {
+      losses.add(
+          "the topic was deleted before its last %s reached the bucket"
+              .formatted(Counted.grouped(unsaved, "offset")));
+    }
+    for (UncapturedDeletions.Named lost : uncaptured.named(request.name())) {
+      if (request.atMs().isEmpty() && choice.wouldPrefer(lost, point, points)) {
+        losses.add(
+            "at %s, another topic of this name was deleted before its %s reached the bucket"
+                .formatted(
+                    Instant.ofEpochMilli(lost.timeMs()),
+                    Counted.grouped(lost.endOffsets(), "offset")));
+      }
     }
   }
 

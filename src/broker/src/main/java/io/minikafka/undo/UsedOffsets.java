@@ -26,8 +26,13 @@ final class UsedOffsets {
     newest.putIfAbsent(point.id(), point);
   }
 
-  void read(TopicPoints history, UncapturedDeletions uncaptured, int partitions)
+  void read(TopicPoints history, UncapturedDeletions uncaptured, String name, int partitions)
       throws IOException {
+    for (UncapturedDeletions.Named lost : uncaptured.named(name)) {
+      for (int i = 0; i < partitions && !newest.containsKey(lost.topic()); i++) {
+        ends.merge(i, lost.endOffsets(), Math::max);
+      }
+    }
     for (SavedTopic topic : newest.values()) {
       Map<PartitionId, Long> saved = history.resumeOffsets(topic.entry());
       // Only their sum is known, so any partition can have had all of them.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
@@ -14,11 +15,14 @@ import io.minikafka.topic.SettingChange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoreFailuresTest extends UndoRig {
   @Test
@@ -40,6 +44,60 @@ class RestoreFailuresTest extends UndoRig {
     assertRefused(UNDELETE, BrokerError.DAMAGED_RANGE, "its last 2 offsets");
     restore(ACCEPTING_LOSS);
     assertEquals(saved, read("t"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLaterTopicWhoseRecordsNeverReachedTheBucketIsALoss(boolean savedWhileEmpty)
+      throws Exception {
+    List<String> first = produce("t", "a", 3);
+    delete("t");
+    broker.createTopic("t", 1);
+    if (savedWhileEmpty) {
+      broker.createTopic("other", 1);
+      delete("other");
+    }
+    produce("t", "b", 5);
+    deleteDuringAnOutage();
+
+    assertRefused(UNDELETE, BrokerError.DAMAGED_RANGE, "deleted before its 5 offsets reached");
+    var firstPoint = OptionalLong.of(points("t").getLast().timeMs());
+    assertEquals(
+        List.of(), restore(new Request("t", firstPoint, "copy", false, false, false)).losses());
+    restore(ACCEPTING_LOSS);
+    assertEquals(first, read("t"));
+    assertEquals(5, producer.send(record("t", "c")).get().offset());
+
+    // The restored topic is later than the lost one.
+    delete("t");
+    assertEquals(List.of(), restore(UNDELETE).losses());
+  }
+
+  @Test
+  void anEmptySuccessorThatNeverReachedTheBucketIsSkipped() throws Exception {
+    List<String> first = produce("t", "a", 3);
+    delete("t");
+    broker.createTopic("t", 1);
+    deleteDuringAnOutage();
+    assertEquals(List.of(), restore(UNDELETE).losses());
+    assertEquals(first, read("t"));
+  }
+
+  @Test
+  void anEmptySuccessorDoesNotHideATopicThatNeverReachedTheBucket() throws Exception {
+    produce("t", "a", 3);
+    deleteDuringAnOutage();
+    broker.createTopic("t", 1);
+    delete("t");
+    assertRefused(UNDELETE, BrokerError.DAMAGED_RANGE, "deleted before its 3 offsets reached");
+  }
+
+  private void deleteDuringAnOutage() throws Exception {
+    bucketIs(MemoryBucket.Fault.UNAVAILABLE);
+    delete("t");
+    bucketIs(MemoryBucket.Fault.NONE);
+    broker.restart();
+    awaitOwner();
   }
 
   @Test
