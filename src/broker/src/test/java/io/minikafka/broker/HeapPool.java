@@ -32,6 +32,11 @@ public final class HeapPool implements BufferPool {
   }
 
   @Override
+  public Optional<Spare> reserveSpare(int bytes, Runnable onNeeded) {
+    return Optional.empty();
+  }
+
+  @Override
   public int room() {
     return room;
   }

@@ -311,6 +311,11 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
   }
 
   @Override
+  public int revision() {
+    return log.revision();
+  }
+
+  @Override
   public boolean readMayBlock(long offset, int maxBytes) {
     return reader.mayBlock(offset, maxBytes) || isActiveEvicted();
   }

@@ -410,6 +410,11 @@ public final class Partition {
         : new ReadResult.OutOfRange(now.start(), limit);
   }
 
+  /** See {@link PartitionStore#revision}. */
+  public int revision() {
+    return store.revision();
+  }
+
   public boolean readMayBlock(long offset, int maxBytes) {
     return store.readMayBlock(offset, maxBytes);
   }

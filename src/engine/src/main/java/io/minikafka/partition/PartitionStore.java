@@ -107,6 +107,13 @@ public interface PartitionStore extends Closeable {
   ReadResult read(long offset, int maxBytes, boolean atLeastOne, long limitOffset)
       throws IOException;
 
+  /**
+   * A counter that changes whenever a {@link #read} of existing offsets may return something else:
+   * after compaction, truncation or repair, and when corruption is found. Appends and a rising log
+   * start do not change it.
+   */
+  int revision();
+
   /** Whether this read may miss the page cache. If so, it must not run on an event loop. */
   boolean readMayBlock(long offset, int maxBytes);
 

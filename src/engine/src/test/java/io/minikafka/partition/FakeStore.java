@@ -315,6 +315,11 @@ public class FakeStore implements PartitionStore {
   }
 
   @Override
+  public int revision() {
+    return snapshot().epoch();
+  }
+
+  @Override
   public boolean readMayBlock(long offset, int maxBytes) {
     return cold;
   }

@@ -58,6 +58,11 @@ abstract class ForwardingStore implements PartitionStore {
   }
 
   @Override
+  public int revision() {
+    return to.revision();
+  }
+
+  @Override
   public boolean readMayBlock(long offset, int maxBytes) {
     return to.readMayBlock(offset, maxBytes);
   }

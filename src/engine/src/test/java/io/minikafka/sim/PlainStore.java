@@ -322,6 +322,11 @@ final class PlainStore implements PartitionStore {
   }
 
   @Override
+  public int revision() {
+    return snapshot().epoch();
+  }
+
+  @Override
   public boolean readMayBlock(long offset, int maxBytes) {
     return false;
   }

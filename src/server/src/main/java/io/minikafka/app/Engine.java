@@ -589,7 +589,12 @@ final class Engine {
 
   /** A listener's port, once it is open. */
   int portOf(String listener) {
-    return server.orElseThrow().port(listener);
+    return server().port(listener);
+  }
+
+  /** The data ports' server, once it is open. */
+  DataServer server() {
+    return server.orElseThrow();
   }
 
   /** Whether the next start can rely on what this one left: once it has stopped. */

@@ -437,6 +437,9 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (closed) {
       return;
     }
+    if (responses.unsentBytes() == 0) {
+      session.onAllSent();
+    }
     resumeLater();
     closeIfDone();
   }

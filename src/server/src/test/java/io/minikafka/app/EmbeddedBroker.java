@@ -7,6 +7,7 @@ import io.minikafka.FreePorts;
 import io.minikafka.audit.AuditEvent;
 import io.minikafka.audit.AuditReader;
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.caller.Caller;
@@ -238,6 +239,10 @@ public final class EmbeddedBroker implements AutoCloseable {
 
   public ControlPlane controls() {
     return engine.controls().orElseThrow();
+  }
+
+  public DataPlane data() {
+    return engine.server().data();
   }
 
   /** The metrics since the last start. */

@@ -1,10 +1,8 @@
 package io.minikafka.broker.api;
 
 import io.minikafka.codec.Blob;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 
 /**
  * Lends memory for responses that are not sent directly from a file. Thread-safe.
@@ -14,7 +12,7 @@ import java.util.function.ToIntFunction;
  * always includes its first record or Kafka batch whole, even if the response then exceeds {@code
  * room()}.
  */
-public interface BufferPool {
+public interface BufferPool extends BufferSource {
   /** Returns how many bytes one response may take now. An ordinary record always fits. */
   int room();
 
@@ -30,29 +28,22 @@ public interface BufferPool {
    */
   boolean isExhausted();
 
-  /** Lends a little-endian buffer with undefined content. */
-  Loan take(int bytes);
-
   /**
-   * Copies a blob (bytes to send) into pooled memory. Releases the blob, even on failure.
+   * Reserves memory for records that no client has requested yet, or returns empty unless most
+   * memory is free. Spare memory reduces none of the limits for requests and responses.
    *
-   * @param rewrite may edit the copy in place; returns its new length
+   * @param onNeeded must release the loans and close the reservation, because others need the
+   *     memory. It runs on any thread, possibly several times, and must not block.
    */
-  default Loan copy(Blob blob, ToIntFunction<ByteBuffer> rewrite) throws IOException {
-    Loan loan = null;
-    try {
-      loan = take(blob.length());
-      blob.copyTo(loan.buffer());
-      loan.cutTo(rewrite.applyAsInt(loan.buffer()));
-      return loan;
-    } catch (IOException | RuntimeException | Error e) {
-      if (loan != null) {
-        loan.release();
-      }
-      throw e;
-    } finally {
-      blob.release();
-    }
+  Optional<Spare> reserveSpare(int bytes, Runnable onNeeded);
+
+  /** A reservation of spare memory, which ends with {@link #commit} or {@link #close}. */
+  interface Spare extends BufferSource {
+    /** Counts the loans that are not yet released as those of a response. */
+    void commit();
+
+    /** Call it after releasing the loans. */
+    void close();
   }
 
   /** Borrowed memory, which can be sent as a blob. Release it exactly once. */

@@ -1,5 +1,6 @@
 package io.minikafka.broker.data;
 
+import io.minikafka.broker.api.BufferSource;
 import io.minikafka.codec.Blob;
 import io.minikafka.partition.Partition;
 import io.minikafka.record.BatchMarker;
@@ -29,4 +30,14 @@ public interface FetchEncoder {
    */
   Blob encode(Blob entries, Partition partition, long fromOffset, Predicate<BatchMarker> aborted)
       throws IOException;
+
+  /**
+   * Returns an encoder for records that may never be sent. It counts no metric. Only an encoder for
+   * {@link Fetcher.Api#KAFKA_FETCH} must support this.
+   *
+   * @param onUncounted runs if this encoder would have counted a metric
+   */
+  default FetchEncoder forReadAhead(BufferSource buffers, Runnable onUncounted) {
+    throw new UnsupportedOperationException();
+  }
 }

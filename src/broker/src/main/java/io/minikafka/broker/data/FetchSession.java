@@ -5,7 +5,6 @@ import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Fetcher.PartitionData;
-import io.minikafka.broker.data.Fetcher.Position;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;

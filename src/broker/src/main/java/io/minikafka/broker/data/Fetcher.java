@@ -4,8 +4,9 @@ import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.api.BufferSource;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.data.PreparedFetch.Part;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
@@ -21,7 +22,6 @@ import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.result.BrokerError;
-import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,13 +30,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A partition returns no records while they await a download from the bucket. The long poll
  * continues even if the download fails, so the other partitions are served as usual and clients do
  * not spin during an outage.
+ *
+ * <p>A Kafka fetch may begin with records that another instance has read for it; see {@link
+ * ReadAhead}.
  */
 public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   /** A fetch of more partitions than this is read on a worker thread. */
@@ -137,66 +141,6 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       long to,
       Blob records) {}
 
-  /** One partition of a request, with the progress that the fetch has made in it. */
-  public static final class Position {
-    private final @Nullable Partition partition;
-    private final String topic;
-    private final boolean denied;
-    private final int lastEpoch;
-    private final long maxBytes;
-    private long offset;
-    private int leaderEpoch = LeaderEpochs.UNKNOWN;
-    private long wantedEnd = Long.MAX_VALUE;
-    private long seenEnd;
-    private long availableBytes;
-    private long records;
-    private boolean awaitsBucket;
-    private int seenDownloads;
-
-    /**
-     * {@code lastEpoch} is the log epoch of the client's last batch, or 0 if unknown. The log epoch
-     * rises at every broker start and log truncation. {@code maxBytes} is unsigned.
-     */
-    public Position(Result<Target> located, long offset, int lastEpoch, int maxBytes) {
-      this.partition = located instanceof Result.Done<Target>(var at) ? at.partition() : null;
-      this.topic = located instanceof Result.Done<Target>(var at) ? at.topic().name() : "";
-      this.denied = Locator.isDenied(located);
-      this.offset = offset;
-      this.lastEpoch = lastEpoch;
-      this.maxBytes = Integer.toUnsignedLong(maxBytes);
-    }
-
-    /**
-     * Sets the leader epoch that a Kafka client believes is current. An outdated epoch gets
-     * LOG_TRUNCATED.
-     */
-    public Position inLeaderEpoch(int epoch) {
-      leaderEpoch = epoch;
-      return this;
-    }
-
-    /**
-     * Makes the metrics ignore records at or after offset {@code end}, because the caller will not
-     * send them.
-     */
-    Position upTo(long end) {
-      wantedEnd = end;
-      return this;
-    }
-
-    /**
-     * If the last read needed a download from the bucket, returns the partition's count of finished
-     * downloads before that read. A change in the count means that the read is worth retrying.
-     */
-    OptionalInt awaitedDownloads() {
-      return awaitsBucket ? OptionalInt.of(seenDownloads) : OptionalInt.empty();
-    }
-
-    private int maxBytes(int limit) {
-      return (int) Math.min(maxBytes, limit);
-    }
-  }
-
   /**
    * How one partition's entries get into the response.
    *
@@ -218,6 +162,15 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private final int budget;
   private final long minBytes;
   private boolean omitsRecords;
+
+  /** Whether this fetch has yet to ask for the records that were read ahead. */
+  private boolean mayAdopt;
+
+  /** The records with which the next read begins. */
+  private @Nullable PreparedFetch adopting;
+
+  /** Set if this fetcher reads ahead, for a request that has not arrived. */
+  private @Nullable PreparedFetch preparing;
 
   // State of the current read.
   private boolean onWorker;
@@ -281,6 +234,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     this.encoder = encoder;
     this.converts = encoder.converts();
     this.firstEntryOfEach = limits.api == Api.NATIVE_V0;
+    this.mayAdopt = limits.api == Api.KAFKA_FETCH;
     this.limits = limits;
     this.rotation = rotation;
     long asked = Math.min(Integer.toUnsignedLong(limits.maxBytes), data.limits().maxFetchBytes());
@@ -308,11 +262,17 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   @Override
   public boolean mayBlock() {
+    if (mayAdopt && !omitsRecords) {
+      mayAdopt = false;
+      adopting = session.readAhead.onFetch(this).orElse(null);
+    }
     onWorker = needsWorker || positions.size() > MANY_PARTITIONS;
     long copied = 0;
     for (int i = 0; i < positions.size() && !onWorker; i++) {
       Position at = positions.get(i);
-      if (at.partition != null && at.offset < limits.isolation.end(at.partition)) {
+      if (at.partition != null
+          && at.offset < limits.isolation.end(at.partition)
+          && (adopting == null || !adopting.replacesRead(cursor(at, at.offset)))) {
         boolean tailing = limits.isolation.end(at.partition) - at.offset <= TAIL_OFFSETS;
         copied += converts && !tailing ? at.maxBytes(budget) : 0;
         onWorker =
@@ -376,7 +336,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   @Override
   public Attempt<List<PartitionData>> read() {
-    left = onWorker || converts ? room() : budget;
+    return read(onWorker || converts ? room() : budget);
+  }
+
+  private Attempt<List<PartitionData>> read(int maxBytes) {
+    left = maxBytes;
     needsWorker = false;
     complete = false;
     records = 0;
@@ -388,16 +352,17 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     Access access = session.access();
     PartitionData[] results = new PartitionData[positions.size()];
     try {
+      if (adopting != null) {
+        adopt(adopting, results);
+      }
       for (int i = 0; i < results.length; i++) {
         int index = (int) ((first + i) % results.length);
         Position at = positions.get(index);
-        results[index] = readPartition(at, access);
-        int length = results[index].records.length();
-        at.availableBytes = length;
-        bytes += length;
-        left = Math.max(0, left - length);
-        awaitsBucket |= at.awaitsBucket;
-        complete |= results[index].error != BrokerError.NONE && !at.awaitsBucket;
+        if (results[index] == null) {
+          full |= preparing != null && preparing.hasEnough(bytes);
+          results[index] = count(at, readPartition(at, access));
+          awaitsBucket |= at.awaitsBucket;
+        }
       }
     } catch (RuntimeException | Error e) {
       discard(Arrays.stream(results).filter(Objects::nonNull).toList());
@@ -408,9 +373,42 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     return new Attempt<>(Arrays.asList(results), complete, awaitsBucket, records, bytes);
   }
 
-  private PartitionData readPartition(Position at, Access access) {
+  private PartitionData count(Position at, PartitionData result) {
+    int length = result.records.length();
+    at.availableBytes = length;
+    bytes += length;
+    left = Math.max(0, left - length);
+    complete |= result.error != BrokerError.NONE && !at.awaitsBucket;
+    return result;
+  }
+
+  /** Puts the prepared records into the response, as if their partitions were read first. */
+  private void adopt(PreparedFetch prepared, PartitionData[] results) {
+    adopting = null;
+    Map<Cursor, Part> parts = prepared.take();
+    int served = parts.size();
+    for (int i = 0; i < results.length && !parts.isEmpty(); i++) {
+      Position at = positions.get(i);
+      Part part = at.partition == null ? null : parts.remove(cursor(at, at.offset));
+      if (at.partition != null && part != null) {
+        at.records = part.records();
+        results[i] = count(at, accept(at, at.partition, part.data().records, part.data().to));
+      }
+    }
+    if (served == 0 || !parts.isEmpty()) {
+      // The records were dropped, or a log has changed, after mayBlock() had relied on them.
+      PreparedFetch.release(parts.values());
+      needsWorker = !onWorker;
+      full |= needsWorker;
+    } else if (prepared.isFull(served)) {
+      full = true;
+      complete = true;
+    }
+  }
+
+  /** Returns the error that the request gets for a partition at any offset, or null. */
+  private @Nullable PartitionData refusal(Position at, Access access) {
     Partition partition = at.partition;
-    at.awaitsBucket = false;
     if (at.denied || (partition != null && access.denies(READ, TOPIC, at.topic))) {
       return new PartitionData(BrokerError.FORBIDDEN, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
     }
@@ -432,10 +430,19 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
         limits.isolation == Isolation.NATIVE
             ? session.divergence.find(epochs, partition, at.offset, at.lastEpoch)
             : OptionalLong.empty();
-    if (lost.isPresent()) {
-      return result(
-          partition, BrokerError.LOG_TRUNCATED, at.lastEpoch, lost.getAsLong(), Bytes.EMPTY);
+    return lost.isEmpty()
+        ? null
+        : result(partition, BrokerError.LOG_TRUNCATED, at.lastEpoch, lost.getAsLong(), Bytes.EMPTY);
+  }
+
+  private PartitionData readPartition(Position at, Access access) {
+    at.awaitsBucket = false;
+    PartitionData refusal = refusal(at, access);
+    if (refusal != null) {
+      return refusal;
     }
+    Partition partition = Objects.requireNonNull(at.partition);
+    PartitionStore.Snapshot now = partition.snapshot();
     boolean paused = limits.api == Api.KAFKA_FETCH && partition.areFetchesPaused();
     // A client without a fetch session names all of its partitions, and most have nothing new.
     boolean atEnd = at.offset == now.end() && !now.isOffline();
@@ -476,6 +483,12 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       CommittedRead read = readLog(partition, at.offset, maxBytes, scratch);
       switch (read.result()) {
         case ReadResult.Entries entries -> {
+          if (preparing != null && entries.blob().length() > left) {
+            // One batch exceeds the spare memory. The request itself must read it.
+            entries.blob().release();
+            preparing.drop();
+            return noRecords(at, partition);
+          }
           CopyPlan plan = planCopy(at, partition, entries, cold);
           if (plan.needsWorker) {
             entries.blob().release();
@@ -516,7 +529,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     // event loop on the disk.
     boolean verbatim = cold || (sparse && !converted);
     boolean copies = converted || verbatim;
-    boolean spills = copies && !data.pool().hasSpaceFor(stored.length());
+    boolean spills = copies && preparing == null && !data.pool().hasSpaceFor(stored.length());
     boolean slow = spills || (copies && bytes + stored.length() > MANY_BYTES);
     return new CopyPlan(verbatim, sparse, spills, slow && !onWorker);
   }
@@ -576,7 +589,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
    * Returns how many bytes this read may copy. Kafka consumers keep only one fetch in flight, so
    * they get twice the pool's usual limit per response while memory is plentiful.
    */
-  private int room() {
+  int room() {
     long room = data.pool().room();
     return (int) Math.min(budget, limits.api.isKafka() && room > AMPLE_BYTES ? 2 * room : room);
   }
@@ -690,6 +703,81 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
         data.observer().onPartitionFetched(at.partition.id(), at.records, read.records.length());
       }
     }
+    if (limits.api == Api.KAFKA_FETCH) {
+      expectNext(response);
+    }
+  }
+
+  private void expectNext(List<PartitionData> response) {
+    List<Cursor> waiting = new ArrayList<>();
+    List<Cursor> served = new ArrayList<>();
+    for (int i = 0; i < response.size(); i++) {
+      Position at = positions.get(i);
+      PartitionData read = response.get(i);
+      if (read.error != BrokerError.NONE) {
+        session.readAhead.clear();
+        return;
+      }
+      if (read.to < at.seenEnd) {
+        (read.records.length() > 0 ? served : waiting).add(cursor(at, read.to));
+      }
+    }
+    session.readAhead.expect(this, waiting, served);
+  }
+
+  /** Returns where a read would now find records, in request order. */
+  List<Cursor> backlog() {
+    Access access = session.access();
+    List<Cursor> backlog = new ArrayList<>();
+    for (Position at : positions) {
+      if (at.partition != null
+          && refusal(at, access) == null
+          && !at.partition.areFetchesPaused()
+          && at.offset >= at.partition.snapshot().start()
+          && at.offset < at.seenEnd) {
+        backlog.add(cursor(at, at.offset));
+      }
+    }
+    return backlog;
+  }
+
+  private Cursor cursor(Position at, long offset) {
+    Partition partition = Objects.requireNonNull(at.partition);
+    return new Cursor(
+        partition,
+        at.topic,
+        offset,
+        at.maxBytes,
+        limits.isolation,
+        partition.revision(),
+        data.epochs().current(partition.id()));
+  }
+
+  /** Whether the client's own limit applies, so that the order of its partitions matters. */
+  boolean readsInRequestOrder() {
+    return room() >= limits.maxBytes;
+  }
+
+  /** Returns the most bytes of records that the request and its quota allow. */
+  int budget() {
+    return budget;
+  }
+
+  /** Returns a fetcher with the same limits, for {@link #readAhead}. */
+  Fetcher continuedAt(List<Cursor> cursors, BufferSource buffers, Runnable onUncounted) {
+    List<Position> next = cursors.stream().map(Position::new).toList();
+    return new Fetcher(
+        session, next, limits, encoder.forReadAhead(buffers, onUncounted), 0, budget);
+  }
+
+  /** Reads on a worker, for a request that has not arrived. */
+  List<Part> readAhead(PreparedFetch target, int maxBytes) {
+    preparing = target;
+    onWorker = true;
+    List<PartitionData> read = read(maxBytes).response();
+    return IntStream.range(0, read.size())
+        .mapToObj(i -> new Part(read.get(i), positions.get(i).records))
+        .toList();
   }
 
   @Override

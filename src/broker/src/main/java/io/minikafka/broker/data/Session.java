@@ -73,6 +73,7 @@ public final class Session {
   @Nullable FetchSession fetchSession;
   final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
   final FetchTurn fetchTurn = new FetchTurn();
+  final ReadAhead readAhead = new ReadAhead(this);
   final NonBlockingReader coldReader = new NonBlockingReader();
 
   final NativeDivergence divergence = new NativeDivergence();
@@ -204,6 +205,11 @@ public final class Session {
     startReads();
   }
 
+  /** Reports that the socket has accepted all responses so far. */
+  public void onAllSent() {
+    readAhead.start();
+  }
+
   /** Records whether a limit of the broker has paused reading from the client. */
   public void held(boolean isHeld) {
     held = isHeld;
@@ -223,6 +229,7 @@ public final class Session {
   public void close() {
     authentication.close();
     coldReader.close();
+    readAhead.clear();
     burst.drain();
     List.copyOf(waiting).forEach(FetchRun::abandon);
     FetchSession.of(this).ifPresent(FetchSession::close);
@@ -296,6 +303,7 @@ public final class Session {
    */
   void read(FetchRun<?> fetch) {
     reads.add(fetch);
+    readAhead.hurry();
     startReads();
   }
 
@@ -315,7 +323,10 @@ public final class Session {
     }
     startingReads = true;
     try {
-      while (!reads.isEmpty() && workerReads < MAX_WORKER_READS && !peer.congested()) {
+      while (!reads.isEmpty()
+          && workerReads < MAX_WORKER_READS
+          && !readAhead.isRunning()
+          && !peer.congested()) {
         reads.remove().readNow();
       }
     } finally {

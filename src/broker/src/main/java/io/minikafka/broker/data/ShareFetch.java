@@ -266,15 +266,14 @@ public final class ShareFetch {
   }
 
   private void read(Map<PartitionId, List<DeliveredRange>> acquired, Isolation isolation) {
-    List<Fetcher.Position> positions = new ArrayList<>();
+    List<Position> positions = new ArrayList<>();
     long overhead = PARTITION_BYTES * (1 + session.partitions.size());
     for (var entry : acquired.entrySet()) {
       PartitionId id = entry.getKey();
       var read =
           new ShareRead(Objects.requireNonNull(session.partitions.get(id)), entry.getValue());
       reads.put(id, read);
-      positions.add(
-          new Fetcher.Position(locate(id), read.first, 0, read.maxBytes()).upTo(read.end));
+      positions.add(new Position(locate(id), read.first, 0, read.maxBytes()).upTo(read.end));
       overhead += RANGE_BYTES * (read.end - read.first);
     }
     Fetcher.fetchNow(
@@ -313,7 +312,7 @@ public final class ShareFetch {
     return new ShareRequest.Adjust(session.worker, adjustments);
   }
 
-  private void onRead(List<Fetcher.Position> positions, List<Fetcher.PartitionData> results) {
+  private void onRead(List<Position> positions, List<Fetcher.PartitionData> results) {
     var position = positions.iterator();
     Map<PartitionId, Adjustment> adjustments = new HashMap<>();
     var result = results.iterator();

@@ -12,6 +12,7 @@ import io.minikafka.broker.TestDataPlane;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Fetcher;
+import io.minikafka.broker.data.Position;
 import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.OffsetLookup;
@@ -96,7 +97,7 @@ class DeletedTopicRequestsTest {
     List<Reply<List<Fetcher.PartitionData>>> replies = new ArrayList<>();
     Fetcher.fetch(
         broker.data.open(TestDataPlane.caller(1), peer),
-        List.of(new Fetcher.Position(Result.done(target), 0, 0, 1000)),
+        List.of(new Position(Result.done(target), 0, 0, 1000)),
         new Fetcher.Limits(0, 1, 1000, 0, Fetcher.Api.NATIVE, false, Isolation.NATIVE),
         (entries, _, _, _) -> entries,
         replies::add);

@@ -60,6 +60,9 @@ public final class OpenLog {
   /** Held while the state is replaced, and never during I/O. */
   private final Object stateLock = new Object();
 
+  /** Guarded by stateLock, so that it changes together with the state. */
+  private int revision;
+
   private volatile LogState state;
   private volatile StoreSettings settings;
   private volatile PartitionStore.Listener listener = NO_LISTENER;
@@ -216,6 +219,13 @@ public final class OpenLog {
     }
   }
 
+  /** See {@link PartitionStore#revision}. */
+  public int revision() {
+    synchronized (stateLock) {
+      return revision;
+    }
+  }
+
   public Disk disk() {
     return context.disk();
   }
@@ -297,6 +307,7 @@ public final class OpenLog {
           state
               .withContent(state.content().replacing(originals, fresh))
               .withDamage(damage.apply(state.damage()));
+      revision++;
     }
   }
 
@@ -323,6 +334,7 @@ public final class OpenLog {
               damage.apply(state),
               offline.apply(state),
               state.readable());
+      revision++;
       return state;
     }
   }
@@ -331,6 +343,7 @@ public final class OpenLog {
   void changeDamage(Function<LogState, DamageRanges> change) {
     synchronized (stateLock) {
       state = state.withDamage(change.apply(state));
+      revision++;
     }
   }
 

@@ -35,6 +35,8 @@ import java.util.function.Function;
  * <p>Response bytes between 50% and 100% of the limit are not counted against frames, so that
  * stalled readers cannot block producers. For example, with a limit of 100 MiB, 80 MiB of responses
  * leave 50 MiB for frames. If very many clients raise responses to 110 MiB, 40 MiB are left.
+ *
+ * <p>Records that are read ahead count against none of these limits; see {@link SpareMemory}.
  */
 public final class NetMemory implements BufferPool {
   /** The memory that a response may always use for records. */
@@ -58,6 +60,7 @@ public final class NetMemory implements BufferPool {
   private final AtomicLong arrivals = new AtomicLong();
   private final AtomicLong frames = new AtomicLong();
   private final AtomicLong answers = new AtomicLong();
+  private final SpareMemory spare = new SpareMemory(this);
   private final AtomicLong backlog = new AtomicLong();
 
   private final Object lock = new Object();
@@ -102,6 +105,11 @@ public final class NetMemory implements BufferPool {
 
   public long usedBytes() {
     return frames.get() + answers.get();
+  }
+
+  /** Returns the memory for records that are read ahead, which {@link #usedBytes} omits. */
+  public long spareBytes() {
+    return spare.bytes();
   }
 
   public RequestHeap heap() {
@@ -251,6 +259,7 @@ public final class NetMemory implements BufferPool {
   /** Counts memory for responses, even beyond the limit. */
   public void addAnswers(long bytes) {
     answers.addAndGet(bytes);
+    spare.reclaimIfNeeded();
   }
 
   public void releaseAnswers(long bytes) {
@@ -300,6 +309,11 @@ public final class NetMemory implements BufferPool {
   }
 
   @Override
+  public Optional<Spare> reserveSpare(int bytes, Runnable onNeeded) {
+    return spare.reserve(bytes, onNeeded);
+  }
+
+  @Override
   public Optional<Blob> spill(ByteBuffer records) {
     Optional<Blob> file = spill.apply(records);
     if (file.isEmpty()) {
@@ -325,8 +339,9 @@ public final class NetMemory implements BufferPool {
    * Returns an empty direct buffer for bytes that are already counted. Pass it to {@link #recycle}.
    */
   public ByteBuf allocate(ByteBufAllocator forSmall, int bytes) {
+    spare.reclaimIfNeeded();
     return bytes >= LargeBuffers.MIN_BYTES
-        ? LargeBuffers.SHARED.allocate(bytes, limitBytes - usedBytes())
+        ? LargeBuffers.SHARED.allocate(bytes, freeBytes())
         : forSmall.directBuffer(bytes);
   }
 
@@ -336,10 +351,14 @@ public final class NetMemory implements BufferPool {
    */
   public void recycle(ByteBuf buffer) {
     if (LargeBuffers.SHARED.canKeep(buffer)) {
-      LargeBuffers.SHARED.keep(buffer, limitBytes - usedBytes() + buffer.capacity());
+      LargeBuffers.SHARED.keep(buffer, freeBytes() + buffer.capacity());
     } else {
       buffer.release();
     }
+  }
+
+  private long freeBytes() {
+    return limitBytes - usedBytes() - spare.bytes();
   }
 
   /** Frees recycled buffers that are no longer in demand. Call it periodically. */

@@ -13,13 +13,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class PooledLoan implements BufferPool.Loan {
   private final NetMemory memory;
   private final ByteBuf bytes;
-  private final int counted;
   private final AtomicBoolean released = new AtomicBoolean();
+
+  /** 0 while the buffer is in {@link SpareMemory}. */
+  private volatile int counted;
 
   PooledLoan(NetMemory memory, ByteBuf bytes, int counted) {
     this.memory = memory;
     this.bytes = bytes;
     this.counted = counted;
+  }
+
+  /** Moves a spare buffer to the responses' memory. Only the loan's owner may call it. */
+  void count() {
+    if (!released.get()) {
+      counted = bytes.capacity();
+      memory.addAnswers(counted);
+    }
   }
 
   /** The bytes themselves, to be sent; still owned by the loan. */

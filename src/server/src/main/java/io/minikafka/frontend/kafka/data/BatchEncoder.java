@@ -1,5 +1,6 @@
 package io.minikafka.frontend.kafka.data;
 
+import io.minikafka.broker.api.BufferSource;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.EntryVerifier;
 import io.minikafka.broker.data.FetchEncoder;
@@ -23,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -34,10 +36,25 @@ public final class BatchEncoder implements FetchEncoder {
   private static final System.Logger LOG = System.getLogger(BatchEncoder.class.getName());
 
   private final DataPlane data;
-  private final Set<Partition> checking = ConcurrentHashMap.newKeySet();
+  private final BufferSource buffers;
+  private final LongConsumer onLostOffsets;
+  private final Set<Partition> checking;
 
   public BatchEncoder(DataPlane data) {
+    this(data, data.pool(), data.observer()::onLostOffsetsSkipped, ConcurrentHashMap.newKeySet());
+  }
+
+  private BatchEncoder(
+      DataPlane data, BufferSource buffers, LongConsumer onLostOffsets, Set<Partition> checking) {
     this.data = data;
+    this.buffers = buffers;
+    this.onLostOffsets = onLostOffsets;
+    this.checking = checking;
+  }
+
+  @Override
+  public FetchEncoder forReadAhead(BufferSource spare, Runnable onUncounted) {
+    return new BatchEncoder(data, spare, _ -> onUncounted.run(), checking);
   }
 
   @Override
@@ -46,10 +63,9 @@ public final class BatchEncoder implements FetchEncoder {
       throws IOException {
     int start = BatchWriter.headroom(entries.length());
     try {
-      return data.pool()
-          .copy(
-              Chain.of(List.of(Bytes.of(new byte[start]), entries)),
-              buffer -> convert(buffer, start, partition, fromOffset, aborted));
+      return buffers.copy(
+          Chain.of(List.of(Bytes.of(new byte[start]), entries)),
+          buffer -> convert(buffer, start, partition, fromOffset, aborted));
     } catch (CorruptEntryException e) {
       recordCorruption(partition, e.offset());
       throw e;
@@ -101,8 +117,7 @@ public final class BatchEncoder implements FetchEncoder {
         case GAP -> {
           gapEnd = cursor.nextOffset();
           if (cursor.isLostGap()) {
-            data.observer()
-                .onLostOffsetsSkipped(cursor.nextOffset() - Math.max(cursor.offset(), fromOffset));
+            onLostOffsets.accept(cursor.nextOffset() - Math.max(cursor.offset(), fromOffset));
           }
         }
       }
