@@ -65,6 +65,12 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** The limit on in-flight requests whose response may be far larger than the request. */
   private static final int MAX_LARGE_RESPONSES = 4;
 
+  /**
+   * The lowest limit on a socket's unsent bytes. A protocol that copies records always gets it:
+   * with short writes, a Java consumer replays about a tenth faster.
+   */
+  private static final int MIN_UNSENT_BYTES = 256 << 10;
+
   private static final System.Logger LOG = System.getLogger(Connection.class.getName());
 
   // Constant after construction.
@@ -157,17 +163,23 @@ final class Connection extends ChannelInboundHandlerAdapter
     socket.channel().config().setAutoClose(false);
     if (settings.sendBufferBytes() > 0) {
       socket.channel().config().setOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
-    } else {
-      // Limit the socket's unsent bytes, or a stalled reader would pin a 4 MiB send buffer in the
-      // container's memory. Unlike SO_SNDBUF, this option does not limit the bytes in flight. Only
-      // epoll supports it.
-      long unsentBytes = Math.clamp(memory.limitBytes() / 32, 256 << 10, 1 << 30);
-      socket.channel().config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, unsentBytes);
     }
+    limitUnsent(Math.clamp(memory.limitBytes() / 32, MIN_UNSENT_BYTES, 1 << 30));
     socket
         .pipeline()
         .addBefore(socket.name(), "frames", decoder)
         .addBefore(socket.name(), "requests", this);
+  }
+
+  /**
+   * Limits the socket's unsent bytes, or a stalled reader would pin a 4 MiB send buffer in the
+   * container's memory. Unlike SO_SNDBUF, this option does not limit the bytes in flight. Only
+   * epoll supports it.
+   */
+  private void limitUnsent(long bytes) {
+    if (settings.sendBufferBytes() <= 0) {
+      socket.channel().config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, bytes);
+    }
   }
 
   /**
@@ -231,6 +243,9 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
     useCertificate();
     protocol = chosen;
+    if (chosen.copiesRecords()) {
+      limitUnsent(MIN_UNSENT_BYTES);
+    }
     handler =
         relayed != null
             ? chosen.open(session, relayed.local(), relayed.remote())

@@ -31,6 +31,11 @@ public record LeasedProtocol(WireProtocol protocol, BooleanSupplier lease) imple
   }
 
   @Override
+  public boolean copiesRecords() {
+    return protocol.copiesRecords();
+  }
+
+  @Override
   public boolean isProduce(ByteBuffer frame) {
     return protocol.isProduce(frame);
   }

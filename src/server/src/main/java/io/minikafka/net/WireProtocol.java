@@ -53,6 +53,11 @@ public interface WireProtocol {
     return false;
   }
 
+  /** Whether fetched records are always copied into the socket, and never sent with sendfile. */
+  default boolean copiesRecords() {
+    return false;
+  }
+
   /**
    * Whether a connection that starts with these bytes speaks this protocol.
    *

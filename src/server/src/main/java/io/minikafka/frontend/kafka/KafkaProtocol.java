@@ -48,6 +48,11 @@ public final class KafkaProtocol implements WireProtocol {
   }
 
   @Override
+  public boolean copiesRecords() {
+    return true;
+  }
+
+  @Override
   public boolean isProduce(ByteBuffer frame) {
     return frame.getShort(frame.position()) == KafkaApi.PRODUCE;
   }
