@@ -180,6 +180,11 @@ final class Admission implements FrameDecoder.Gate {
   }
 
   @Override
+  public boolean isMuchHeapRetained() {
+    return memory.heap().isMuchRetained();
+  }
+
+  @Override
   public boolean isMemoryShort() {
     return memory.isShort() || memory.hasManyPaused(FrameReads.MOST_BYTES);
   }

@@ -106,6 +106,9 @@ final class Connection extends ChannelInboundHandlerAdapter
    */
   private @Nullable Request previousPart;
 
+  /** The heap of {@link #previousPart}, once that part is stored. */
+  private long retainedHeapBytes;
+
   /**
    * The connection's age, counted from the first timeout check. It excludes time in which the
    * broker process was stalled, for example by garbage collection.
@@ -308,6 +311,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     Request request = new Request(this, (ByteBuf) message, admission.handOver(), oversized);
     if (previousPart != null) {
       request.earlierHeapBytes = previousPart.takeHeap();
+      retainHeap(0);
     }
     previousPart = request.hasNextPart() ? request : null;
     if (oversized != null && oversized.hasDiscarded()) {
@@ -429,7 +433,9 @@ final class Connection extends ChannelInboundHandlerAdapter
     inFlightBytes -= request.bytes;
     inFlight--;
     largeResponses -= request.largeResponse ? 1 : 0;
-    if (!request.equals(previousPart)) {
+    if (request.equals(previousPart)) {
+      retainHeap(request.heapBytes + request.earlierHeapBytes);
+    } else {
       releaseHeap(request);
     }
     memory.release(request.batchBytes);
@@ -438,6 +444,11 @@ final class Connection extends ChannelInboundHandlerAdapter
       resumeLater();
       closeIfDone();
     }
+  }
+
+  private void retainHeap(long bytes) {
+    memory.heap().addRetained(bytes - retainedHeapBytes);
+    retainedHeapBytes = bytes;
   }
 
   private void releaseHeap(Request request) {
@@ -688,6 +699,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     } finally {
       if (previousPart != null) {
         releaseHeap(previousPart);
+        retainHeap(0);
         previousPart = null;
       }
       admission.end();

@@ -145,6 +145,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     /** Closes the connection, because a spooled frame cannot be read back. */
     void spoolFailed();
 
+    /** Whether the stored parts of incomplete requests take much of the heap for requests. */
+    boolean isMuchHeapRetained();
+
     /** Whether memory is short, so that reads should be small. */
     boolean isMemoryShort();
 
@@ -468,7 +471,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       } else if (!in.isReadable()) {
         return;
       } else if (spooled != null) {
-        spooled.append(in, awaitSpool(_ -> {}));
+        spooled.appendInput(in, awaitSpool(_ -> {}));
+      } else if (frame != null && mustArriveWhole(frame, in)) {
+        spool();
       } else if (frame != null) {
         consume(socket, in, frame);
       } else if (in.readableBytes() >= headBytes()) {
@@ -478,6 +483,20 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         return;
       }
     }
+  }
+
+  /**
+   * A request that is stored in parts keeps their results on the heap until its last part has
+   * arrived. Once such results take much heap, further requests arrive completely before their
+   * first part is stored.
+   */
+  private boolean mustArriveWhole(ByteBuf into, ByteBuf in) {
+    return oversized != null
+        && !oversized.isLaterPart()
+        && !wasSpooled
+        && into.writerIndex() == HEADROOM_BYTES
+        && gate.isMuchHeapRetained()
+        && gate.maySpool(in.nioBuffer());
   }
 
   /** An oversized frame needs only its header, by which its filter may reject it at once. */

@@ -17,13 +17,14 @@ import java.util.function.Consumer;
  */
 final class SpooledFrame {
   /** No limit counts the buffer for an oversized frame's input, so it is small. */
-  private static final int INPUT_BYTES = 64 << 10;
+  private static final int INPUT_BYTES = 32 << 10;
 
   private final Spooler spooler;
   private final Spool.Entry entry;
   private final Executor eventLoop;
   private int missingBytes;
   private int unreadBytes;
+  private int heldBytes;
   private boolean writeFailed;
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
 
@@ -52,6 +53,17 @@ final class SpooledFrame {
     return missingBytes;
   }
 
+  /** Like {@link #append}, for a socket's read buffer, which no other limit counts. */
+  void appendInput(ByteBuf in, Consumer<Boolean> done) {
+    hold(in.capacity());
+    append(in, done);
+  }
+
+  private void hold(int bytes) {
+    spooler.addHeldBytes(bytes - heldBytes);
+    heldBytes = bytes;
+  }
+
   /** Consumes those of the readable bytes that belong to this frame, or none if the write fails. */
   void append(ByteBuf from, Consumer<Boolean> done) {
     int bytes = Math.min(from.readableBytes(), missingBytes);
@@ -61,6 +73,7 @@ final class SpooledFrame {
         succeeded -> {
           writeFailed = !succeeded;
           if (succeeded) {
+            hold(0);
             from.skipBytes(bytes);
             missingBytes -= bytes;
             unreadBytes += bytes;
@@ -97,6 +110,7 @@ final class SpooledFrame {
   }
 
   void close() {
+    hold(0);
     input.release();
     spooler.submit(entry::close, _ -> {});
   }

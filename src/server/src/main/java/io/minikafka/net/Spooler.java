@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** Runs the I/O of all spooled frames on one thread, so that no event loop blocks. Thread-safe. */
@@ -17,7 +17,7 @@ public final class Spooler {
   final Spool spool;
   private final Executor thread;
   private final Timers timers;
-  private final AtomicInteger pending = new AtomicInteger();
+  private final AtomicLong heldBytes = new AtomicLong();
   private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofMinutes(1));
 
   interface Io {
@@ -33,16 +33,19 @@ public final class Spooler {
     this.timers = timers;
   }
 
-  /** How many operations are waiting or running. */
-  int pending() {
-    return pending.get();
+  /** The size of the read buffers that wait for a write, or for memory after a failed one. */
+  long heldBytes() {
+    return heldBytes.get();
+  }
+
+  void addHeldBytes(long bytes) {
+    heldBytes.addAndGet(bytes);
   }
 
   /**
    * @param done told whether {@code io} succeeded, on the spooler's thread
    */
   void submit(Io io, Consumer<Boolean> done) {
-    pending.incrementAndGet();
     thread.execute(
         () -> {
           boolean succeeded = false;
@@ -52,7 +55,6 @@ public final class Spooler {
           } catch (IOException e) {
             warn(e);
           } finally {
-            pending.decrementAndGet();
             done.accept(succeeded);
           }
         });

@@ -179,7 +179,7 @@ public abstract class DataPortHarness {
     server.stop(10_000).get(20, TimeUnit.SECONDS);
     await("all leases back", () -> broker.stores.leases.get() == 0);
     await("all memory back", () -> memory.usedBytes() == 0);
-    await("an empty spool", () -> spool.usedBytes() == 0 && spooler.pending() == 0);
+    await("an empty spool", () -> spool.usedBytes() == 0 && spooler.heldBytes() == 0);
     await("nobody parked", () -> broker.parkedFetches.count() == 0);
     broker.close();
     worker.shutdown();

@@ -21,6 +21,7 @@ final class HandGate implements FrameDecoder.Gate {
   final Spooler spooler = new Spooler(spool, diskOperations::add, new HandTimers());
   boolean open = true;
   boolean memoryShort;
+  boolean heapRetained;
   boolean othersWait;
   int gone;
   int releasedFrames;
@@ -92,6 +93,11 @@ final class HandGate implements FrameDecoder.Gate {
   @Override
   public void spoolFailed() {
     spoolFailures++;
+  }
+
+  @Override
+  public boolean isMuchHeapRetained() {
+    return heapRetained;
   }
 
   @Override

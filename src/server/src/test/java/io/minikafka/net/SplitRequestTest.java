@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class SplitRequestTest extends DataPortHarness {
   private static final int HEAP_BYTES = 1 << 20;
   private static final int FRAME_BYTES = 9 << 20;
+  private static final byte[] START = ByteBuffer.allocate(4 + 16).putInt(FRAME_BYTES).array();
 
   private final List<String> parts = new CopyOnWriteArrayList<>();
   private volatile int partHeapBytes = HEAP_BYTES / 4;
@@ -32,6 +34,11 @@ class SplitRequestTest extends DataPortHarness {
 
     @Override
     public boolean recognizes(int firstFour, int fifth) {
+      return true;
+    }
+
+    @Override
+    public boolean isProduce(ByteBuffer frame) {
       return true;
     }
 
@@ -95,7 +102,29 @@ class SplitRequestTest extends DataPortHarness {
   }
 
   @Test
+  void slowSendersLeaveMostOfTheHeapToOthers() throws IOException {
+    List<WireClient> slow = new ArrayList<>(List.of(begin()));
+    for (int i = 1; i <= 5; i++) {
+      int senders = i;
+      slow.add(connect().send(START));
+      await("its first part", () -> parts.size() - 1 + spool.entries() == senders);
+    }
+
+    assertTrue(memory.heap().tryReserve(RequestHeap.Kind.PROMPT, HEAP_BYTES / 2));
+    memory.heap().release(HEAP_BYTES / 2);
+
+    for (WireClient client : slow) {
+      client.send(new byte[FRAME_BYTES - 16]);
+    }
+    await("all parts", () -> parts.size() == 12);
+    assertEquals(Collections.nCopies(12, "stored"), parts);
+    awaitEmptyHeap();
+    assertFalse(memory.heap().isMuchRetained());
+  }
+
+  @Test
   void laterPartsWaitForTheHeapThatFirstPartsHaveFilled() throws IOException {
+    spool.capacityBytes = 0;
     for (WireClient client : List.of(begin(), begin(), begin(), begin())) {
       client.send(new byte[FRAME_BYTES - 16]);
     }
@@ -115,10 +144,12 @@ class SplitRequestTest extends DataPortHarness {
 
   @Test
   void aSenderMayPauseForTenSecondsWhileOthersWaitForMemory() throws IOException {
+    spool.capacityBytes = 0;
     begin();
     memory.addToFrames(2 * memory.limitBytes());
     WireClient other = connect().send(Wire.hex("00000002 0001"));
     await("contention", memory::isContended);
+    awaitSlowFrameTimers();
     long closedMs = advanceUntil("closed", () -> !observed.refused.isEmpty());
     other.close();
     memory.release(2 * memory.limitBytes());
@@ -128,7 +159,7 @@ class SplitRequestTest extends DataPortHarness {
 
   private WireClient begin() throws IOException {
     int before = parts.size();
-    WireClient client = connect().send(ByteBuffer.allocate(4 + 16).putInt(FRAME_BYTES).array());
+    WireClient client = connect().send(START);
     await("the first part", () -> parts.size() > before);
     // This runs on the event loop, which has then admitted the second part.
     server.openConnections().describe(before + 1).join();

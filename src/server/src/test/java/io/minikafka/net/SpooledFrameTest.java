@@ -11,6 +11,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -59,6 +60,7 @@ class SpooledFrameTest {
         case 0, 1, 2 -> gate.runOneDiskOperation();
         case 3 -> {
           gate.open = random.nextBoolean();
+          gate.heapRetained = random.nextBoolean();
           decoder.resume();
         }
         case 4 -> {
@@ -118,6 +120,37 @@ class SpooledFrameTest {
       assertFalse(run.decoder.holdsMemory());
       assertEquals(0, run.gate.spool.usedBytes(), "replay with -Dseed=" + seed);
     }
+  }
+
+  /** Each connection keeps the read that the disk has refused, while it waits for memory. */
+  @Test
+  void readsThatAFullDiskRefusesTakeLittleMemory() {
+    var gate = new HandGate();
+    byte[] start = ByteBuffer.allocate(5000).putInt(1_000_000).array();
+    gate.framing = KAFKA.framing();
+    List<EmbeddedChannel> channels = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      var decoder = new FrameDecoder(1_000_000, gate);
+      channels.add(new EmbeddedChannel(decoder));
+      channels.getLast().writeInbound(Unpooled.wrappedBuffer(start));
+      decoder.spool();
+      gate.runSpool();
+    }
+    gate.spool.capacityBytes = 0;
+    gate.open = false;
+
+    long heldBytes = 0;
+    for (EmbeddedChannel channel : channels) {
+      var reads = new FrameReads(channel.pipeline().get(FrameDecoder.class), gate.spooler, false);
+      ByteBuf read = reads.newHandle().allocate(channel.alloc());
+      heldBytes += read.capacity();
+      channel.writeInbound(read.writeZero(100));
+      gate.runSpool();
+    }
+    channels.forEach(channel -> channel.pipeline().get(FrameDecoder.class).end());
+
+    assertTrue(heldBytes < 3 << 20, heldBytes + " bytes");
+    assertEquals(0, gate.spooler.heldBytes());
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the heap that all decoded requests use. A request that does not fit waits in the FIFO
@@ -45,6 +46,7 @@ public final class RequestHeap {
   private record Waiter(long bytes, Runnable onReserved) {}
 
   private final long limitBytes;
+  private final AtomicLong retainedBytes = new AtomicLong();
 
   // Guarded by this.
   private final Map<Kind, Queue<Waiter>> waiters = new EnumMap<>(Kind.class);
@@ -92,6 +94,15 @@ public final class RequestHeap {
       served = serveWaiters();
     }
     served.forEach(waiter -> waiter.onReserved.run());
+  }
+
+  /** Counts reserved heap that stays reserved until a client has sent more of its request. */
+  public void addRetained(long bytes) {
+    retainedBytes.addAndGet(bytes);
+  }
+
+  public boolean isMuchRetained() {
+    return retainedBytes.get() > limitBytes / 8;
   }
 
   /** Whether any request waits. */
