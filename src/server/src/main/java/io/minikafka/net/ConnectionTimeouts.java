@@ -41,8 +41,8 @@ final class ConnectionTimeouts {
   private static final long MAX_SILENCE_BEFORE_LOGIN_MS = 1500;
 
   /**
-   * A spooled request's frame timeout restarts when this much has arrived. If every byte restarted
-   * it, a client could keep its disk space for months.
+   * The frame timeout of a request that can be spooled restarts when this much has arrived. If
+   * every byte restarted it, a client could keep its disk space for months.
    */
   private static final long PROGRESS_BYTES = 16 << 10;
 
@@ -130,7 +130,7 @@ final class ConnectionTimeouts {
       return Optional.empty();
     }
     long maxSilenceMs = state.mustAuthenticate ? MAX_SILENCE_BEFORE_LOGIN_MS : MAX_SILENCE_MS;
-    if (decoder.holdsMemory() && silentMs >= maxSilenceMs) {
+    if (silentMs >= maxSilenceMs && decoder.holdsMemory() && !decoder.maySpool()) {
       return close(
           decoder.awaitsPart() ? CloseReason.SLOW_SENDER : CloseReason.PAUSED, SENDER_ADVICE);
     }
@@ -152,7 +152,8 @@ final class ConnectionTimeouts {
     wasHeld = decoder.isHeld();
 
     silentMs = ownDelay && silent ? silentMs + intervalMs : 0;
-    boolean extendsTimeout = decoder.isSpooling() && !settings.frameTimeoutIsTotal();
+    boolean delaysNobody = decoder.isSpooling() || decoder.maySpool();
+    boolean extendsTimeout = delaysNobody && !settings.frameTimeoutIsTotal();
     if (!sameFrame || (extendsTimeout && receivedBytes - frameStartBytes >= PROGRESS_BYTES)) {
       frameStartBytes = receivedBytes;
       frameMs = 0;

@@ -51,10 +51,11 @@ final class FrameReads implements RecvByteBufAllocator {
   private static final int MAX_TLS_BYTES = 32 << 10;
 
   /**
-   * A read for the spool is held until it is written. Each takes an eighth of what is left of this
-   * limit, so that a slow or full disk does not multiply the held input.
+   * A read for the spool is held until it is written. Each takes a sixteenth of what is left of
+   * this limit, so that a slow or full disk does not multiply the held input. Two such reads are
+   * within what a paused decoder may hold.
    */
-  private static final int SPOOL_BYTES = 2 << 20;
+  private static final int SPOOL_BYTES = 1 << 20;
 
   private final RecvByteBufAllocator adaptive;
   private final boolean tls;
@@ -105,7 +106,7 @@ final class FrameReads implements RecvByteBufAllocator {
         return rest;
       }
       if (decoder.isSpooling()) {
-        return allocator.ioBuffer(withinFrame((int) (SPOOL_BYTES - spooler.heldBytes()) / 8));
+        return allocator.ioBuffer(withinFrame((int) (SPOOL_BYTES - spooler.heldBytes()) / 16));
       }
       if (decoder.othersWait()) {
         return allocator.ioBuffer(withinFrame(decoder.holdsMemory() ? MAX_TLS_BYTES : 0));

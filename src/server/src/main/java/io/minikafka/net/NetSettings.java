@@ -12,8 +12,8 @@ package io.minikafka.net;
  * @param idleTimeoutMs how long a connection may be silent with no request in flight; 0 for no
  *     limit
  * @param frameTimeoutMs the time allowed from the first to the last byte of a frame
- * @param frameTimeoutIsTotal whether that also holds for a spooled frame, which otherwise only has
- *     to keep arriving
+ * @param frameTimeoutIsTotal whether that also holds for a frame that can be spooled, which
+ *     otherwise only has to keep arriving
  * @param sendTimeoutMs how long a client may read nothing of a pending response
  * @param connectionInFlightBytes the size of one connection's requests and responses at which
  *     reading pauses; a single larger frame is still served

@@ -64,9 +64,9 @@ public final class Spooler {
     if (warnings.tryAcquire(timers.nanoTime())) {
       LOG.log(
           Level.WARNING,
-          ("Cannot keep a slow request in a temporary file: %s. Producers on slow links can now"
-                  + " delay others. Check the data directory's free space, and the open file limit."
-                  + " Logged at most once a minute.")
+          ("The temporary file for slow requests failed: %s. Producers on slow links can now delay"
+                  + " others. Check the data directory's volume and its free space, and the open"
+                  + " file limit. Logged at most once a minute.")
               .formatted(failure.getMessage()));
     }
   }

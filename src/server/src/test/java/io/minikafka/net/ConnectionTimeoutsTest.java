@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -45,6 +46,11 @@ class ConnectionTimeoutsTest {
   private boolean contended = true;
   private boolean unreadInput;
   private boolean mustAuthenticate;
+
+  @BeforeEach
+  void keepFramesInMemory() {
+    gate.isProduce = false;
+  }
 
   @AfterEach
   void drop() {
@@ -179,6 +185,14 @@ class ConnectionTimeoutsTest {
     receive(FrameDecoder.HEAD_BYTES);
     staysOpen(30, () -> receive(1));
     assertEquals(Optional.of(CloseReason.FRAME_TIMEOUT), check());
+  }
+
+  /** Otherwise its records would be stored only if other clients happen to wait. */
+  @Test
+  void produceRequestHasTheSameTimeoutInMemoryAsInTheSpool() {
+    gate.isProduce = true;
+    staysOpen(600, () -> receive(1000));
+    staysOpen(20, () -> {});
   }
 
   @Test

@@ -22,6 +22,7 @@ final class HandGate implements FrameDecoder.Gate {
   boolean open = true;
   boolean memoryShort;
   boolean heapRetained;
+  boolean isProduce = true;
   boolean othersWait;
   int gone;
   int releasedFrames;
@@ -82,7 +83,7 @@ final class HandGate implements FrameDecoder.Gate {
 
   @Override
   public boolean maySpool(ByteBuffer frame) {
-    return true;
+    return isProduce;
   }
 
   @Override

@@ -185,7 +185,12 @@ class OwnDelayTest extends DataPortHarness {
       stalled.getLast().sendUnread(HEAD_BYTES);
       waiting.sendUnread(HEAD_BYTES);
 
-      advanceUntil("both are closed", () -> observed.refused.size() == 2);
+      for (int i = 1; i <= stalled.size(); i++) {
+        int senders = i;
+        await("the failed move", () -> spool.entries() == senders);
+        awaitSlowFrameTimers();
+        advanceUntil("it is closed", () -> observed.refused.size() == senders);
+      }
 
       assertEquals(1, log.lines().size(), log.lines()::toString);
       String line = log.lines().getFirst();

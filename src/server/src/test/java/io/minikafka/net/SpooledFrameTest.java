@@ -153,6 +153,24 @@ class SpooledFrameTest {
     assertEquals(0, gate.spooler.heldBytes());
   }
 
+  /** Netty's epoll transport still runs a read that it had scheduled before the pause. */
+  @Test
+  void secondReadDuringAWriteIsNotTakenForADisconnect() {
+    var run = new Decoding();
+    run.feed(ByteBuffer.allocate(5000).putInt(0, MAX_FRAME_BYTES), 5000);
+    run.decoder.spool();
+    run.gate.runSpool();
+    var reads = new FrameReads(run.decoder, run.gate.spooler, false).newHandle();
+
+    for (int i = 0; i < 2; i++) {
+      run.channel.writeInbound(reads.allocate(run.channel.alloc()).writeZero(1448));
+    }
+
+    assertEquals(0, run.gate.gone);
+    run.decoder.end();
+    run.gate.runSpool();
+  }
+
   @Test
   void departureAfterASpooledFrameIsFound() {
     var run = new Decoding();

@@ -53,8 +53,8 @@ public interface NetSettings {
   long idleTimeoutMs();
 
   /**
-   * Time allowed to send one frame. Unless you set it, a request in the temporary file gets this
-   * time for every 16 KiB.
+   * Time allowed to send one frame. Unless you set it, a produce request gets this time for every
+   * 16 KiB.
    */
   @Local
   @WithDefault(DEFAULT_FRAME_TIMEOUT_MS)

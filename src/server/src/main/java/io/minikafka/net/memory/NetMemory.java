@@ -162,7 +162,7 @@ public final class NetMemory implements BufferPool {
    * #releaseFrame} or {@link #cancel}.
    *
    * @param complete whether all of the frame has arrived. Half of the reserve is only for such
-   *     frames, so that stalled senders cannot delay a heartbeat.
+   *     frames, so that stalled senders cannot take all of it.
    */
   public boolean reserve(Reservation frame, boolean complete) {
     FrameQueue queue = queue(frame.bytes());
