@@ -71,7 +71,7 @@
          ends, those that run Helm or a shell, and other slow ones. Surefire allows no space after the comma. -->
     <unit.extended>${tests.apart},%regex[(?x) io/minikafka/(
         .*(Simulation|Crash|Fuzz|Properties|NegativeControls|Cost)
-      | (sim|frontend|net|undo|deploy|it|log/recoverypoint|cli/importer)/.*
+      | (sim|frontend|limit|net|undo|deploy|it|log/recoverypoint|cli/importer)/.*
       | (bookkeeper|bucket/s3|build|log/remote|log/repair|security)/.*
       | app/[^/]*
       | .*/(BrokenIndex|ColdReads|CommandLineContract|CommandTree|DamagedSwap|DeadLetterQueues|DiskModel|FlippedBit

@@ -31,7 +31,7 @@ public record TestCertificate(Path cert, Path key) {
     return issue(name, days, List.of("127.0.0.1"));
   }
 
-  /** Valid for localhost and these IPv4 addresses or host names. */
+  /** Valid for localhost and these IP addresses or host names. */
   public TestCertificate issue(String name, int days, List<String> addresses) throws IOException {
     return issue(name, days, addresses, EC);
   }
@@ -49,7 +49,7 @@ public record TestCertificate(Path cert, Path key) {
   private TestCertificate issue(String name, int days, List<String> addresses, String keyType)
       throws IOException {
     var names = new StringBuilder("DNS:localhost");
-    addresses.forEach(one -> names.append(one.matches("[0-9.]+") ? ",IP:" : ",DNS:").append(one));
+    addresses.forEach(one -> names.append(one.matches("[0-9.:]+") ? ",IP:" : ",DNS:").append(one));
     return sign(name, days, names.toString(), keyType);
   }
 

@@ -372,6 +372,7 @@ final class Assembly {
                 : List.of(own),
             dependencies.clock,
             () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class))
+        .withSpareConnections(EngineSettings.spareConnections(settings, budget))
         .withListeners(resources.listeners().forServer(dependencies.tls));
   }
 

@@ -12,12 +12,9 @@ import io.minikafka.app.settings.ListenerSyntax.Address;
 import io.minikafka.app.tls.TlsSetup;
 import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.HealthSources;
-import io.minikafka.broker.api.Connections;
 import io.minikafka.broker.logs.LastBackup;
 import io.minikafka.caller.Caller;
-import io.minikafka.limit.Holder;
 import io.minikafka.limit.LimitUse;
-import io.minikafka.limit.SharedLimit;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.monitoring.MeterReadings;
@@ -36,7 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads a running engine and its settings for the health checks. */
@@ -72,7 +68,7 @@ record EngineHealth(
         .thenApplyAsync(
             ofGroups ->
                 Stream.of(
-                        connections(),
+                        server.highUse(),
                         resources.parkedFetches().highUse(),
                         ofGroups.stream(),
                         LimitUse.ifHigh(catalog.memoryUsage(), catalog::largestHolder),
@@ -80,20 +76,6 @@ record EngineHealth(
                     .flatMap(Function.identity())
                     .toList(),
             reader());
-  }
-
-  /** Blocks. */
-  private Stream<LimitUse> connections() {
-    Connections open = server.openConnections();
-    return LimitUse.ifHigh(
-        (double) open.count() / open.limit(),
-        () ->
-            Holder.ofAddresses(
-                SharedLimit.CONNECTIONS,
-                "minikafka.net.max-connections",
-                open.list(0, open.limit()).join().stream()
-                    .map(one -> one.peer().replaceFirst(":[0-9]+$", ""))
-                    .collect(Collectors.groupingBy(host -> host, Collectors.counting()))));
   }
 
   @Override

@@ -45,6 +45,8 @@ final class EngineSettings {
   /** The same with TLS. */
   private static final int TLS_CONNECTION_HEAP_BYTES = 12 << 10;
 
+  private static final int SPARE_CONNECTIONS = 32;
+
   private EngineSettings() {}
 
   static DirectorySettings directory(BrokerSettings settings, MemoryBudget budget) {
@@ -200,6 +202,14 @@ final class EngineSettings {
         net.totalInFlightBytes(),
         net.sendfileMinBytes(),
         net.sendBufferBytes());
+  }
+
+  /** The margins of the heap and of the file descriptors cover them. */
+  static int spareConnections(BrokerSettings settings, MemoryBudget budget) {
+    int configured = settings.net().maxConnections();
+    return isExplicit("net.max-connections", configured, NetSettings.DEFAULT_MAX_CONNECTIONS)
+        ? Math.min(SPARE_CONNECTIONS, configured - net(settings, budget).maxConnections())
+        : SPARE_CONNECTIONS;
   }
 
   static io.minikafka.net.http.HttpSettings http(BrokerSettings settings) {

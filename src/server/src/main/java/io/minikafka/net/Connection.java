@@ -71,12 +71,16 @@ final class Connection extends ChannelInboundHandlerAdapter
    */
   private static final int MIN_UNSENT_BYTES = 256 << 10;
 
+  /** A connection that is silent for this long is not a standby's relay. */
+  private static final long RELAY_HANDSHAKE_MS = 2000;
+
   private static final System.Logger LOG = System.getLogger(Connection.class.getName());
 
   // Constant after construction.
   private final DataPort port;
   private final NetSettings settings;
   private final ChannelHandlerContext socket;
+  private final ConnectionLimit.Slot slot;
   private final FrameDecoder decoder;
   final ResponseQueue responses;
   final NetMemory memory;
@@ -138,11 +142,17 @@ final class Connection extends ChannelInboundHandlerAdapter
    * @param peer the client's host:port
    */
   Connection(
-      DataPort port, ChannelHandlerContext socket, Endpoint endpoint, Caller caller, String peer) {
+      DataPort port,
+      ChannelHandlerContext socket,
+      ConnectionLimit.Slot slot,
+      Endpoint endpoint,
+      Caller caller,
+      String peer) {
     this.port = port;
     this.settings = port.server.settings;
     this.memory = port.server.memory;
     this.socket = socket;
+    this.slot = slot;
     this.admission = new Admission(settings, memory, port.server.spooler, this);
     this.decoder = new FrameDecoder(settings.maxFrameBytes(), admission);
     ResponseEncoder encoder =
@@ -159,6 +169,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   /** Adds this connection's handlers to the pipeline, before the handler of {@link #socket}. */
   void begin(Optional<Supplier<SSLEngine>> tls) {
+    slot.onEviction(() -> execute(() -> close(CloseReason.TOO_MANY_CONNECTIONS)));
     tls.ifPresent(engines -> startTls(engines.get()));
     reads = new FrameReads(decoder, port.server.spooler, tlsWriter != null);
     socket.channel().config().setRecvByteBufAllocator(reads);
@@ -201,6 +212,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private void useAddresses(RelayHandshake.Addresses client) {
     String host = client.remote().getAddress().getHostAddress();
     relayed = client;
+    slot.moveTo(host);
     peer = DataPort.hostAndPort(host, client.remote().getPort());
     session.close();
     session =
@@ -245,6 +257,10 @@ final class Connection extends ChannelInboundHandlerAdapter
       return null;
     }
     useCertificate();
+    if (!slot.tryKeep(!mustAuthenticate())) {
+      close(CloseReason.TOO_MANY_CONNECTIONS);
+      return null;
+    }
     protocol = chosen;
     if (chosen.copiesRecords()) {
       limitUnsent(MIN_UNSENT_BYTES);
@@ -307,6 +323,8 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
+    // The previous request may have completed the login.
+    slot.tryKeep(!mustAuthenticate());
     OversizedFrame oversized = decoder.oversized();
     Request request = new Request(this, (ByteBuf) message, admission.handOver(), oversized);
     if (previousPart != null) {
@@ -405,7 +423,8 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean takesNone() {
-    return stopping
+    return !slot.tryUse()
+        || stopping
         || socketFailed
         || awaitingHeap != null
         // Do not pause between the parts of a split request. A client that timed out during the
@@ -622,6 +641,15 @@ final class Connection extends ChannelInboundHandlerAdapter
         new ConnectionTimeouts.ConnectionState(
             busy, mustAuthenticate(), requests, hasUnreadInput(), unsent, sent, held, contended);
     timeouts.check(intervalMs, state).ifPresent(this::closeSlowClient);
+    checkSlot();
+  }
+
+  private void checkSlot() {
+    slot.setIdleMs(timeouts.idleMs());
+    boolean hasAddress = protocol != null || ageMs > RELAY_HANDSHAKE_MS;
+    if (hasAddress && !slot.tryKeep(!mustAuthenticate()) && timeouts.idleMs() > 0) {
+      close(CloseReason.TOO_MANY_CONNECTIONS);
+    }
   }
 
   private void closeSlowClient(ConnectionTimeouts.Close close) {
@@ -703,6 +731,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         previousPart = null;
       }
       admission.end();
+      slot.release();
       port.ended(this);
     }
   }

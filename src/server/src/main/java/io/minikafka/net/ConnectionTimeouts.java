@@ -139,6 +139,11 @@ final class ConnectionTimeouts {
         : Optional.empty();
   }
 
+  /** How long the connection has had no request, as of the last check. */
+  long idleMs() {
+    return idleMs;
+  }
+
   private static Optional<Close> close(CloseReason reason, String advice) {
     return Optional.of(new Close(reason, advice));
   }

@@ -19,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -120,20 +119,22 @@ final class DataPort extends AbstractVerticle {
 
   private void accept(Listener listener, ChannelHandlerContext socket) {
     HttpBounds.spare(socket.channel());
-    Optional<CloseReason> refusal = server.admit();
-    if (refusal.isPresent()) {
-      closing(refusal.get());
-      var _ = socket.close();
-      return;
-    }
     // The client may already have disconnected.
     var peer = (InetSocketAddress) socket.channel().remoteAddress();
     String host = peer == null ? "" : peer.getAddress().getHostAddress();
+    boolean isStopping = server.isStopping();
+    var slot = isStopping ? null : server.admit(listener, host).orElse(null);
+    if (slot == null) {
+      closing(isStopping ? CloseReason.STOPPING : CloseReason.TOO_MANY_CONNECTIONS);
+      var _ = socket.close();
+      return;
+    }
     Caller caller = new Caller(server.nextConnectionId(), Caller.ANONYMOUS, "", host);
     Connection connection =
         new Connection(
             this,
             socket,
+            slot,
             new Endpoint(listener.name(), actualPort(listener.name()), listener.logins()),
             caller,
             peer == null ? "" : hostAndPort(host, peer.getPort()));
@@ -224,7 +225,6 @@ final class DataPort extends AbstractVerticle {
   void ended(Connection connection) {
     if (connections.remove(connection)) {
       server.table.remove(connection.id());
-      server.left();
       server.data.observer().onConnection(false);
       completeIfDrained();
     }

@@ -4,6 +4,7 @@ import io.minikafka.Timers;
 import io.minikafka.broker.api.Connections;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.limit.LimitUse;
 import io.minikafka.net.memory.NetMemory;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,10 +62,12 @@ public final class DataServer {
    */
   @Nullable ClusterPorts clusterPorts;
 
+  /** Set before the port opens. */
+  private ConnectionLimit limit;
+
   private final AtomicInteger nextLoop = new AtomicInteger();
 
   private final List<DataPort> ports = new CopyOnWriteArrayList<>();
-  private final AtomicInteger connections = new AtomicInteger();
   private final AtomicLong connectionIds = new AtomicLong();
   private volatile Optional<String> deployment = Optional.empty();
   private final AtomicBoolean stopping = new AtomicBoolean();
@@ -102,6 +106,13 @@ public final class DataServer {
                 Endpoint.DEFAULT.logins()));
     this.wrongProtocol = new WrongProtocol(httpPort, settings.maxFrameBytes(), data.timers());
     this.table = new ConnectionTable(this::connections, settings.maxConnections());
+    this.limit = new ConnectionLimit(settings.maxConnections(), 0, data.timers()::nanoTime);
+  }
+
+  /** Allows this many {@linkplain ConnectionLimit spare slots}. Call it before {@link #start}. */
+  public DataServer withSpareConnections(int spares) {
+    limit = new ConnectionLimit(settings.maxConnections(), spares, data.timers()::nanoTime);
+    return this;
   }
 
   /** Replaces the default plaintext listener. Call it before {@link #start}. */
@@ -184,7 +195,7 @@ public final class DataServer {
         CompletableFuture.allOf(
             ports.stream().map(DataPort::drain).toArray(CompletableFuture<?>[]::new));
     data.stop();
-    Timers.Timer limit =
+    Timers.Timer timeout =
         data.timers()
             .after(
                 TimeUnit.MILLISECONDS.toNanos(drainTimeoutMs),
@@ -192,7 +203,7 @@ public final class DataServer {
     drained
         .thenCompose(
             done -> {
-              limit.cancel();
+              timeout.cancel();
               return deployment
                   .map(id -> vertx.undeploy(id).toCompletionStage().toCompletableFuture())
                   .orElseGet(() -> CompletableFuture.completedFuture(null));
@@ -214,7 +225,11 @@ public final class DataServer {
   }
 
   public int connections() {
-    return connections.get();
+    return limit.count();
+  }
+
+  public Stream<LimitUse> highUse() {
+    return limit.highUse();
   }
 
   /** Returns the operator's view of the connections. */
@@ -222,20 +237,14 @@ public final class DataServer {
     return table;
   }
 
-  /** Admits a connection, or returns the reason to refuse it. */
-  Optional<CloseReason> admit() {
-    if (stopping.get()) {
-      return Optional.of(CloseReason.STOPPING);
-    }
-    if (connections.incrementAndGet() > settings.maxConnections()) {
-      connections.decrementAndGet();
-      return Optional.of(CloseReason.TOO_MANY_CONNECTIONS);
-    }
-    return Optional.empty();
+  boolean isStopping() {
+    return stopping.get();
   }
 
-  void left() {
-    connections.decrementAndGet();
+  /** Returns empty if the connection must be closed. */
+  Optional<ConnectionLimit.Slot> admit(Listener listener, String address) {
+    boolean needsLogin = data.security().enabled() && !listener.logins().anonymous();
+    return limit.admit(address, needsLogin, clusterPorts != null);
   }
 
   long nextConnectionId() {

@@ -8,7 +8,7 @@ package io.minikafka.net;
  * @param eventLoops the number of event loops that serve connections
  * @param maxFrameBytes the maximum size of a request, without its length field; a longer one passes
  *     through a {@link FrameFilter} or closes its connection
- * @param maxConnections the connection limit; further connections are closed immediately
+ * @param maxConnections the connection limit; see {@link ConnectionLimit}
  * @param idleTimeoutMs how long a connection may be silent with no request in flight; 0 for no
  *     limit
  * @param frameTimeoutMs the time allowed from the first to the last byte of a frame

@@ -62,6 +62,12 @@ class SharedLimitsTest {
   static Stream<Case> cases() {
     return Stream.of(
         new Case(
+            "connections",
+            List.of("net.max-connections", "40"),
+            faulty -> faulty.leakConnections(50),
+            List.of("minikafka.net.max-connections", "holder is " + FaultyApplication.ADDRESS),
+            true),
+        new Case(
             "parked fetches",
             List.of("net.max-parked-fetches", "20"),
             faulty -> faulty.leakConsumers(30),

@@ -133,6 +133,8 @@ public abstract class DataPortHarness {
     return broker.data;
   }
 
+  void beforeStart() {}
+
   boolean usesTls() {
     return false;
   }
@@ -166,6 +168,7 @@ public abstract class DataPortHarness {
                   Optional.of(this::newEngine),
                   LoginPolicy.ANY_CREDENTIALS)));
     }
+    beforeStart();
     port = server.start().get(20, TimeUnit.SECONDS);
     broker.boundTo(port);
   }

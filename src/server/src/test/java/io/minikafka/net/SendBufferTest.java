@@ -74,6 +74,7 @@ class SendBufferTest extends DataPortHarness {
                   new Connection(
                           port,
                           channel.pipeline().context("end"),
+                          new ConnectionLimit(1, 0, () -> 0).admit("", false, false).orElseThrow(),
                           Endpoint.DEFAULT,
                           new Caller(1, Caller.ANONYMOUS, "", "127.0.0.1"),
                           String.valueOf(client.socket().getLocalSocketAddress()))

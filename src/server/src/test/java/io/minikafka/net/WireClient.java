@@ -3,6 +3,7 @@ package io.minikafka.net;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -28,6 +29,17 @@ final class WireClient implements Closeable {
     socket.setReceiveBufferSize(receiveBytes);
     socket.setSoTimeout(TIMEOUT_MS);
     socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
+  }
+
+  private WireClient() {}
+
+  /** Connects to 127.0.0.1 from another loopback address. */
+  static WireClient from(String address, int port) throws IOException {
+    var client = new WireClient();
+    client.tcp.setSoTimeout(TIMEOUT_MS);
+    client.tcp.bind(new InetSocketAddress(address, 0));
+    client.tcp.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
+    return client;
   }
 
   void startTls(SSLContext context) throws IOException {

@@ -9,6 +9,7 @@ import io.smallrye.config.WithDefault;
 /** Limits of the data port, {@code minikafka.net.*}. */
 public interface NetSettings {
   String DEFAULT_FRAME_TIMEOUT_MS = "30000";
+  String DEFAULT_MAX_CONNECTIONS = "10000";
 
   /**
    * Network threads. 0 uses one per 128 MiB of memory, up to one per processor. More threads can
@@ -30,11 +31,10 @@ public interface NetSettings {
   int maxFrameBytes();
 
   /**
-   * Open connections; additional ones are closed. Also limited by the next setting. Capped by
-   * memory.
+   * [Open connections](limits.md#connections). Also limited by the next setting. Capped by memory.
    */
   @Local
-  @WithDefault("10000")
+  @WithDefault(DEFAULT_MAX_CONNECTIONS)
   @Range(min = 1, max = 1_000_000)
   @KafkaProperty("max.connections")
   int maxConnections();
