@@ -93,14 +93,16 @@ final class Admission implements FrameDecoder.Gate {
   }
 
   @Override
-  public boolean admit(int frameBytes, boolean complete) {
+  public boolean refuses(int frameBytes) {
     // Do not refuse the frame while the connection is paused: an earlier request may still
     // authenticate the client.
-    if (frameBytes > Authentication.MAX_FRAME_BYTES
+    return frameBytes > Authentication.MAX_FRAME_BYTES
         && !client.takesNone()
-        && client.refusesUnauthenticated(frameBytes)) {
-      return false;
-    }
+        && client.refusesUnauthenticated(frameBytes);
+  }
+
+  @Override
+  public boolean admit(int frameBytes, boolean complete) {
     if (reservation == null && hasRoomFor(frameBytes)) {
       arrival = arrival == 0 ? memory.nextArrival() : arrival;
       long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;

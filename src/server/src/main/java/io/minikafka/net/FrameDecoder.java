@@ -123,6 +123,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
      */
     @Nullable Framing framing(int firstFour, int fifth);
 
+    /** Closes the connection and returns true if its client may not send such a long frame. */
+    default boolean refuses(int frameBytes) {
+      return false;
+    }
+
     /**
      * Reserves a frame's memory. If false, the decoder must wait for {@link #resume}.
      *
@@ -468,7 +473,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         readBack(socket, spooled);
       } else if ((lengthBytes < Integer.BYTES || framing == null) && !readLength(in)) {
         return;
-      } else if (!in.isReadable()) {
+      } else if ((frame == null && gate.refuses(length)) || !in.isReadable()) {
         return;
       } else if (spooled != null) {
         spooled.appendInput(in, awaitSpool(_ -> {}));
