@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * Where topics ended that were deleted without a last recovery point, so that a restore can say
  * what it lacks. Any thread; blocks.
  *
- * <p>No point may know such a topic, so those with records are also listed by name. That list is a
- * value of its own, which release 0.10.0 ignores.
+ * <p>Such a topic can be missing from every recovery point, so those with records are also listed
+ * by name. That list is a separate value, which release 0.10.0 ignores.
  *
  * <pre>
  * uncaptured-deletions  list(id topic, u64 sum of the log end offsets)

@@ -69,7 +69,7 @@ final class AddressChoice {
   /** The first look-up that had the present addresses. Later ones may only shuffle them. */
   private List<InetAddress> preference = List.of();
 
-  /** Each change postpones it, so a name whose addresses rotate is never rechecked. */
+  /** Each change of the addresses postpones it, so rotating addresses are never rechecked. */
   private long recheckAtNanos;
 
   /** Whether only a recheck, and no write, has shown that the working address works. */

@@ -389,7 +389,7 @@ public final class OpenLog {
 
   /**
    * Goes offline because an I/O error has interrupted a change of the log's files, which only
-   * recovery can finish or roll back. The broker exits for that once the volume works again.
+   * recovery can finish or roll back. The broker exits once the volume works again.
    */
   public void goOfflineUntilRecovery(String reason) {
     goOffline(reason, context.timers().nanoTime());
