@@ -58,6 +58,15 @@ public final class Capacity {
 
   /** Refuses growth that does not fit. A group may always stay as large as it is. */
   public Optional<Refused> checkMemory(String group, long moreBytes) {
+    return whyNoMemory(group, moreBytes).flatMap(message -> refuse(MAX_BYTES, message));
+  }
+
+  /** Like {@link #checkMemory}, for a caller that refuses nothing, so no warning is logged. */
+  public boolean hasMemory(String group, long moreBytes) {
+    return whyNoMemory(group, moreBytes).isEmpty();
+  }
+
+  private Optional<String> whyNoMemory(String group, long moreBytes) {
     boolean isNew = !table.groups.containsKey(group);
     long more = moreBytes + (isNew ? Footprint.ofGroup(group) : 0);
     // The minimum that transactions keep must not shrink the reserve of existing groups.
@@ -69,15 +78,13 @@ public final class Capacity {
     }
     long evictable = evictableBytes(evictable().filter(other -> !other.name.equals(group)));
     if (excessForNew > evictable) {
-      return refuse(
-          MAX_BYTES,
+      return Optional.of(
           "no memory for a new group: the rest of the %d bytes is reserved for other groups; delete unused groups, lower minikafka.group.offsets-retention-ms, or increase the heap and minikafka.group.max-bytes"
               .formatted(limits.maxBytes()));
     }
     return excess <= evictable
         ? Optional.empty()
-        : refuse(
-            MAX_BYTES,
+        : Optional.of(
             "group memory limit of %d bytes reached; delete unused groups, or increase the heap and minikafka.group.max-bytes"
                 .formatted(limits.maxBytes()));
   }

@@ -114,6 +114,22 @@ class ShareFailuresTest {
   }
 
   @Test
+  void pausingNewRecordsDoesNotReportAFullLimit() {
+    List<GroupNews> news = new ArrayList<>();
+    driver.onNews = news::add;
+    driver.configure(GroupConfigKey.DEAD_LETTER_TOPIC, "dlq.t");
+    driver.append(1_000_000);
+    for (long next = 0; !fetch().isEmpty(); next += 100) {
+      acknowledge(next, next + 1, Action.REJECT);
+      acknowledge(next + 1, next + 100, Action.FINISH);
+    }
+
+    assertEquals(List.of(), driver.groups.highLimits(0));
+    assertEquals(
+        List.of(), news.stream().filter(GroupNews.RefusedAtLimit.class::isInstance).toList());
+  }
+
+  @Test
   void withoutTheConfigsEveryDropIsReportedAndTheFormatStays() {
     driver.append(2);
     fetch();

@@ -146,10 +146,7 @@ final class DeliveryRules {
     long waiting = stored.deliveries().stream().filter(DeliveredRange::isWaiting).count();
     return waiting <= FEW_RANGES
         || (waiting < MAX_WAITING_RANGES
-            && context
-                .capacity
-                .checkMemory(group.name, context.table.limits.maxBytes() / 3)
-                .isEmpty());
+            && context.capacity.hasMemory(group.name, context.table.limits.maxBytes() / 3));
   }
 
   private long end(LogBounds log) {
