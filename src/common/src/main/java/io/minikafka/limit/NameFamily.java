@@ -128,11 +128,11 @@ public final class NameFamily {
   }
 
   /**
-   * Whether it has an eighth of all names. A smaller family has not filled the limit, and is only
-   * the largest because the generated names are not recognized.
+   * Whether it has several names, and an eighth of all. A smaller family has not filled the limit,
+   * and is only the largest because the generated names are not recognized.
    */
   public boolean isDominant() {
-    return members.count >= total / 8;
+    return members.count > 1 && members.count >= total / 8;
   }
 
   /** How many names it had when it was found. */

@@ -71,6 +71,12 @@ class NameFamilyTest {
   }
 
   @Test
+  void aSingleNameIsNotDominant() {
+    assertFalse(NameFamily.largest(List.of("billing", "invoices", "webshop")).isDominant());
+    assertTrue(NameFamily.largest(List.of("billing", "webshop-1", "webshop-2")).isDominant());
+  }
+
+  @Test
   void aLabelIsShortAndPrintable() {
     assertEquals("'a\\n*'", label(NameFamily.largest(List.of("a\n1", "a\n2"))));
     assertEquals(102, label(NameFamily.largest(List.of("x".repeat(30_000)))).length());
