@@ -53,7 +53,7 @@ public interface WireProtocol {
     return false;
   }
 
-  /** Whether fetched records are always copied into the socket, and never sent with sendfile. */
+  /** Whether fetched records are normally copied into the socket, and not sent with sendfile. */
   default boolean copiesRecords() {
     return false;
   }

@@ -181,6 +181,9 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private long records;
   private long bytes;
 
+  /** The part of {@link #bytes} that was read ahead, and so costs this thread no time. */
+  private long adoptedBytes;
+
   /** Reads, waits for {@code minBytes} if necessary, and replies in the order of the positions. */
   public static void fetch(
       Session session,
@@ -345,6 +348,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     complete = false;
     records = 0;
     bytes = 0;
+    adoptedBytes = 0;
     long first = limits.api.isKafka() && left >= limits.maxBytes ? 0 : rotation;
     full = omitsRecords;
     boolean awaitsBucket = false;
@@ -367,6 +371,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     } catch (RuntimeException | Error e) {
       discard(Arrays.stream(results).filter(Objects::nonNull).toList());
       throw e;
+    }
+    if (needsWorker && adoptedBytes > 0) {
+      // A worker would read the adopted records again. The next response begins with the rest.
+      needsWorker = false;
+      complete = true;
     }
     awaitsBucket &= bytes == 0 && !complete;
     complete |= bytes >= minBytes && !awaitsBucket;
@@ -400,7 +409,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       PreparedFetch.release(parts.values());
       needsWorker = !onWorker;
       full |= needsWorker;
-    } else if (prepared.isFull(served)) {
+      return;
+    }
+    adoptedBytes = bytes;
+    if (prepared.isFull(served)) {
       full = true;
       complete = true;
     }
@@ -530,7 +542,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     boolean verbatim = cold || (sparse && !converted);
     boolean copies = converted || verbatim;
     boolean spills = copies && preparing == null && !data.pool().hasSpaceFor(stored.length());
-    boolean slow = spills || (copies && bytes + stored.length() > MANY_BYTES);
+    boolean slow = spills || (copies && bytes - adoptedBytes + stored.length() > MANY_BYTES);
     return new CopyPlan(verbatim, sparse, spills, slow && !onWorker);
   }
 

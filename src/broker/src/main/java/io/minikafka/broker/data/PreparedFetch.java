@@ -29,6 +29,7 @@ final class PreparedFetch {
   private sealed interface State {}
 
   private enum Phase implements State {
+    QUEUED,
     READING,
     ENDED
   }
@@ -36,7 +37,7 @@ final class PreparedFetch {
   private record Ready(Map<Cursor, Part> parts, long bytes, Spare memory) implements State {}
 
   private final List<Cursor> cursors;
-  private final AtomicReference<State> state = new AtomicReference<>(Phase.READING);
+  private final AtomicReference<State> state = new AtomicReference<>(Phase.QUEUED);
   private volatile boolean hurried;
 
   PreparedFetch(List<Cursor> cursors) {
@@ -48,8 +49,10 @@ final class PreparedFetch {
     List<Part> results = List.of();
     boolean kept = false;
     try {
-      results = fetcher.readAhead(this, maxBytes);
-      kept = keep(results, memory);
+      if (state.compareAndSet(Phase.QUEUED, Phase.READING)) {
+        results = fetcher.readAhead(this, maxBytes);
+        kept = keep(results, memory);
+      }
     } catch (RuntimeException e) {
       LOG.log(Level.DEBUG, "Cannot read ahead; the fetch itself reports the error", e);
     } finally {
@@ -76,6 +79,16 @@ final class PreparedFetch {
       }
     }
     return bytes > 0 && state.compareAndSet(Phase.READING, new Ready(parts, bytes, memory));
+  }
+
+  /** Cancels the read if no worker has begun it, and returns whether it did. */
+  boolean cancelIfQueued() {
+    return state.compareAndSet(Phase.QUEUED, Phase.ENDED);
+  }
+
+  /** Whether a worker is reading records that have not been dropped. */
+  boolean isReading() {
+    return state.get() == Phase.READING;
   }
 
   /** Makes a running read end early, because the client is waiting for it. */

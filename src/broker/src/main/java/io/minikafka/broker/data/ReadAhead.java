@@ -60,7 +60,9 @@ final class ReadAhead {
   private boolean sequential;
 
   private int backoffFetches;
-  private boolean running;
+
+  /** Whether the workers have a read, even a cancelled one. A connection gives them only one. */
+  private boolean submitted;
 
   ReadAhead(Session session) {
     this.session = session;
@@ -102,7 +104,7 @@ final class ReadAhead {
   void start() {
     Fetcher previous = predecessor;
     predecessor = null;
-    if (previous == null || running || session.fetchDelayMs() > 0) {
+    if (previous == null || submitted || session.fetchDelayMs() > 0) {
       return;
     }
     long wantedBytes = expected.stream().mapToLong(Cursor::maxBytes).sum();
@@ -116,7 +118,7 @@ final class ReadAhead {
     try {
       session.data().reader().execute(() -> read(next, fetcher, memory, bytes));
       prepared = next;
-      running = true;
+      submitted = true;
       session.workerReadBegins();
     } catch (RejectedExecutionException stopping) {
       memory.close();
@@ -132,18 +134,23 @@ final class ReadAhead {
   }
 
   private void onReadEnded() {
-    running = false;
+    submitted = false;
     session.workerReadEnds();
   }
 
   /** The connection's other reads wait meanwhile, because they would repeat this one. */
   boolean isRunning() {
-    return running;
+    return prepared != null && prepared.isReading();
   }
 
-  /** Makes a running read end early, because a fetch is waiting for it. */
+  /**
+   * Makes a running read end early, because a fetch has arrived. A queued read is cancelled: the
+   * workers may be busy for long, and the fetch may not need one.
+   */
   void hurry() {
-    if (prepared != null) {
+    if (prepared != null && prepared.cancelIfQueued()) {
+      prepared = null;
+    } else if (prepared != null) {
       prepared.hurry();
     }
   }

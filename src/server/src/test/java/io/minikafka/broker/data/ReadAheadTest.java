@@ -219,8 +219,45 @@ class ReadAheadTest {
     assertEquals(List.of(0, 1, 2, 3), served(consumer.fetch()));
     int reads = consumer.reads;
     consumer.onSent();
-    assertEquals(List.of(0, 1), served(consumer.fetch()));
+    assertEquals(List.of(0, 1), served(consumer.fetchDuringReadAhead()));
     assertEquals(reads + 2, consumer.reads);
+  }
+
+  @Test
+  void aFetchDoesNotWaitForAReadThatNoWorkerHasBegun() throws Exception {
+    assign(1, 10);
+    consumer.pollUntilReadAhead();
+    consumer.fetch();
+    for (int i = 0; i < 3; i++) {
+      consumer.onSent();
+      assertEquals(List.of(0), served(consumer.fetchWhileWorkersAreBusy()));
+    }
+    consumer.idle();
+    assertEquals(consumer.sends, consumer.reads);
+    consumer.poll();
+    assertTrue(wasReadAhead(consumer.poll()));
+  }
+
+  /** The connection's thread copies at most 1 MiB, which is three of these records. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void newRecordsInOtherPartitionsDoNotWasteALargePreparedResponse(int caughtUp) throws Exception {
+    int behind = 4;
+    assign(behind + caughtUp, 0);
+    rig.append(topic, 6, 300_000);
+    consumer.partitionMaxBytes = 400_000;
+    for (int i = 0; i < caughtUp; i++) {
+      consumer.offsets.put(key(topic, behind + i), 6L);
+    }
+    consumer.pollUntilReadAhead();
+    rig.append(topic, 1, 300_000);
+    int reads = consumer.reads;
+    List<Received> response = consumer.poll();
+    int joined = Math.min(caughtUp, 3);
+    assertEquals(behind, response.stream().filter(Received::wasReadAhead).count());
+    assertEquals(behind + joined, served(response).size());
+    assertEquals(behind + caughtUp - joined, served(consumer.fetch()).size());
+    assertEquals(reads + behind + caughtUp, consumer.reads);
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.minikafka.suite.Poll;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,6 +31,8 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
@@ -61,6 +64,9 @@ final class ReplayingConsumer implements AutoCloseable {
   private final FetchEncoder encoder;
   private final Set<Blob> readAhead = Collections.newSetFromMap(new IdentityHashMap<>());
   private final Map<PartitionKey, Update> inSession = new HashMap<>();
+
+  /** Steps to run in the middle of a read-ahead, one after each partition. */
+  private final Queue<Runnable> duringReadAhead = new ArrayDeque<>();
 
   record Fetched(long offset, int leaderEpoch, String value) {}
 
@@ -95,6 +101,7 @@ final class ReplayingConsumer implements AutoCloseable {
       reads++;
       if (ahead) {
         readAhead.add(encoded);
+        Optional.ofNullable(duringReadAhead.poll()).ifPresent(Runnable::run);
       }
       return encoded;
     }
@@ -155,6 +162,26 @@ final class ReplayingConsumer implements AutoCloseable {
     int delayMs = delayMs();
     send(replies);
     rig.timers.advanceMs(Math.min(delayMs, 500));
+    return await(replies);
+  }
+
+  /** Like {@link #fetch}, but the request arrives when one partition has been read ahead. */
+  List<Received> fetchDuringReadAhead() throws Exception {
+    List<Reply<List<Change>>> replies = new ArrayList<>();
+    duringReadAhead.add(() -> send(replies));
+    return await(replies);
+  }
+
+  /** Like {@link #fetch}, but no worker runs. */
+  List<Received> fetchWhileWorkersAreBusy() throws IOException {
+    List<Reply<List<Change>>> replies = new ArrayList<>();
+    send(replies);
+    peer.run();
+    assertTrue(!replies.isEmpty(), "the fetch waits for a worker");
+    return receive(replies.getFirst());
+  }
+
+  private List<Received> await(List<Reply<List<Change>>> replies) throws Exception {
     new Poll(30, 1)
         .until(
             () -> "a response",
@@ -163,8 +190,12 @@ final class ReplayingConsumer implements AutoCloseable {
               IntStream.range(0, 3).forEach(_ -> idle());
               return !replies.isEmpty();
             });
+    return receive(replies.getFirst());
+  }
+
+  private List<Received> receive(Reply<List<Change>> reply) throws IOException {
     List<Received> response = new ArrayList<>();
-    for (Change change : ((Reply.Answer<List<Change>>) replies.getFirst()).response()) {
+    for (Change change : ((Reply.Answer<List<Change>>) reply).response()) {
       response.add(receive(change));
     }
     return response;
