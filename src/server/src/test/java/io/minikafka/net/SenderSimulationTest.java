@@ -65,7 +65,8 @@ class SenderSimulationTest {
 
     while (!simulation.hasEnded() && simulation.nowMs < 2 * LIVELOCK_MS) {
       simulation.run(simulation.nowMs + 10_000);
-      assertTrue(simulation.nowMs - simulation.lastLargeResponseMs <= LIVELOCK_MS);
+      long gapMs = simulation.nowMs - simulation.lastLargeResponseMs;
+      assertTrue(gapMs <= LIVELOCK_MS, "no large request succeeded for " + gapMs + " ms");
     }
 
     assertLimitsKept(simulation);

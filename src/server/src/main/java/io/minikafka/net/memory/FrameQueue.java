@@ -5,8 +5,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The frames that wait for memory. The oldest and the shortest frame take turns, so that no frame
- * starves, and a short one does not wait for a whole backlog of long ones.
+ * The frames that wait for memory. The oldest and the shortest frames take turns, and get equally
+ * many bytes. No frame thus starves, and a short one does not wait for a backlog of long ones.
  *
  * <p>Of similarly short frames, the newest counts as the shortest. If the wait exceeds the clients'
  * timeouts, the oldest frames have all been abandoned, and only the newest can still succeed.
@@ -22,14 +22,17 @@ final class FrameQueue {
       new TreeSet<>(
           Comparator.<Reservation>comparingLong(waiting -> Long.highestOneBit(waiting.bytes()))
               .thenComparing(BY_AGE.reversed()));
-  private boolean oldestIsNext = true;
   private volatile int size;
+
+  /** How many more bytes the oldest frames have got than the shortest. */
+  private long leadBytes;
 
   int size() {
     return size;
   }
 
   void add(Reservation waiting) {
+    leadBytes = size == 0 ? 0 : leadBytes;
     oldestFirst.add(waiting);
     shortestFirst.add(waiting);
     size = oldestFirst.size();
@@ -44,8 +47,9 @@ final class FrameQueue {
 
   /** The queue must not be empty. */
   Reservation removeNext() {
+    boolean oldestIsNext = leadBytes <= 0;
     Reservation next = (oldestIsNext ? oldestFirst : shortestFirst).first();
-    oldestIsNext = !oldestIsNext;
+    leadBytes += oldestIsNext ? next.bytes() : -next.bytes();
     remove(next);
     return next;
   }

@@ -92,8 +92,8 @@ class NetMemoryTest {
   }
 
   @Test
-  void oldestAndShortestTakeTurnsAndTheNewestOfSimilarOnesIsTheShortest() {
-    int[] bytes = {5 * MIB, 4 * MIB, MIB, 3 * MIB, MIB + 1000, 100_000, 2 * MIB};
+  void oldestAndShortestGetEqualBytesAndTheNewestOfSimilarOnesIsTheShortest() {
+    int[] bytes = {2 * MIB, 4 * MIB, MIB, 3 * MIB, MIB + 1000, 100_000, 2 * MIB};
     memory.addToFrames(LIMIT);
     for (int i = 0; i < bytes.length; i++) {
       reserve(i, bytes[i]);
@@ -105,7 +105,7 @@ class NetMemoryTest {
       memory.releaseFrame(bytes[granted.getLast()]);
     }
 
-    assertEquals(List.of(0, 5, 1, 4, 2, 6, 3), granted);
+    assertEquals(List.of(0, 5, 4, 2, 1, 6, 3), granted);
   }
 
   @Test
