@@ -170,6 +170,7 @@ apply:
   # file: |
   #   topics:
   #     - {name: orders, partitions: 6}
+  #     - {name: orders.later, config: {schedule.target.topic: orders}}
   # The contents of the schema files that it names, by file name.
   schemaFiles: {}
   # Such as ["--prune-sections=users,acls"], which revokes what the file no longer names.

@@ -135,6 +135,14 @@ spec:
           annotations:
             summary: Failed records wait because their dead letters cannot be written.
             runbook: docs/recover/alerts.md#minikafkadeadlettersblocked
+        - alert: MinikafkaScheduleLate
+          expr: minikafka_schedule_lateness_seconds > 300
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: A schedule delivers its jobs more than five minutes late.
+            runbook: docs/recover/alerts.md#minikafkaschedulelate
         - alert: MinikafkaLagUnmeasured
           # Brokers before 1.0 have only the second metric.
           expr: (minikafka_groups_unmeasured or minikafka_group_lag_unmeasured) > 0

@@ -146,6 +146,14 @@ tests:
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'minikafka_schedule_lateness_seconds{instance="healthy"}', values: 240x59 3600}
+      - {series: 'minikafka_schedule_lateness_seconds{instance="broken"}', values: 0x52 60+60x7}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaScheduleLate",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'minikafka_group_lag_unmeasured{instance="healthy"}', values: 13x60}
       - {series: 'minikafka_groups_unmeasured{instance="healthy"}', values: 0x60}
       - {series: 'minikafka_groups_unmeasured{instance="broken"}', values: 5x60}

@@ -236,7 +236,18 @@ public final class Access {
         : "";
   }
 
-  private static String action(Operation operation, ResourceType type, String name) {
+  /** See {@link Authorizer#deniedTarget}. */
+  Optional<String> deniedTarget(Operation operation, ResourceType type, String name) {
+    return authorizer == null || !isAuthenticated()
+        ? Optional.empty()
+        : authorizer.deniedTarget(caller, operation, type, name);
+  }
+
+  private String action(Operation operation, ResourceType type, String name) {
+    Optional<String> target = deniedTarget(operation, type, name);
+    if (target.isPresent()) {
+      return "WRITE topic '%s', the target of schedule '%s'".formatted(target.get(), name);
+    }
     String shown = name.length() > MAX_SHOWN_CHARS ? Echo.of(name) : name;
     return operation + (type == CLUSTER ? " the cluster" : " " + type.label() + " '" + shown + "'");
   }

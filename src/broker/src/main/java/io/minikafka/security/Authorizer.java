@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,7 @@ public final class Authorizer {
   private final AuditLog audit;
   private final boolean openWithoutAcls;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+  private volatile Function<String, Optional<String>> scheduleTargets = _ -> Optional.empty();
 
   Authorizer(
       boolean openWithoutAcls,
@@ -204,7 +206,32 @@ public final class Authorizer {
     return () -> listeners.remove(listener);
   }
 
+  void useScheduleTargets(Function<String, Optional<String>> targets) {
+    scheduleTargets = targets;
+  }
+
+  /** A write to a schedule is also a write to its target, whichever API asks. */
   Decision decide(Caller caller, Operation operation, ResourceType type, String name) {
+    return decideByName(
+        caller, operation, type, deniedTarget(caller, operation, type, name).orElse(name));
+  }
+
+  /** The target of a schedule, if only that keeps the caller from writing to the schedule. */
+  Optional<String> deniedTarget(
+      Caller caller, Operation operation, ResourceType type, String name) {
+    if (operation != WRITE || type != TOPIC) {
+      return Optional.empty();
+    }
+    return scheduleTargets
+        .apply(name)
+        .filter(
+            target ->
+                !decideByName(caller, WRITE, TOPIC, target).allowed()
+                    && decideByName(caller, WRITE, TOPIC, name).allowed());
+  }
+
+  private Decision decideByName(
+      Caller caller, Operation operation, ResourceType type, String name) {
     AclSet acls = acls();
     Requester who = requester(caller);
     if (type == TOPIC && name.equals(Topic.AUDIT)) {

@@ -93,7 +93,10 @@ public record Explanation(
       Access access, Authorizer authorizer, Requester who, Acl request, List<String> notes) {
     Operation operation = request.operation();
     ResourceType type = request.type();
-    String name = request.name();
+    Optional<String> target = access.deniedTarget(operation, type, request.name());
+    target.ifPresent(
+        one -> notes.add("the topic is a schedule, and its target '%s' decides".formatted(one)));
+    String name = target.orElse(request.name());
     Decision decision = access.decide(operation, type, name);
     if (type == TOPIC && (operation == CREATE || operation == DELETE)) {
       if (!decision.allowed() && access.allowsCluster(operation)) {
@@ -109,7 +112,8 @@ public record Explanation(
       }
     }
     Optional<Acl> acl = Optional.ofNullable(decision.acl());
-    acl.ifPresent(deciding -> noteIndirectMatch(deciding, who, request, notes));
+    acl.filter(_ -> target.isEmpty())
+        .ifPresent(deciding -> noteIndirectMatch(deciding, who, request, notes));
     AclSet acls = authorizer.acls();
     if (request.host().equals(Acl.ANY)
         && acls.matching(type, name)

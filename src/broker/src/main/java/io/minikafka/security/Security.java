@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -161,6 +162,13 @@ public final class Security {
   /** Whether the principal is exempt from ACLs. */
   public boolean isSuperUser(String principal) {
     return options.superUsers().contains(principal);
+  }
+
+  /** Call before any request. The function returns the target of a topic that is a schedule. */
+  public void useScheduleTargets(Function<String, Optional<String>> targets) {
+    if (authorizer != null) {
+      authorizer.useScheduleTargets(targets);
+    }
   }
 
   /** They also apply to an open broker, whose clients are all anonymous. */

@@ -2,6 +2,8 @@ package io.minikafka.undo;
 
 import static io.minikafka.undo.RefusedException.orThrow;
 
+import io.minikafka.broker.schedule.MarkLog;
+import io.minikafka.broker.schedule.Marks;
 import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.SavedTopicState;
 import io.minikafka.group.RestoreOffsets;
@@ -13,6 +15,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.topic.SavedCatalog;
 import io.minikafka.topic.StagedTopics;
 import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.TopicSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Staging implements AutoCloseable {
   private final StagedTopics staged;
+  private final MarkLog markLog;
   private final LogDirectory logs;
   private final RestoreFeed feed;
   private final List<UUID> reserved = new ArrayList<>();
@@ -40,8 +44,9 @@ final class Staging implements AutoCloseable {
       List<String> aborted,
       List<String> losses) {}
 
-  Staging(StagedTopics staged, LogDirectory logs, RestoreFeed feed) {
+  Staging(StagedTopics staged, MarkLog markLog, LogDirectory logs, RestoreFeed feed) {
     this.staged = staged;
+    this.markLog = markLog;
     this.logs = logs;
     this.feed = feed;
   }
@@ -60,8 +65,12 @@ final class Staging implements AutoCloseable {
         && !readGroups(download.of(offsetsLog.id(), offsetsLog.name()), offsetsLog, state)) {
       losses.add("the offsets log was corrupt, so groups may have older offsets or none");
     }
-    TopicEntry entry =
-        reserve(new TopicEntry(name, saved.id(), saved.partitions(), saved.own()), usedIds);
+    TopicSettings own = saved.ownAs(name);
+    TopicEntry entry = reserve(new TopicEntry(name, saved.id(), saved.partitions(), own), usedIds);
+    if (own.isSchedule()) {
+      // Also without marks, because an earlier restore may have left some under this ID.
+      orThrow(markLog.store(entry.id(), readMarks(download, catalog, losses)).join());
+    }
     List<Partition> partitions = open(download, entry);
     for (Partition partition : partitions) {
       if (partition.snapshot().isOffline() || !partition.maintenance().damage().isEmpty()) {
@@ -92,6 +101,27 @@ final class Staging implements AutoCloseable {
     staged.discard(copy.id()).join();
     reserved.remove(copy.id());
     return complete;
+  }
+
+  /** Which jobs of a schedule were finished at the point. */
+  private Marks readMarks(TopicDownload schedule, SavedCatalog catalog, Set<String> losses)
+      throws IOException {
+    TopicEntry saved = catalog.topics().get(MarkLog.TOPIC);
+    if (saved == null) {
+      return Marks.NONE;
+    }
+    TopicDownload download = schedule.of(saved.id(), saved.name());
+    feed.expect(download.bytes());
+    TopicEntry copy = reserve(saved, Set.of());
+    Partition log = open(download, copy).getFirst();
+    boolean readable = !log.snapshot().isOffline();
+    Marks marks = readable ? MarkLog.read(log, schedule.topicId()) : Marks.NONE;
+    if (!readable || !log.maintenance().damage().isEmpty() || !download.findLosses().isEmpty()) {
+      losses.add("%s was corrupt, so delivered jobs may run again".formatted(MarkLog.TOPIC));
+    }
+    staged.discard(copy.id()).join();
+    reserved.remove(copy.id());
+    return marks;
   }
 
   private TopicEntry reserve(TopicEntry saved, Set<UUID> usedIds) throws IOException {

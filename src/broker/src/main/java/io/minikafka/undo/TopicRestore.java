@@ -5,6 +5,7 @@ import static io.minikafka.undo.RefusedException.orThrow;
 import io.minikafka.Counted;
 import io.minikafka.Timers;
 import io.minikafka.TopicIds;
+import io.minikafka.broker.schedule.MarkLog;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.broker.topics.TopicHistory.SuspendedSetting;
@@ -147,10 +148,18 @@ final class TopicRestore {
     addUncapturedLosses(uncaptured, point, points);
     List<String> notes = notes(point, points, live);
     decision.note().ifPresent(notes::addFirst);
+    if (saved.own().scheduleTarget().isPresent()) {
+      notes.add(
+          saved.name().equals(request.target())
+              ? "the topic is a schedule; the jobs that have fallen due since this point run again"
+              : "the copy is a paused schedule; set schedule.target.topic to deliver its jobs");
+    }
     requireAccepted();
     if (request.validateOnly()) {
       feed.expect(download.bytes());
-      var draft = new TopicEntry(request.target(), new UUID(0, 0), saved.partitions(), saved.own());
+      var draft =
+          new TopicEntry(
+              request.target(), new UUID(0, 0), saved.partitions(), saved.ownAs(request.target()));
       String aside =
           live.filter(topic -> topic.endOffsets() > 0)
               .map(topic -> choice.nameForReplaced(topic.name()))
@@ -161,7 +170,9 @@ final class TopicRestore {
     }
     usedOffsets.read(history, uncaptured, request.target(), saved.partitions());
     origins.expect(origin);
-    try (var staging = new Staging(topics.staged(), engine.logs(), feed)) {
+    try (var staging =
+        new Staging(
+            topics.staged(), new MarkLog(topics, engine.wallClock()), engine.logs(), feed)) {
       Staging.Ready ready = stage(staging, download, request.target());
       List<SuspendedSetting> suspended =
           RetentionRules.suspend(
@@ -172,7 +183,8 @@ final class TopicRestore {
               engine.wallClock().millis());
       TopicSettings own =
           orThrow(
-              saved
+              ready
+                  .entry()
                   .own()
                   .with(
                       suspended.stream()

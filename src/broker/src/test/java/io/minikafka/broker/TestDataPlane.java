@@ -23,6 +23,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.result.Result;
+import io.minikafka.security.Access;
 import io.minikafka.security.TestSecurity;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;
@@ -98,7 +99,8 @@ public class TestDataPlane implements AutoCloseable {
             });
     topics.start().get(10, TimeUnit.SECONDS);
     administration =
-        new TopicAdministration(topics, worker, dependencies.wallClock(), true, Audit.OFF);
+        new TopicAdministration(
+            topics, worker, dependencies.wallClock(), true, Audit.OFF, _ -> Access.UNRESTRICTED);
     coordinator =
         TestCoordinators.create(
             InstantSource.fixed(Instant.ofEpochMilli(1_000)),

@@ -33,7 +33,10 @@ public final class FormatVersion {
   /** The audit trail. An older broker would let a wildcard ACL read its topic. */
   public static final int AUDIT = 6;
 
-  public static final int LATEST = USER_GROUPS;
+  /** Schedules. An older broker would reject their topic config. */
+  public static final int SCHEDULES = 7;
+
+  public static final int LATEST = SCHEDULES;
 
   /**
    * Clients may use all versions up to this one on any data. Releases up to 0.5.0 stored a version
@@ -60,6 +63,7 @@ public final class FormatVersion {
       case BUCKET -> "0.4.0";
       case HISTORY -> "0.5.0";
       case USER_GROUPS -> "0.6.0";
+      case SCHEDULES -> "1.0.0";
       default -> throw new IllegalArgumentException("no release for format " + version);
     };
   }

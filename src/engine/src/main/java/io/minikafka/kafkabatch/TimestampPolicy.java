@@ -1,8 +1,12 @@
 package io.minikafka.kafkabatch;
 
+import io.minikafka.record.CheckedBatch;
+import io.minikafka.record.Entry;
+import io.minikafka.record.RecordCursor;
 import io.minikafka.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A topic's rules for record timestamps.
@@ -11,10 +15,28 @@ import java.time.Instant;
  *     apply
  * @param beforeMaxMs how far a timestamp may lie in the past
  * @param afterMaxMs how far a timestamp may lie in the future
+ * @param dueTimes whether the topic is a schedule; only then do the limits apply to native batches
  */
-public record TimestampPolicy(boolean logAppendTime, long beforeMaxMs, long afterMaxMs) {
+public record TimestampPolicy(
+    boolean logAppendTime, long beforeMaxMs, long afterMaxMs, boolean dueTimes) {
 
   private static final long NO_TIMESTAMP = -1;
+
+  public TimestampPolicy(boolean logAppendTime, long beforeMaxMs, long afterMaxMs) {
+    this(logAppendTime, beforeMaxMs, afterMaxMs, false);
+  }
+
+  /** The error for the first timestamp of a native batch that is beyond the limits. */
+  public Optional<String> nativeError(CheckedBatch batch, long nowMs) {
+    var records = new RecordCursor(batch.buffer(), batch.entriesAt(), batch.limit());
+    for (int index = 0; records.nextTrusted(); index++) {
+      long timestamp = Entry.timestamp(batch.buffer(), records.position());
+      if (!allows(timestamp, nowMs)) {
+        return Optional.of(errorMessage(index, timestamp, nowMs));
+      }
+    }
+    return Optional.empty();
+  }
 
   boolean allows(long timestamp, long nowMs) {
     boolean past = timestamp < nowMs;
@@ -29,7 +51,7 @@ public record TimestampPolicy(boolean logAppendTime, long beforeMaxMs, long afte
   String errorMessage(int recordIndex, long timestamp, long nowMs) {
     boolean past = timestamp < nowMs;
     Duration difference = Duration.ofMillis(timestamp).minusMillis(nowMs).abs();
-    return "Timestamp %d of record %d is out of range: it is %s %s the broker's clock (%s), and message.timestamp.%s.max.ms is %d. Check the clocks of both producer and broker"
+    return "Timestamp %d of record %d is out of range: it is %s %s the broker's clock (%s), and message.timestamp.%s.max.ms is %d. %s"
         .formatted(
             timestamp,
             recordIndex,
@@ -39,6 +61,9 @@ public record TimestampPolicy(boolean logAppendTime, long beforeMaxMs, long afte
             past ? "behind" : "ahead of",
             Instant.ofEpochMilli(nowMs),
             past ? "before" : "after",
-            past ? beforeMaxMs : afterMaxMs);
+            past ? beforeMaxMs : afterMaxMs,
+            dueTimes
+                ? "In a schedule, the timestamp is the due time in milliseconds since 1970"
+                : "Check the clocks of both producer and broker");
   }
 }

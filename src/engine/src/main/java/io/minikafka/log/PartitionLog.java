@@ -48,6 +48,7 @@ import io.minikafka.partition.admin.DeletionOutlook;
 import io.minikafka.partition.admin.LogCheck;
 import io.minikafka.partition.admin.LogMaintenance;
 import io.minikafka.partition.admin.LogStats;
+import io.minikafka.partition.admin.ObsoleteRecords;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.partition.admin.SegmentDescription;
@@ -445,6 +446,11 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
     flusher.flushNow();
     trimmer.apply();
     rewrite.run(compactor);
+  }
+
+  @Override
+  public void compactObsolete(ObsoleteRecords records) {
+    log.setObsolete(records);
   }
 
   /** Requests a compaction, which runs only if one is due. Never blocks. */

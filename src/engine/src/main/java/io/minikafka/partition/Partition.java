@@ -45,6 +45,7 @@ public final class Partition {
   private final long hash;
   private final PartitionStore store;
   private final Executor worker;
+  private final InstantSource wallClock;
   private final AppendQueue queue;
   private final Acknowledgements acknowledgements;
   private final HighWatermark highWatermark;
@@ -83,6 +84,7 @@ public final class Partition {
     this.hash = PartitionHash.of(TopicIds.original(id));
     this.store = store;
     this.worker = dependencies.worker();
+    this.wallClock = dependencies.wallClock();
     this.settings = effective(settings, store);
     this.wakeReaders = () -> Callbacks.run(id, () -> onVisible.accept(this));
     PartitionStore.Snapshot opened = store.snapshot();
@@ -196,7 +198,21 @@ public final class Partition {
       Callbacks.run(id, () -> done.accept(refused.get()));
       return false;
     }
-    return queue.offer(batch, wanted, nativeSchemaRefusal(batch), done);
+    // An acknowledged job or cancellation must survive a power failure.
+    Durability durability = settings.timestamps().dueTimes() ? Durability.FLUSHED : wanted;
+    return queue.offer(batch, durability, nativeRefusal(batch), done);
+  }
+
+  /**
+   * Appends and fsyncs a batch that the broker has built, whatever the topic's limits. The result
+   * completes like the callback of {@link #offer}.
+   */
+  public CompletableFuture<AppendResult> appendUnchecked(CheckedBatch batch) {
+    var result = new CompletableFuture<AppendResult>();
+    if (queue.offer(batch, Durability.FLUSHED, result::complete)) {
+      drain();
+    }
+    return result;
   }
 
   /**
@@ -211,11 +227,18 @@ public final class Partition {
     }
   }
 
-  private @Nullable Refused nativeSchemaRefusal(CheckedBatch batch) {
-    SchemaIdCheck check =
-        KafkaBatch.isEntry(batch.buffer(), batch.entriesAt())
-            ? null
-            : settings.schemas().newCheck();
+  /** The validation of a Kafka batch has made these checks already. */
+  private @Nullable Refused nativeRefusal(CheckedBatch batch) {
+    if (KafkaBatch.isEntry(batch.buffer(), batch.entriesAt())) {
+      return null;
+    }
+    if (settings.timestamps().dueTimes()) {
+      Optional<String> error = settings.timestamps().nativeError(batch, wallClock.millis());
+      if (error.isPresent()) {
+        return new Refused(BrokerError.INVALID_REQUEST, error.get());
+      }
+    }
+    SchemaIdCheck check = settings.schemas().newCheck();
     if (check == null) {
       return null;
     }
@@ -258,7 +281,7 @@ public final class Partition {
    * attempted.
    */
   public Optional<Refused> checkAppend(CheckedBatch batch) {
-    return limitObjection(batch).or(() -> Optional.ofNullable(nativeSchemaRefusal(batch)));
+    return limitObjection(batch).or(() -> Optional.ofNullable(nativeRefusal(batch)));
   }
 
   private Optional<Refused> limitObjection(CheckedBatch batch) {

@@ -35,6 +35,9 @@ public record SettingChange(String key, Optional<String> value, Operation operat
     if (name.endsWith(".policy")) {
       return text.toLowerCase(Locale.ROOT);
     }
+    if (name.endsWith(".topic")) {
+      return text;
+    }
     return text.equalsIgnoreCase("unlimited")
         ? SettingKey.of(name).flatMap(SettingKey::unlimited).orElse(text)
         : Units.ungroup(Units.normalize(name, text));

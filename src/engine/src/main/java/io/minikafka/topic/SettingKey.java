@@ -5,6 +5,7 @@ import static io.minikafka.topic.SettingSpec.choice;
 import static io.minikafka.topic.SettingSpec.flag;
 import static io.minikafka.topic.SettingSpec.range;
 
+import io.minikafka.Names;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
@@ -319,7 +320,13 @@ public enum SettingKey {
       "confluent.value.subject.name.strategy",
       5,
       choice(List.of(SettingKey.TOPIC_NAME_STRATEGY)).noEffect().kafka(Kafka.EXTENSION),
-      "How validation finds the subject of a value. Strategies that use the record name are refused.");
+      "How validation finds the subject of a value. Strategies that use the record name are refused."),
+  SCHEDULE_TARGET_TOPIC(
+      "schedule.target.topic",
+      7,
+      range(Unit.TOPIC, 0, 0).imported(Import.NEVER).kafka(Kafka.EXTENSION),
+      "Makes a new topic a schedule, which copies each record to this topic at the record's"
+          + " timestamp. An empty value pauses a schedule.");
 
   /** Whether {@code minikafka import} copies a config. */
   public enum Import {
@@ -350,6 +357,8 @@ public enum SettingKey {
     COUNT(""),
     /** A list of partition:broker pairs. */
     REPLICAS(""),
+    /** A topic's name, or empty. */
+    TOPIC(""),
     /** A decimal number. */
     RATIO(""),
     /** One of a few words. */
@@ -487,7 +496,7 @@ public enum SettingKey {
           }
           case CHOICE -> value.isEmpty() ? 3 : 1;
           case RATIO -> value.contains("E") ? 2 : 1;
-          case REPLICAS -> 1;
+          case REPLICAS, TOPIC -> 1;
         };
     return Math.max(since, ofValue);
   }
@@ -565,6 +574,9 @@ public enum SettingKey {
           .map(choice -> choice.isEmpty() ? "empty" : choice)
           .collect(Collectors.joining(isList() ? " or " : ", "));
     }
+    if (unit == Unit.TOPIC) {
+      return "a topic name";
+    }
     if (unit == Unit.REPLICAS) {
       return "* or a list of partition:broker";
     }
@@ -584,6 +596,8 @@ public enum SettingKey {
       case CHOICE -> choiceError(value);
       case RATIO -> ratioError(value);
       case REPLICAS -> replicasError(value);
+      case TOPIC ->
+          Names.topicNameError(value).filter(_ -> !value.isEmpty()).map(why -> key + ": " + why);
       case BYTES, MS, COUNT -> numberError(value);
     };
   }
@@ -597,6 +611,7 @@ public enum SettingKey {
       case CHOICE -> parseChoice(legal).orElseThrow();
       case RATIO -> String.valueOf(Double.parseDouble(legal));
       case REPLICAS -> truncate(String.join(",", items(legal)));
+      case TOPIC -> legal;
       case BYTES, MS, COUNT -> String.valueOf(Long.parseLong(legal));
     };
   }

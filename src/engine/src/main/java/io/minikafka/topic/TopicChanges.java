@@ -45,6 +45,8 @@ final class TopicChanges {
   interface Published {
     Registry now();
 
+    int maxSchedules();
+
     /** Returns a topic's effective settings. */
     PartitionSettings settings(TopicEntry entry);
 
@@ -95,6 +97,7 @@ final class TopicChanges {
     }
     error = error.or(() -> bucketError(TopicSettings.NONE, draft.own()));
     error = error.or(() -> registryError(TopicSettings.NONE, draft));
+    error = error.or(() -> scheduleError(draft));
     error = error.or(() -> limitError(draft, 1, draft.partitions()));
     if (error.isPresent() || validateOnly) {
       return now(answer(error, draft));
@@ -124,7 +127,9 @@ final class TopicChanges {
     }
     TopicEntry changed = new TopicEntry(entry.name(), entry.id(), entry.partitions(), own);
     Optional<Refusal> invalid =
-        bucketError(entry.own(), own).or(() -> registryError(entry.own(), changed));
+        bucketError(entry.own(), own)
+            .or(() -> registryError(entry.own(), changed))
+            .or(() -> scheduleError(changed));
     if (invalid.isPresent() || validateOnly) {
       return now(answer(invalid, changed));
     }
@@ -151,6 +156,11 @@ final class TopicChanges {
                 "settings.remote.storage.enable",
                 "remote.storage.enable is true, but the broker has no bucket; start it with --bucket"))
         : Optional.empty();
+  }
+
+  private Optional<Refusal> scheduleError(TopicEntry entry) {
+    return ScheduleRules.check(
+        entry, published.now(), stores.meta().formatVersion(), published.maxSchedules());
   }
 
   private Optional<Refusal> registryError(TopicSettings before, TopicEntry after) {
@@ -182,7 +192,7 @@ final class TopicChanges {
     TopicEntry entry = new TopicEntry(before.name(), before.id(), partitions, before.entry().own());
     Optional<Refusal> error =
         partitions > present
-            ? limitError(entry, 0, partitions - present)
+            ? scheduleError(entry).or(() -> limitError(entry, 0, partitions - present))
             : Optional.of(
                 Refusal.invalid(
                     "partitions",

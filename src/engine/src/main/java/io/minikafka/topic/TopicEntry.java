@@ -20,4 +20,9 @@ public record TopicEntry(String name, UUID id, int partitions, TopicSettings own
   public boolean isInternal() {
     return Names.isInternal(name);
   }
+
+  /** The overrides for restoring this topic under a name. Under another name, it is a copy. */
+  public TopicSettings ownAs(String restoredName) {
+    return restoredName.equals(name) ? own : own.forCopy();
+  }
 }

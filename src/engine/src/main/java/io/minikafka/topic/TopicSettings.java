@@ -21,6 +21,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -92,6 +93,9 @@ public final class TopicSettings {
               "max.compaction.lag.ms is %s, must be at least min.compaction.lag.ms (%s)"
                   .formatted(maxLag, minLag)));
     }
+    if (changed.containsKey(SettingKey.SCHEDULE_TARGET_TOPIC)) {
+      errors.addAll(ScheduleRules.conflicts(changed));
+    }
     return errors.isEmpty()
         ? Result.done(new TopicSettings(changed))
         : Result.refused(Refusal.invalid(errors));
@@ -111,6 +115,7 @@ public final class TopicSettings {
   List<EffectiveSetting> effectiveSettings(PartitionSettings effective, boolean hasBucket) {
     return Arrays.stream(SettingKey.values())
         .filter(key -> key.hasEffect() || values.containsKey(key))
+        .filter(key -> key != SettingKey.SCHEDULE_TARGET_TOPIC || isSchedule())
         .map(
             key ->
                 new EffectiveSetting(
@@ -172,7 +177,8 @@ public final class TopicSettings {
         new TimestampPolicy(
             value(SettingKey.MESSAGE_TIMESTAMP_TYPE, defaults).equals("LogAppendTime"),
             number(SettingKey.MESSAGE_TIMESTAMP_BEFORE_MAX_MS, defaults),
-            number(SettingKey.MESSAGE_TIMESTAMP_AFTER_MAX_MS, defaults)));
+            number(SettingKey.MESSAGE_TIMESTAMP_AFTER_MAX_MS, defaults),
+            isSchedule()));
   }
 
   /**
@@ -187,6 +193,25 @@ public final class TopicSettings {
         wanted && !paused && !store.internal(),
         number(SettingKey.LOCAL_RETENTION_MS, defaults),
         number(SettingKey.LOCAL_RETENTION_BYTES, defaults));
+  }
+
+  /** Whether the topic is a schedule, which may be paused. See {@link ScheduleRules}. */
+  public boolean isSchedule() {
+    return values.containsKey(SettingKey.SCHEDULE_TARGET_TOPIC);
+  }
+
+  /** Empty unless the topic is a schedule that is not paused. */
+  public Optional<String> scheduleTarget() {
+    return Optional.ofNullable(values.get(SettingKey.SCHEDULE_TARGET_TOPIC))
+        .filter(name -> !name.isEmpty());
+  }
+
+  /** The settings for a copy of the topic, which must not deliver a schedule's jobs again. */
+  public TopicSettings forCopy() {
+    Map<SettingKey, String> copied = new EnumMap<>(SettingKey.class);
+    copied.putAll(values);
+    copied.replace(SettingKey.SCHEDULE_TARGET_TOPIC, "");
+    return new TopicSettings(copied);
   }
 
   public boolean forbidsDeletion() {
@@ -232,7 +257,12 @@ public final class TopicSettings {
 
   private String value(SettingKey key, PartitionSettings defaults) {
     String own = values.get(key);
-    return own != null ? own : key.defaultIn(defaults);
+    return own != null ? own : implied(key).orElseGet(() -> key.defaultIn(defaults));
+  }
+
+  /** The value that replaces the broker's default, because the topic is a schedule. */
+  public Optional<String> implied(SettingKey key) {
+    return isSchedule() ? Optional.ofNullable(ScheduleRules.IMPLIED.get(key)) : Optional.empty();
   }
 
   @Override

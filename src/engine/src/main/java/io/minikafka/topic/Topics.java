@@ -83,6 +83,7 @@ public final class Topics {
   private final boolean acceptMissingCatalog;
   private final int maxBatchBytes;
   private volatile LongSupplier sharedBytes = () -> 0;
+  private volatile int maxSchedules = Integer.MAX_VALUE;
   private final AtomicInteger opened = new AtomicInteger();
 
   private final AtomicReference<Optional<SchemaIds>> schemaIds =
@@ -370,6 +371,16 @@ public final class Topics {
     schemaIds.set(Optional.of(registered));
   }
 
+  /** Empty unless a topic with this name is a schedule that is not paused. */
+  public Optional<String> scheduleTarget(String name) {
+    return topic(name).flatMap(topic -> topic.entry().own().scheduleTarget());
+  }
+
+  /** Sets how many schedules may have a target. Existing ones are not affected. */
+  public void limitSchedules(int limit) {
+    maxSchedules = limit;
+  }
+
   /** The settings that apply to a topic, after defaults and caps. */
   public List<TopicSettings.EffectiveSetting> effectiveSettings(TopicEntry entry) {
     PartitionSettings wanted = settings(entry);
@@ -594,6 +605,11 @@ public final class Topics {
 
   /** Publishes changes to lookups, partitions and the listener. */
   private final class Publisher implements TopicChanges.Published {
+    @Override
+    public int maxSchedules() {
+      return maxSchedules;
+    }
+
     @Override
     public Registry now() {
       return registry;

@@ -32,6 +32,10 @@ public final class TransactionalBatches {
             .map(text -> text.split("=", 2))
             .map(parts -> new SimpleRecord(1, parts[0].getBytes(UTF_8), parts[1].getBytes(UTF_8)))
             .toArray(SimpleRecord[]::new);
+    return batch(producer, epoch, sequence, all);
+  }
+
+  public static CheckedBatch batch(long producer, int epoch, int sequence, SimpleRecord... all) {
     try {
       return KafkaBatches.validate(
           MemoryRecords.withTransactionalRecords(

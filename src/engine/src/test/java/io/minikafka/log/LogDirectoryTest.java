@@ -115,7 +115,7 @@ class LogDirectoryTest {
     ByteBuffer checkpoint = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
     checkpoint
         .put(new byte[] {'M', 'K', 'C', '1'})
-        .putShort((short) 7)
+        .putShort((short) 99)
         .putShort((short) 0)
         .putLong(1);
     checkpoint.putInt(0).putInt(Crc32c.of(checkpoint, 0, 20));
@@ -125,7 +125,7 @@ class LogDirectoryTest {
         assertThrows(NewerVersionException.class, () -> new LogBench(newer));
 
     assertEquals(
-        "%s has version 7, this broker knows version %d"
+        "%s has version 99, this broker knows version %d"
             .formatted(LogFiles.checkpoint(newer), FormatVersion.LATEST),
         refused.getMessage());
     assertEquals(List.of("checkpoint", "lock"), bench.disk.list(newer));

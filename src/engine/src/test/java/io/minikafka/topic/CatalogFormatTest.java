@@ -109,8 +109,8 @@ class CatalogFormatTest {
 
   @Test
   void newerVersionIsNotTakenForDamage() {
-    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 7);
-    assertEquals("it has version 7, but this build supports only versions 1 to 6", refusal(bytes));
+    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 8);
+    assertEquals("it has version 8, but this build supports only versions 1 to 7", refusal(bytes));
   }
 
   @Test

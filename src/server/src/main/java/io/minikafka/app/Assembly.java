@@ -22,6 +22,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ProducerIds;
+import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.coordinator.Coordinator;
@@ -228,7 +229,10 @@ final class Assembly {
   /**
    * @param coordinator empty until the topics are recovered, because it reads one of them
    */
-  Topics makeTopics(LogDirectory logs, Supplier<Optional<Coordinator>> coordinator) {
+  Topics makeTopics(
+      LogDirectory logs,
+      Supplier<Optional<Coordinator>> coordinator,
+      Supplier<Optional<Schedules>> schedules) {
     logs.retention().awaitStart();
     logs.rememberLostWritesUntil(
         () -> coordinator.get().filter(Coordinator::hasServed).isPresent());
@@ -253,7 +257,8 @@ final class Assembly {
                 resources.parkedFetches(),
                 resources.partitionMeters(),
                 resources.topicMeters(),
-                () -> coordinator.get().ifPresent(Coordinator::topicsChanged)));
+                () -> coordinator.get().ifPresent(Coordinator::topicsChanged),
+                topic -> schedules.get().ifPresent(all -> all.onChanged(topic))));
     budget.lendUnused(MemoryBudget.Share.METADATA, made::memoryBytes);
     gauges(logs).register(dependencies.registry, made::topics);
     return made;
@@ -324,9 +329,32 @@ final class Assembly {
             logs.meta()));
   }
 
-  TopicAdministration makeAdministration(Topics topics, Audit audit) {
+  /** Call after {@link #startRetention}. A jump of the clock before that does not delay jobs. */
+  Schedules makeSchedules(Topics topics, LogDirectory logs) {
+    long startMs = dependencies.clock.millis();
+    var made =
+        new Schedules(
+            topics,
+            budget::scheduleBytes,
+            new Schedules.Dependencies(
+                dependencies.clock,
+                () -> logs.retention().heldMsSince(startMs),
+                threads.timers(),
+                threads.schedules()));
+    topics.limitSchedules(Schedules.limit(budget.bytes(MemoryBudget.Share.COMPACTION)));
+    budget.lendToSchedulesWhile(made::isActive);
+    EngineGauges.registerScheduleLateness(dependencies.registry, made::lateSeconds);
+    return made;
+  }
+
+  TopicAdministration makeAdministration(Topics topics, Security security) {
     return new TopicAdministration(
-        topics, threads.worker(), dependencies.clock, settings.deleteTopicEnable(), audit);
+        topics,
+        threads.worker(),
+        dependencies.clock,
+        settings.deleteTopicEnable(),
+        security.audit(),
+        security::access);
   }
 
   /**

@@ -19,6 +19,7 @@ import io.minikafka.broker.BrokerFacts.Recovery;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.StopSignal;
+import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
@@ -85,6 +86,7 @@ final class Engine {
   private volatile Optional<Topics> topics = Optional.empty();
   private volatile Optional<Recovery> recovery = Optional.empty();
   private volatile Optional<Coordinator> coordinator = Optional.empty();
+  private volatile Optional<Schedules> schedules = Optional.empty();
   private volatile Optional<AuditStartup> audit = Optional.empty();
   private volatile Optional<DataServer> server = Optional.empty();
   private volatile Optional<ControlPlane> controls = Optional.empty();
@@ -185,12 +187,13 @@ final class Engine {
     warnOfDroppedBucket(openedLogs);
     var losses = new LossRecovery(openedLogs, bucket);
     losses.beforeLogsOpen();
-    Topics madeTopics = assembly.makeTopics(openedLogs, () -> coordinator);
+    Topics madeTopics = assembly.makeTopics(openedLogs, () -> coordinator, () -> schedules);
     topics = Optional.of(madeTopics);
     Optional<AuditStartup> madeAudit = assembly.makeAudit(madeTopics, openedLogs);
     Audit events = madeAudit.isPresent() ? madeAudit.get().trail() : Audit.OFF;
     Security security = assembly.loadSecurity(openedLogs, events);
     security.origins().useTopicIds(name -> madeTopics.topic(name).map(Topic::id));
+    security.useScheduleTargets(madeTopics::scheduleTarget);
     if (!enter(Phase.RECOVERING) || !recover(assembly, madeTopics)) {
       return false;
     }
@@ -203,7 +206,10 @@ final class Engine {
     assembly.startRetention(madeTopics, openedLogs);
     Coordinator madeCoordinator = assembly.makeCoordinator(madeTopics, openedLogs);
     coordinator = Optional.of(madeCoordinator);
-    TopicAdministration administration = assembly.makeAdministration(madeTopics, events);
+    TopicAdministration administration = assembly.makeAdministration(madeTopics, security);
+    Schedules madeSchedules = assembly.makeSchedules(madeTopics, openedLogs);
+    schedules = Optional.of(madeSchedules);
+    administration.useSchedules(madeSchedules);
     // Before the startup topics, which may enable schema validation.
     var registry = SchemaRegistrySetup.builtIn(resources, openedLogs, madeTopics);
     if (bucket != null && registry.isPresent()) {
@@ -223,6 +229,7 @@ final class Engine {
         storage,
         new Assembly.Core(
             openedLogs, security, madeTopics, administration, madeCoordinator, registry));
+    madeSchedules.start();
     return enter(Phase.SERVING);
   }
 
@@ -401,6 +408,8 @@ final class Engine {
       if (clusterPorts != null) {
         clusterPorts.close();
       }
+      CompletableFuture<Void> schedulesStopped =
+          schedules.map(Schedules::stop).orElseGet(() -> CompletableFuture.completedFuture(null));
       long drainMs = settings.shutdown().drainTimeoutMs();
       boolean drained =
           server.map(s -> await("the data port", s.stop(drainMs), drainMs + GRACE_MS)).orElse(true);
@@ -408,6 +417,9 @@ final class Engine {
           coordinator
               .map(c -> await("the group coordinator", c.stop(), drainMs + GRACE_MS))
               .orElse(true);
+      if (failure.isEmpty()) {
+        await("the schedules", schedulesStopped, drainMs + GRACE_MS);
+      }
       if (audit.isPresent() && failure.isEmpty()) {
         await("the audit trail", audit.get().trail().stop(), GRACE_MS);
       }

@@ -6,12 +6,18 @@ import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;
+import java.util.function.Consumer;
 
 /**
- * Tells those who wait for records, the metrics and the groups what becomes of topics. Any thread.
+ * Tells those who wait for records, the metrics, the groups and the schedules what becomes of
+ * topics. Any thread.
  */
 record TopicEvents(
-    ParkedFetches parkedFetches, PartitionMeters meters, TopicMeters traffic, Runnable tellGroups)
+    ParkedFetches parkedFetches,
+    PartitionMeters meters,
+    TopicMeters traffic,
+    Runnable tellGroups,
+    Consumer<Topic> tellSchedules)
     implements TopicListener {
   @Override
   public void onVisible(Partition partition) {
@@ -22,11 +28,13 @@ record TopicEvents(
   public void onCreated(Topic topic) {
     meters.onCreated(topic);
     traffic.onCreated(topic);
+    tellSchedules.accept(topic);
     tellGroups.run();
   }
 
   @Override
   public void onChanged(Topic before, Topic after) {
+    tellSchedules.accept(after);
     // Both go through all topics and ignore configs, which a new default changes for every topic.
     if (before.partitions().size() != after.partitions().size()) {
       meters.onChanged(before, after);
@@ -38,6 +46,7 @@ record TopicEvents(
   public void onDeleted(Topic topic) {
     meters.onDeleted(topic);
     traffic.onDeleted(topic);
+    tellSchedules.accept(topic);
     topic.partitions().forEach(parkedFetches::finishFetchesOf);
     tellGroups.run();
   }

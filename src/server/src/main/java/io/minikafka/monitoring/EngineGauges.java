@@ -101,6 +101,10 @@ public record EngineGauges(
     return topics.stream().flatMap(topic -> topic.partitions().stream());
   }
 
+  public static void registerScheduleLateness(MeterRegistry registry, DoubleSupplier seconds) {
+    new Meters(registry).gauge(MeterNames.SCHEDULE_LATENESS, seconds);
+  }
+
   public static void registerRetentionHeld(MeterRegistry registry, BooleanSupplier held) {
     new Meters(registry).gauge(MeterNames.RETENTION_HELD, () -> held.getAsBoolean() ? 1 : 0);
   }

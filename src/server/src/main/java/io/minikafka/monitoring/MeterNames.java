@@ -302,6 +302,11 @@ public enum MeterNames {
       Kind.GAUGE,
       "",
       "Failed records that wait because their dead letters cannot be written."),
+  SCHEDULE_LATENESS(
+      "schedule.lateness",
+      Kind.GAUGE,
+      "seconds",
+      "How far the slowest schedule is behind the clock."),
   GROUP_LAG_UNMEASURED(
       "group.lag.unmeasured",
       Kind.GAUGE,

@@ -37,6 +37,7 @@ final class OneOfEach {
     new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
     new GroupMeters(registry);
     EngineGauges.registerRetentionHeld(registry, () -> false);
+    EngineGauges.registerScheduleLateness(registry, () -> 0);
     new GroupGauges(
         registry, StillCoordinator.make(), 10, 1 << 20, InstantSource.system(), Long.MAX_VALUE);
     BrokerStatus self = new BrokerStatus("a:8080", BrokerStatus.Role.LEADER, 0);

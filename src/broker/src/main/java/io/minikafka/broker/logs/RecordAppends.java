@@ -183,6 +183,7 @@ final class RecordAppends {
     String message = "partition %d: %s".formatted(lot.number(), refused.message());
     boolean blamesRecords =
         refused.error() == BrokerError.MESSAGE_TOO_LARGE
+            || refused.error() == BrokerError.INVALID_REQUEST
             || refused.error() == BrokerError.KEY_REQUIRED
             || refused.error() == BrokerError.SCHEMA_NOT_REGISTERED;
     return blamesRecords

@@ -1,6 +1,7 @@
 package io.minikafka.broker.records;
 
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.Skipped.Reason;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.BatchMarker;
@@ -10,6 +11,8 @@ import io.minikafka.result.Result;
 import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,44 +64,70 @@ public record RawRecord(
   public static long scan(
       Target target, long from, long to, Visitor visitor, Consumer<Skipped> onSkipped) {
     var scanner = new LogScanner(Search.Visibility.ALL);
-    scanner.scan(
-        target,
-        from,
-        to,
-        READ_BYTES,
-        new LogScanner.Visitor() {
-          @Override
-          public boolean visit(RecordFields in) {
-            return visitor.visit(in.offset, of(in, in.timestamp));
-          }
-
-          @Override
-          public void skipped(Skipped range) {
-            onSkipped.accept(range);
-          }
-        });
+    scanner.scan(target, from, to, READ_BYTES, adapt(visitor, onSkipped));
     return scanner.position();
+  }
+
+  /**
+   * Like {@link #scan}, for the committed records. It passes deleted offsets, and is refused at
+   * those that cannot be read.
+   *
+   * @param to at most the last stable offset
+   */
+  public static Result<Long> scanCommitted(
+      Target target, long from, long to, int maxBytes, Visitor visitor) {
+    List<Skipped> skipped = new ArrayList<>();
+    var scanner = new LogScanner(new Search.Visibility(false, false));
+    scanner.scan(target, from, to, maxBytes, adapt(visitor, skipped::add));
+    skipped.removeIf(range -> range.reason() == Reason.DELETED || range.reason() == Reason.LOST);
+    return skipped.isEmpty()
+        ? Result.done(scanner.position())
+        : Result.refused(scanner.refusal(skipped.getFirst()));
+  }
+
+  private static LogScanner.Visitor adapt(Visitor visitor, Consumer<Skipped> onSkipped) {
+    return new LogScanner.Visitor() {
+      @Override
+      public boolean visit(RecordFields in) {
+        return visitor.visit(in.offset, of(in, in.timestamp));
+      }
+
+      @Override
+      public void skipped(Skipped range) {
+        onSkipped.accept(range);
+      }
+    };
   }
 
   /** Encodes a native batch of this one record. The memory must be zeroed. */
   public BatchCheck toBatch(SegmentAllocator memory) {
+    int at = BatchMarker.BYTES;
+    long bytes = entryBytes();
+    if (bytes - Entry.HEADER_BYTES > Entry.MAX_PAYLOAD_BYTES) {
+      return new BatchCheck.Refused("the record exceeds 16 MiB without compression");
+    }
+    ByteBuffer out = memory.allocate(at + bytes).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+    writeEntry(out.position(at));
+    long hash = EntriesHash.add(EntriesHash.start(1), out.getLong(at + Entry.LENGTH));
+    BatchMarker.produced(timestamp, (int) bytes, 1, EntriesHash.finish(hash)).write(out, 0);
+    return BatchCheck.version1(Bytes.of(out.flip()));
+  }
+
+  /** The size of this record as a native entry. */
+  public long entryBytes() {
+    var size = new HeaderSize();
+    headers.forEach(size);
+    boolean plain = value != null && size.count == 0;
+    return Entry.BODY + (plain ? 0 : 2 * Integer.BYTES) + size.bytes + bytes(key) + bytes(value);
+  }
+
+  /** Writes the native entry at the position of a zeroed, little-endian buffer. */
+  public void writeEntry(ByteBuffer out) {
     var size = new HeaderSize();
     headers.forEach(size);
     int flags =
         (value == null ? Entry.FLAG_NULL_VALUE : 0) | (size.count > 0 ? Entry.FLAG_HEADERS : 0);
-    int at = BatchMarker.BYTES;
-    long end =
-        size.bytes
-            + at
-            + Entry.BODY
-            + (flags == 0 ? 0 : 2 * Integer.BYTES)
-            + bytes(key)
-            + bytes(value);
-    if (end - at - Entry.HEADER_BYTES > Entry.MAX_PAYLOAD_BYTES) {
-      return new BatchCheck.Refused("the record exceeds 16 MiB without compression");
-    }
-    ByteBuffer out = memory.allocate(end).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
-    out.position(at + Entry.LENGTH).putInt((int) end - at - Entry.HEADER_BYTES);
+    int at = out.position();
     out.position(at + Entry.TIMESTAMP).putLong(timestamp);
     if (flags == 0) {
       out.putInt(length(key));
@@ -116,10 +145,8 @@ public record RawRecord(
           });
     }
     put(out, value);
+    out.putInt(at + Entry.LENGTH, out.position() - at - Entry.HEADER_BYTES);
     Entry.stampChecksum(out, at);
-    long hash = EntriesHash.add(EntriesHash.start(1), out.getLong(at + Entry.LENGTH));
-    BatchMarker.produced(timestamp, (int) end - at, 1, EntriesHash.finish(hash)).write(out, 0);
-    return BatchCheck.version1(Bytes.of(out.flip()));
   }
 
   private static final class HeaderSize implements HeaderVisitor {

@@ -1,11 +1,17 @@
 package io.minikafka.broker.topics;
 
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.Operation.WRITE;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Counted;
 import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.caller.Caller;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.result.BrokerError;
@@ -14,6 +20,7 @@ import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingChange;
+import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
@@ -55,19 +62,32 @@ public final class TopicAdministration {
   private final DeletionPreviews previews;
   private final boolean deletionEnabled;
   private final Audit audit;
+  private final Function<Caller, Access> access;
   private volatile Optional<TopicHistory> history = Optional.empty();
+  private volatile Optional<Schedules> schedules = Optional.empty();
 
   public TopicAdministration(
       Topics topics,
       Executor worker,
       InstantSource wallClock,
       boolean deletionEnabled,
-      Audit audit) {
+      Audit audit,
+      Function<Caller, Access> access) {
     this.audit = audit;
+    this.access = access;
     this.deletionEnabled = deletionEnabled;
     this.topics = topics;
     this.recordDeletion = new RecordDeletion(topics, worker);
     this.previews = new DeletionPreviews(topics, worker, wallClock);
+  }
+
+  public void useSchedules(Schedules running) {
+    schedules = Optional.of(running);
+  }
+
+  /** Empty unless the topic is a schedule. */
+  public Optional<ScheduleStatus> scheduleStatus(UUID id) {
+    return schedules.flatMap(running -> running.status(id));
   }
 
   public DeletionPreviews previews() {
@@ -135,7 +155,8 @@ public final class TopicAdministration {
                 validateOnly,
                 () -> null,
                 entry -> change.applied(event -> TopicChangeEvents.describe(event, null, entry)),
-                topics.create(name, partitions, settings, validateOnly)));
+                checkTarget(caller, name, settings)
+                    .compose(_ -> topics.create(name, partitions, settings, validateOnly))));
   }
 
   /**
@@ -409,7 +430,9 @@ public final class TopicAdministration {
         "altered",
         name,
         validateOnly,
-        before -> topics.alter(name, changes, validateOnly, before));
+        before ->
+            checkTarget(caller, name, changes)
+                .compose(_ -> topics.alter(name, changes, validateOnly, before)));
   }
 
   /**
@@ -524,6 +547,20 @@ public final class TopicAdministration {
                           change, name, before, TopicChangeEvents.logStarts(topic.get(), starts)))
               : answer;
         });
+  }
+
+  /** A new target moves a schedule's records there, so the caller must be allowed to do that. */
+  private Result<Boolean> checkTarget(Caller caller, String name, List<SettingChange> changes) {
+    Access who = caller.equals(Caller.BROKER) ? Access.UNRESTRICTED : access.apply(caller);
+    Optional<String> current = topics.scheduleTarget(name);
+    return changes.stream()
+        .filter(change -> change.key().equals(SettingKey.SCHEDULE_TARGET_TOPIC.key()))
+        .flatMap(change -> change.value().stream())
+        .filter(target -> !target.isEmpty() && !current.equals(Optional.of(target)))
+        .findFirst()
+        .flatMap(target -> who.check(WRITE, TOPIC, target).or(() -> who.check(READ, TOPIC, name)))
+        .map(Result::<Boolean>refused)
+        .orElse(Result.done(true));
   }
 
   private <T> CompletableFuture<Result<T>> unlessInternal(

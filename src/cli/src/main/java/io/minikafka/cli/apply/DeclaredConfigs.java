@@ -27,7 +27,8 @@ record DeclaredConfigs(Map<String, String> values, Map<String, YamlValue> positi
         value.addTo(configs.positions, key);
         List<String> parts = new ArrayList<>();
         for (YamlValue part : key.equals("cleanup.policy") ? value.oneOrMore() : List.of(value)) {
-          parts.add(key.endsWith(".name") ? part.text() : part.quantity());
+          parts.add(
+              key.endsWith(".name") || key.endsWith(".topic") ? part.text() : part.quantity());
         }
         configs.values.put(key, Units.normalize(key, String.join(",", parts)));
       }

@@ -202,7 +202,12 @@ final class TopicSection implements Section {
     List<Map<String, Object>> items = new ArrayList<>();
     for (Topic topic : all.getTopicsList()) {
       Map<String, String> values = new TreeMap<>(all.getDynamicDefaultsMap());
-      values.putAll(configs(topic.getName()).own());
+      Configs configs = configs(topic.getName());
+      if (configs.own().containsKey("schedule.target.topic")) {
+        // A schedule ignores some defaults, and would refuse them as configs.
+        values.replaceAll(configs.effective()::getOrDefault);
+      }
+      values.putAll(configs.own());
       Map<String, Object> item = new LinkedHashMap<>();
       item.put("name", topic.getName());
       item.put("partitions", topic.getPartitionCount());

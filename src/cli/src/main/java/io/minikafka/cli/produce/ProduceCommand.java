@@ -48,6 +48,7 @@ import picocli.CommandLine.Parameters;
       "  echo hello | minikafka produce greetings",
       "  minikafka produce access --file access.log --batch 1000",
       "  printf 'ada:1\\nbob:2\\n' | minikafka produce users --key-separator :",
+      "  echo remind | minikafka produce jobs.later --key order-17 --at +30d",
       "  minikafka consume users --output json | minikafka produce copy --input json",
       "  minikafka produce orders --file orders.jsonl --value-schema latest",
       "  minikafka produce blobs --raw --file any.bin --partition 0",
@@ -87,6 +88,14 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   @Option(names = "--key", paramLabel = "KEY", description = "The key of every record.")
   @Nullable String key;
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      converter = DueTimeConverter.class,
+      description =
+          "The timestamp of every record: a duration after now (+30d) or RFC 3339 with a zone. Only a topic with schedule.target.topic delays records until then.")
+  @Nullable Long timestamp;
 
   @Option(
       names = "--key-separator",
@@ -271,7 +280,8 @@ public final class ProduceCommand extends BaseCommand implements Change {
           if (outcome.failure() == null) {
             var callback = outcome.of(record.value().map(value -> value.length).orElse(0));
             try {
-              producer.send(placeByKey(record, producer), callback);
+              ProducerRecord timed = timestamp == null ? record : record.at(timestamp);
+              producer.send(placeByKey(timed, producer), callback);
             } catch (MinikafkaException e) {
               callback.failed(e);
             }

@@ -1,6 +1,7 @@
 package io.minikafka.cli.topic;
 
 import io.minikafka.admin.v1.Partition;
+import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
@@ -36,6 +37,7 @@ final class TopicDescribeCommand extends AdminCommand {
       TopicJson.topic(answer.getTopic())
           .put("settings", TopicJson.settings(answer.getSettingsList()))
           .put("partitions", answer.getPartitionsList(), TopicJson::partition)
+          .putIf(answer.hasSchedule(), "schedule", TopicJson.schedule(answer.getSchedule()))
           .print();
     } else {
       printPartitions(answer, out());
@@ -51,6 +53,9 @@ final class TopicDescribeCommand extends AdminCommand {
                 answer.getTopic().getName(),
                 answer.getTopic().getId(),
                 answer.getTopic().getInternal() ? ", internal" : ""));
+    if (answer.hasSchedule()) {
+      printSchedule(answer.getSchedule(), out);
+    }
     out.println();
     Table partitions =
         new Table(
@@ -104,6 +109,21 @@ final class TopicDescribeCommand extends AdminCommand {
                 out.println(
                     "%s is offline: %s"
                         .formatted(name(answer, partition), partition.getOfflineReason())));
+  }
+
+  private static void printSchedule(Schedule schedule, PrintWriter out) {
+    if (schedule.getTargetTopic().isEmpty()) {
+      out.println("paused schedule; set schedule.target.topic to deliver its jobs");
+      return;
+    }
+    out.printf(
+        "schedule for %s, next job due: %s, lateness: %s%n",
+        schedule.getTargetTopic(),
+        schedule.hasNextDueTime() ? Formats.instant(schedule.getNextDueTime()) : "-",
+        Formats.duration(schedule.getLateness()));
+    if (!schedule.getBlockedReason().isEmpty()) {
+      out.println("jobs wait: " + schedule.getBlockedReason());
+    }
   }
 
   private static void printSettings(TopicServiceDescribeResponse answer, PrintWriter out) {

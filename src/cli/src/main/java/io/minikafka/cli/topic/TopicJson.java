@@ -1,6 +1,7 @@
 package io.minikafka.cli.topic;
 
 import io.minikafka.admin.v1.Partition;
+import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
 import io.minikafka.admin.v1.Topic;
@@ -32,6 +33,17 @@ final class TopicJson {
           new JsonObject().put("value", setting.getValue()).put("source", source(setting)));
     }
     return byKey;
+  }
+
+  static JsonObject schedule(Schedule schedule) {
+    return new JsonObject()
+        .put("targetTopic", schedule.getTargetTopic())
+        .putIf(
+            schedule.hasNextDueTime(),
+            "nextDueTime",
+            Formats.instant(schedule.getNextDueTime()).toString())
+        .put("latenessSeconds", schedule.getLateness().getSeconds())
+        .putNonEmpty("blockedReason", schedule.getBlockedReason());
   }
 
   static String source(Setting setting) {

@@ -292,6 +292,7 @@ final class Compaction {
             new CompactionFilter(
                 newest,
                 history,
+                log.obsolete(),
                 log.state().start(),
                 log.state().end(),
                 mappedTo,

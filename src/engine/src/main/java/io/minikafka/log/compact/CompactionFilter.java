@@ -2,13 +2,15 @@ package io.minikafka.log.compact;
 
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.CompactionHistory;
+import io.minikafka.partition.admin.ObsoleteRecords;
 import io.minikafka.record.RecordView;
 import java.io.IOException;
 
 /**
  * Decides which records compaction keeps. It keeps the newest record of each key, unless that is an
- * expired tombstone. It also keeps records without a key, and records from {@code mappedTo} on.
- * That is the offset at which this compaction pass stopped reading keys.
+ * expired tombstone or one of the {@link ObsoleteRecords}. It also keeps records without a key, and
+ * records from {@code mappedTo} on. That is the offset at which this compaction pass stopped
+ * reading keys.
  *
  * <p>Each pass uses its own instance. Not thread-safe.
  */
@@ -16,6 +18,7 @@ final class CompactionFilter {
   private final OffsetMap newest;
   private final KeyDigest digest = new KeyDigest();
   private final CompactionHistory history;
+  private final ObsoleteRecords obsolete;
   private final long start;
   private final long end;
   private final long mappedTo;
@@ -39,6 +42,7 @@ final class CompactionFilter {
   CompactionFilter(
       OffsetMap newest,
       CompactionHistory history,
+      ObsoleteRecords obsolete,
       long start,
       long end,
       long mappedTo,
@@ -47,6 +51,7 @@ final class CompactionFilter {
       long deleteRetentionMs) {
     this.newest = newest;
     this.history = history;
+    this.obsolete = obsolete;
     this.start = start;
     this.end = end;
     this.mappedTo = mappedTo;
@@ -58,7 +63,8 @@ final class CompactionFilter {
 
   /** Keeps every record from the log start on, and all control batches. */
   static CompactionFilter allFrom(long start) {
-    return new CompactionFilter(new OffsetMap(0), CompactionHistory.NONE, start, 0, 0, 0, 0, 0);
+    return new CompactionFilter(
+        new OffsetMap(0), CompactionHistory.NONE, ObsoleteRecords.NONE, start, 0, 0, 0, 0, 0);
   }
 
   /** Records that the pass has skipped the segment at this offset. */
@@ -77,15 +83,16 @@ final class CompactionFilter {
 
   /** Whether a record stays. */
   boolean keeps(RecordView view) {
-    return keeps(view.offset(), digest.take(view), view.isTombstone());
+    return keeps(view.offset(), view.timestamp(), digest.take(view), view.isTombstone());
   }
 
   /** Whether the current record of a Kafka batch stays. Consumes its key and value. */
   boolean keeps(KafkaRecords records) throws IOException {
-    return keeps(records.offset(), digest.take(records), records.skipField() < 0);
+    return keeps(
+        records.offset(), records.timestamp(), digest.take(records), records.skipField() < 0);
   }
 
-  private boolean keeps(long offset, boolean keyed, boolean tombstone) {
+  private boolean keeps(long offset, long timestamp, boolean keyed, boolean tombstone) {
     if (offset < start) {
       return false;
     }
@@ -93,6 +100,10 @@ final class CompactionFilter {
       return true;
     }
     if (newest.newest(digest) > offset) {
+      return false;
+    }
+    // Like a tombstone, an obsolete record hides the older ones of its key until they are gone.
+    if (obsolete.contains(offset, timestamp) && isRemovable(offset)) {
       return false;
     }
     if (!tombstone) {

@@ -368,6 +368,11 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
     return Instant.ofEpochMilli(holds.time().heldMs());
   }
 
+  /** The wall clock in ms, without the jumps on hold that came after this time. Never blocks. */
+  public long heldMsSince(long sinceMs) {
+    return holds.time().nowFor(sinceMs);
+  }
+
   /** See {@link RetentionHolds#heldDefaults}. */
   public StoreSettings heldDefaults(StoreSettings defaults) {
     return holds.heldDefaults(defaults);

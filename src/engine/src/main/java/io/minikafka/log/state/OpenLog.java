@@ -16,6 +16,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.StoreOfflineException;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.partition.admin.ObsoleteRecords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +69,7 @@ public final class OpenLog {
   private volatile PartitionStore.Listener listener = NO_LISTENER;
   private volatile boolean closed;
   private volatile @Nullable Long needsRecoverySinceNanos;
+  private volatile ObsoleteRecords obsolete = ObsoleteRecords.NONE;
   private volatile List<AppendMark> appendMarks = List.of();
 
   public OpenLog(Path directory, RecoveredLog recovered, StoreSettings settings, LogContext context)
@@ -105,6 +107,14 @@ public final class OpenLog {
 
   public ProducerStates producers() {
     return producers;
+  }
+
+  public ObsoleteRecords obsolete() {
+    return obsolete;
+  }
+
+  public void setObsolete(ObsoleteRecords records) {
+    obsolete = records;
   }
 
   public LogTransactions transactions() {

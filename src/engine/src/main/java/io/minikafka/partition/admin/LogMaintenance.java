@@ -36,4 +36,7 @@ public interface LogMaintenance {
    * the page cache, so it verifies what is on the disk and evicts nothing.
    */
   LogCheck scrub(long from);
+
+  /** Applies to the following compactions, until the log is closed. Never blocks. */
+  default void compactObsolete(ObsoleteRecords records) {}
 }

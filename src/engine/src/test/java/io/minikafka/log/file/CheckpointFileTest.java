@@ -192,7 +192,7 @@ class CheckpointFileTest {
     ByteBuffer newer = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
     newer
         .put(new byte[] {'M', 'K', 'C', '1'})
-        .putShort((short) 7)
+        .putShort((short) 99)
         .putShort((short) 0)
         .putLong(1)
         .putInt(0);
@@ -201,7 +201,7 @@ class CheckpointFileTest {
     Files.write(LogFiles.checkpoint(data), newer.array());
     IOException refused =
         assertThrows(IOException.class, () -> new CheckpointFile(disk, data).load());
-    assertTrue(String.valueOf(refused.getMessage()).contains("version 7"), refused.getMessage());
+    assertTrue(String.valueOf(refused.getMessage()).contains("version 99"), refused.getMessage());
 
     newer.putInt(0, 0x12345678).putInt(20, Crc32c.of(newer, 0, 20));
     assertEquals(

@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -86,6 +87,7 @@ public final class MemoryBudget {
   private final long heapBytes;
   private final Map<String, Long> lowered = new ConcurrentSkipListMap<>();
   private final Map<Share, LongSupplier> lenders = new ConcurrentHashMap<>();
+  private volatile BooleanSupplier hasSchedules = () -> false;
 
   public MemoryBudget(long heapBytes) {
     this.heapBytes = heapBytes;
@@ -207,8 +209,26 @@ public final class MemoryBudget {
   public LongSupplier compactionBytes(long configured) {
     long most = withLoan(Share.COMPACTION, Long.MAX_VALUE);
     long limit = atMost(most, "storage.compaction-memory-bytes", configured);
-    long forSearches = percent(Share.SEARCHES.maxLoanPercent);
-    return () -> Math.min(limit, withLoan(Share.COMPACTION, unusedBytes() - forSearches));
+    return () -> {
+      long lent = hasSchedules.getAsBoolean() ? scheduleBytes() : 0;
+      return Math.min(limit, Math.max(compactionPoolBytes() - lent, bytes(Share.COMPACTION) / 2));
+    };
+  }
+
+  private long compactionPoolBytes() {
+    return withLoan(Share.COMPACTION, unusedBytes() - percent(Share.SEARCHES.maxLoanPercent));
+  }
+
+  /**
+   * The heap for the next jobs of all schedules at present: compaction's share, and half of its
+   * loan. Compaction keeps at least half of its share, which the margin covers.
+   */
+  public long scheduleBytes() {
+    return (bytes(Share.COMPACTION) + compactionPoolBytes()) / 2;
+  }
+
+  public void lendToSchedulesWhile(BooleanSupplier inUse) {
+    hasSchedules = inUse;
   }
 
   /**

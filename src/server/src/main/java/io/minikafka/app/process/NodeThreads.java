@@ -29,6 +29,7 @@ import java.util.function.UnaryOperator;
  * @param registryParser its lookups that parse a schema
  * @param registryWriter its changes and compatibility checks
  * @param audit writes the audit trail; not on the worker, because a write waits for the worker
+ * @param schedules delivers the jobs of all schedules
  */
 public record NodeThreads(
     ExecutorService worker,
@@ -42,6 +43,7 @@ public record NodeThreads(
     ExecutorService registryParser,
     ExecutorService registryWriter,
     ExecutorService audit,
+    ExecutorService schedules,
     Timers timers,
     TimerThread timerThread)
     implements AutoCloseable {
@@ -65,6 +67,7 @@ public record NodeThreads(
         pool("minikafka-registry-parser-", 1),
         pool("minikafka-registry-writer-", 1),
         pool("minikafka-audit-", 2),
+        pool("minikafka-schedules-", 1),
         timers.apply(thread),
         thread);
   }
@@ -96,7 +99,8 @@ public record NodeThreads(
             registryReader,
             registryParser,
             registryWriter,
-            audit)
+            audit,
+            schedules)
         .forEach(ExecutorService::shutdown);
   }
 

@@ -95,10 +95,15 @@ public record StartupTopic(
     if (error.isPresent()) {
       throw malformed(item, error.get());
     }
-    if (TopicSettings.NONE.with(configs) instanceof Result.Refused<TopicSettings>(Refusal why)) {
-      throw malformed(item, why.message());
-    }
-    return new StartupTopic(parts[0], partitions, hasCount, List.copyOf(configs));
+    return switch (TopicSettings.NONE.with(configs)) {
+      case Result.Refused<TopicSettings>(Refusal why) -> throw malformed(item, why.message());
+      case Result.Done<TopicSettings>(TopicSettings own) ->
+          new StartupTopic(
+              parts[0],
+              own.isSchedule() && !hasCount ? 1 : partitions,
+              hasCount,
+              List.copyOf(configs));
+    };
   }
 
   private static IllegalArgumentException malformed(String item, String why) {

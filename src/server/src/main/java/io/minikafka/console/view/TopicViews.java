@@ -16,6 +16,7 @@ import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.LogServiceListSegmentsRequest;
 import io.minikafka.admin.v1.LogServiceListSegmentsResponse;
 import io.minikafka.admin.v1.Partition;
+import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.Segment;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
@@ -27,6 +28,7 @@ import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceListResponse;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
+import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Link;
@@ -214,6 +216,9 @@ public final class TopicViews {
                 .add("Cleanup", setting(topic, "cleanup.policy")))
         .add(Region.stack("problems", problems(partitions, VerifyViews.mayRepair(request))))
         .add(
+            Region.stack(
+                "schedule", topic.hasSchedule() ? schedule(topic.getSchedule()) : List.of()))
+        .add(
             new Table<>("partitions", partitions)
                 .number("Partition", one -> Cell.id(one.getPartition()))
                 .text(
@@ -235,6 +240,26 @@ public final class TopicViews {
                             .linkedTo(segments.with("partition", one.getPartition())))
                 .number("Size", one -> Cell.bytes(one.getSizeBytes()).when(one.hasSizeBytes()))
                 .paged(request.url()));
+  }
+
+  private static List<Block> schedule(Schedule schedule) {
+    String target = schedule.getTargetTopic();
+    if (target.isEmpty()) {
+      return List.of(
+          new Alert(
+              Tone.NEUTRAL,
+              "This schedule is paused. Set schedule.target.topic to deliver its jobs."));
+    }
+    Facts facts =
+        Facts.list("Schedule")
+            .add("Target", Cell.text(target).linkedTo(Urls.topic(target, "")))
+            .add(
+                "Next job due",
+                Cell.time(schedule.getNextDueTime()).when(schedule.hasNextDueTime()))
+            .add("Lateness", Cell.duration(schedule.getLateness()));
+    return schedule.getBlockedReason().isEmpty()
+        ? List.of(facts)
+        : List.of(new Alert(Tone.BAD, "Jobs wait: " + schedule.getBlockedReason() + "."), facts);
   }
 
   private static List<Alert> problems(List<Partition> partitions, boolean mayRepair) {

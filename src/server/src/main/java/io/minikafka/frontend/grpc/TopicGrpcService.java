@@ -148,7 +148,8 @@ public class TopicGrpcService implements TopicService {
             CompletableFuture.completedFuture(
                 topics
                     .describe(request.getName())
-                    .map(topic -> described(topic, counts(request, topics, topic), access))),
+                    .map(
+                        topic -> described(topics, topic, counts(request, topics, topic), access))),
         field -> field,
         TopicServiceDescribeResponse.Builder::build);
   }
@@ -160,12 +161,20 @@ public class TopicGrpcService implements TopicService {
   }
 
   private static TopicServiceDescribeResponse.Builder described(
-      TopicDescription topic, List<OptionalLong> counts, Access access) {
+      TopicAdministration topics,
+      TopicDescription topic,
+      List<OptionalLong> counts,
+      Access access) {
     var response =
         TopicServiceDescribeResponse.newBuilder()
             .setTopic(TopicMessages.topic(topic.entry()))
             .addAllSettings(visibleSettings(topic, access))
             .addAllPartitions(TopicMessages.partitions(topic));
+    // The status names the target, which is a config.
+    topics
+        .scheduleStatus(topic.entry().id())
+        .filter(_ -> access.allows(DESCRIBE_CONFIGS, TOPIC, topic.entry().name()))
+        .ifPresent(status -> response.setSchedule(TopicMessages.schedule(status)));
     for (int i = 0; i < Math.min(counts.size(), response.getPartitionsCount()); i++) {
       if (counts.get(i).isPresent()) {
         response.getPartitionsBuilder(i).setExactRecordCount(counts.get(i).getAsLong());

@@ -64,6 +64,16 @@ class MemoryBudgetTest {
     assertEquals(compaction * PERCENT_BYTES, compactionBytes.getAsLong());
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 0, 6, 4", "38, 10, 2, 1"})
+  void schedulesTakeTheirMemoryFromCompaction(
+      long topics, long groups, long schedules, long compaction) {
+    use(topics, groups);
+    budget.lendToSchedulesWhile(() -> true);
+    assertEquals(schedules * PERCENT_BYTES, budget.scheduleBytes());
+    assertEquals(compaction * PERCENT_BYTES, compactionBytes.getAsLong());
+  }
+
   @Test
   void aLoanDoesNotExceedTheConfiguredSize() {
     use(0, 0);

@@ -40,6 +40,7 @@ import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
+import io.minikafka.security.Access;
 import io.minikafka.security.TestSecurity;
 import io.minikafka.suite.Poll;
 import io.minikafka.topic.Fixtures;
@@ -222,7 +223,8 @@ public class FakeBroker implements BrokerAccess {
     state =
         new State.Serving(
             new ControlPlane(
-                new TopicAdministration(topics, worker, logClock, true, Audit.OFF),
+                new TopicAdministration(
+                    topics, worker, logClock, true, Audit.OFF, _ -> Access.UNRESTRICTED),
                 inspection,
                 new GroupDeletion(topics, coordinator, Audit.OFF),
                 new TransactionAdministration(topics, coordinator, () -> now, Audit.OFF),
@@ -238,7 +240,8 @@ public class FakeBroker implements BrokerAccess {
                     coordinator,
                     new DeadLetterTopics(
                         topics,
-                        new TopicAdministration(topics, worker, logClock, true, Audit.OFF),
+                        new TopicAdministration(
+                            topics, worker, logClock, true, Audit.OFF, _ -> Access.UNRESTRICTED),
                         TestSecurity.disabled(timers),
                         "dlq.",
                         false),

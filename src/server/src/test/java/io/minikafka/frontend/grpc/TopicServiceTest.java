@@ -47,7 +47,10 @@ class TopicServiceTest extends TopicServiceBench {
     assertEquals(broker.topic("t").orElseThrow().id(), UUID.fromString(id));
     assertEquals(Map.of("retention.ms", "5"), own(told.getSettingsList()));
     assertEquals(
-        Arrays.stream(SettingKey.values()).filter(SettingKey::hasEffect).count(),
+        Arrays.stream(SettingKey.values())
+            .filter(SettingKey::hasEffect)
+            .filter(key -> key != SettingKey.SCHEDULE_TARGET_TOPIC)
+            .count(),
         told.getSettingsCount());
     assertEquals(
         Setting.newBuilder()

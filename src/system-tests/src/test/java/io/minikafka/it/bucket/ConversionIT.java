@@ -160,6 +160,11 @@ class ConversionIT extends BrokersOnMinio {
     String[] eager = {
       "-Dminikafka.bucket.delete-delay-ms=1000", "-Dminikafka.bucket.recovery-point-interval-ms=500"
     };
+    String current = launcher;
+    // A cluster that this build creates can have a format that the last release cannot open.
+    launcher = System.getProperty("it.previous.launcher");
+    new Broker("a", "--cluster", eager).serves().stop();
+    launcher = current;
     Broker leader =
         new Broker("a", "--cluster", eager).serves().produce(5).prints("This broker owns");
     List<String> log = keys("cluster/");

@@ -1,12 +1,16 @@
 package io.minikafka.frontend.grpc.convert;
 
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
 import io.minikafka.admin.v1.DeleteRecordsResult;
 import io.minikafka.admin.v1.Partition;
+import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicUsage;
+import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.broker.topics.PartitionDescription;
 import io.minikafka.broker.topics.TopicDescription;
@@ -31,6 +35,16 @@ public final class TopicMessages {
         .setPartitionCount(entry.partitions())
         .setInternal(entry.isInternal())
         .build();
+  }
+
+  public static Schedule schedule(ScheduleStatus status) {
+    Schedule.Builder message =
+        Schedule.newBuilder()
+            .setTargetTopic(status.target())
+            .setLateness(Durations.fromSeconds(status.lateSeconds()))
+            .setBlockedReason(status.problem());
+    status.nextDueMs().ifPresent(ms -> message.setNextDueTime(Timestamps.fromMillis(ms)));
+    return message.build();
   }
 
   public static TopicUsage usage(List<PartitionDescription> partitions) {

@@ -138,6 +138,10 @@ final class Configs {
   }
 
   private List<DescribeConfigsSynonym> synonyms(SettingKey key, TopicSettings topic) {
+    Optional<String> implied = topic.implied(key).filter(_ -> !topic.own().containsKey(key));
+    if (implied.isPresent()) {
+      return List.of(synonym(key.key(), implied.get(), ConfigSource.DEFAULT_CONFIG));
+    }
     String name = key.brokerConfig().orElse(key.key());
     DynamicDefaults dynamic = topics.dynamicDefaults();
     String startup =
@@ -200,7 +204,7 @@ final class Configs {
           case MS -> ConfigType.LONG;
           case BYTES, COUNT -> key.max() > Integer.MAX_VALUE ? ConfigType.LONG : ConfigType.INT;
           case RATIO -> ConfigType.DOUBLE;
-          case CHOICE, REPLICAS ->
+          case CHOICE, REPLICAS, TOPIC ->
               key.choices().contains("false") ? ConfigType.BOOLEAN : ConfigType.STRING;
         };
     // Producers size their batches by this limit, so it must be the one that applies. Other values

@@ -12,6 +12,7 @@ import io.minikafka.frontend.kafka.KafkaHandler;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
+import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicSettings;
 import java.util.LinkedHashMap;
@@ -68,9 +69,11 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
     if (!topic.assignments().isEmpty()) {
       return topic.assignments().size();
     }
-    return topic.numPartitions() == UNSET
-        ? broker.options().defaultPartitions()
-        : topic.numPartitions();
+    if (topic.numPartitions() != UNSET) {
+      return topic.numPartitions();
+    }
+    boolean isSchedule = topic.configs().find(SettingKey.SCHEDULE_TARGET_TOPIC.key()) != null;
+    return isSchedule ? 1 : broker.options().defaultPartitions();
   }
 
   private CompletableFuture<CreatableTopicResult> create(

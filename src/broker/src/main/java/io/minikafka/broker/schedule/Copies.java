@@ -1,0 +1,152 @@
+package io.minikafka.broker.schedule;
+
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.schedule.Window.Job;
+import io.minikafka.codec.Bytes;
+import io.minikafka.partition.AppendResult;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.CheckedBatch;
+import io.minikafka.record.EntriesHash;
+import io.minikafka.record.Entry;
+import io.minikafka.record.Partitioner;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Copies some jobs from their schedule to its target, with one batch for each partition. The bytes
+ * stay off the heap. Each instance is used once, on the thread of the schedules.
+ */
+final class Copies {
+  /** Small, because jobs that are due together can be far apart in the log. */
+  private static final int READ_BYTES = 16 << 10;
+
+  private final Topic target;
+  private final Executor executor;
+  private final NavigableMap<Long, Job> unread = new TreeMap<>();
+  private final Map<Integer, List<Copy>> byPartition = new TreeMap<>();
+  private final List<Job> finished = new ArrayList<>();
+  private Optional<Refusal> problem = Optional.empty();
+
+  private record Copy(Job job, ByteBuffer entry) {}
+
+  /**
+   * @param finished the jobs whose copies are durable, and those that have left the log
+   * @param problem why the other jobs were not copied
+   */
+  record Outcome(List<Job> finished, Optional<Refusal> problem) {}
+
+  private Copies(Topic target, Executor executor) {
+    this.target = target;
+    this.executor = executor;
+  }
+
+  /** Blocks while it reads the jobs. The result completes on the executor. */
+  @SuppressWarnings("MustBeClosedChecker") // The batches outlive this call.
+  static CompletableFuture<Outcome> append(
+      Target schedule, List<Job> jobs, Topic target, Executor executor) {
+    var copies = new Copies(target, executor);
+    try (Arena entries = Arena.ofConfined()) {
+      copies.read(schedule, jobs, entries);
+      Arena batches = Arena.ofShared();
+      return copies.write(batches).whenCompleteAsync((_, _) -> batches.close(), executor);
+    }
+  }
+
+  private void read(Target schedule, List<Job> jobs, Arena arena) {
+    jobs.forEach(job -> unread.put(job.position().offset(), job));
+    while (!unread.isEmpty() && problem.isEmpty()) {
+      Result<Long> next =
+          RawRecord.scanCommitted(
+              schedule,
+              unread.firstKey(),
+              unread.lastKey() + 1,
+              READ_BYTES,
+              (offset, record) -> {
+                Job job = unread.remove(offset);
+                if (job != null) {
+                  add(job, record, arena);
+                }
+                return true;
+              });
+      switch (next) {
+        case Result.Refused<Long>(Refusal why) -> problem = Optional.of(why);
+        case Result.Done<Long>(Long offset) -> {
+          // Compaction has removed these in favor of a later record, or an operator has.
+          Map<Long, Job> gone = unread.headMap(offset);
+          finished.addAll(gone.values());
+          gone.clear();
+        }
+      }
+    }
+  }
+
+  private void add(Job job, RawRecord record, Arena arena) {
+    ByteBuffer entry = allocate(arena, job.bytes());
+    record.writeEntry(entry);
+    byte[] key = Bytes.of(Objects.requireNonNull(record.key())).toArray();
+    int partition = Partitioner.MURMUR2.partition(key, target.partitions().size());
+    byPartition.computeIfAbsent(partition, _ -> new ArrayList<>()).add(new Copy(job, entry.flip()));
+  }
+
+  private CompletableFuture<Outcome> write(Arena arena) {
+    List<CompletableFuture<?>> appends = new ArrayList<>();
+    byPartition.forEach(
+        (partition, copies) -> {
+          copies.sort(Comparator.comparing(copy -> copy.job.position()));
+          appends.add(
+              target
+                  .partitions()
+                  .get(partition)
+                  .appendUnchecked(batch(copies, arena))
+                  .thenAcceptAsync(result -> onAppended(partition, copies, result), executor));
+        });
+    return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> new Outcome(finished, problem));
+  }
+
+  /**
+   * Not validated like a native producer's batch, because Kafka allows any bytes in header names.
+   */
+  private static CheckedBatch batch(List<Copy> copies, Arena arena) {
+    int bytes = copies.stream().mapToInt(copy -> copy.job.bytes()).sum();
+    ByteBuffer out = allocate(arena, BatchMarker.BYTES + bytes).position(BatchMarker.BYTES);
+    long hash = EntriesHash.start(copies.size());
+    for (Copy copy : copies) {
+      hash = EntriesHash.add(hash, copy.entry.getLong(Entry.LENGTH));
+      out.put(copy.entry);
+    }
+    long latestMs = copies.getLast().job.position().dueMs();
+    BatchMarker.produced(latestMs, bytes, copies.size(), EntriesHash.finish(hash)).write(out, 0);
+    return new CheckedBatch(
+        out.clear(), 0, out.capacity(), copies.size(), latestMs, -1, -1, (short) -1, -1);
+  }
+
+  private void onAppended(int partition, List<Copy> copies, AppendResult result) {
+    if (result instanceof AppendResult.Refused(Refusal why)) {
+      String message =
+          "cannot append to %s-%d: %s".formatted(target.name(), partition, why.message());
+      problem = Optional.of(Refusal.of(why.error(), message));
+    } else {
+      copies.forEach(copy -> finished.add(copy.job));
+    }
+  }
+
+  private static ByteBuffer allocate(Arena arena, int bytes) {
+    return arena.allocate(bytes).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+  }
+}

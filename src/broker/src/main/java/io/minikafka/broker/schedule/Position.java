@@ -1,0 +1,23 @@
+package io.minikafka.broker.schedule;
+
+/** A place in the order of delivery: by due time, and then by offset in the schedule. */
+record Position(long dueMs, long offset) implements Comparable<Position> {
+  /** After every job. */
+  static final Position END = endOf(Long.MAX_VALUE);
+
+  /** After the jobs that are due at this time, and before all later ones. */
+  static Position endOf(long timeMs) {
+    return new Position(timeMs, Long.MAX_VALUE);
+  }
+
+  boolean isBefore(Position other) {
+    return compareTo(other) < 0;
+  }
+
+  @Override
+  public int compareTo(Position other) {
+    return dueMs != other.dueMs
+        ? Long.compare(dueMs, other.dueMs)
+        : Long.compare(offset, other.offset);
+  }
+}

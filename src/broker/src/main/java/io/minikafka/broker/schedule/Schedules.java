@@ -1,0 +1,131 @@
+package io.minikafka.broker.schedule;
+
+import io.minikafka.Timers;
+import io.minikafka.topic.Topic;
+import io.minikafka.topic.Topics;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongSupplier;
+
+/**
+ * Delivers the jobs of all schedules, and divides the memory among them. Without a schedule, it
+ * uses neither a timer nor a thread. Any thread; never blocks.
+ */
+public final class Schedules {
+  /** With a smaller window, a backlog would need a scan of the log for every step. */
+  private static final int MIN_WINDOW_JOBS = 1_000;
+
+  private final Topics topics;
+  private final Dependencies dependencies;
+  private final Delivery.Dependencies shared;
+  private final LongSupplier memoryBytes;
+  private final Map<UUID, ScheduleRunner> runners = new ConcurrentHashMap<>();
+
+  /** The number of schedules that are not paused. */
+  private volatile int active;
+
+  /** Guarded by this. */
+  private boolean running;
+
+  /**
+   * @param dueClock the time in ms by which jobs are due; it ignores a suspicious jump of the clock
+   * @param executor runs one task at a time
+   */
+  public record Dependencies(
+      InstantSource wallClock, LongSupplier dueClock, Timers timers, Executor executor) {}
+
+  /**
+   * @param memoryBytes the heap for the windows of all schedules; read for every step
+   */
+  public Schedules(Topics topics, LongSupplier memoryBytes, Dependencies dependencies) {
+    this.topics = topics;
+    this.dependencies = dependencies;
+    this.memoryBytes = memoryBytes;
+    this.shared =
+        new Delivery.Dependencies(
+            new MarkLog(topics, dependencies.wallClock),
+            dependencies.dueClock,
+            dependencies.executor,
+            new Semaphore(1));
+  }
+
+  /** How many schedules this much heap allows. */
+  public static int limit(long memoryBytes) {
+    return Math.clamp(memoryBytes / Window.JOB_BYTES / MIN_WINDOW_JOBS, 1, Integer.MAX_VALUE);
+  }
+
+  /** Whether the memory is in use. */
+  public boolean isActive() {
+    return active > 0;
+  }
+
+  /** Call once, when the broker serves clients. */
+  public synchronized void start() {
+    running = true;
+    update();
+  }
+
+  /** Call after a topic was created, changed or deleted. */
+  public void onChanged(Topic topic) {
+    if (topic.entry().own().isSchedule()) {
+      update();
+    }
+  }
+
+  private synchronized void update() {
+    if (!running) {
+      return;
+    }
+    for (var entry : Map.copyOf(runners).entrySet()) {
+      UUID id = entry.getKey();
+      if (topics.topic(id).isEmpty()) {
+        runners.remove(id);
+        var _ = entry.getValue().stop().thenRun(() -> shared.markLog().delete(id));
+      }
+    }
+    List<Topic> schedules =
+        topics.topics().stream().filter(topic -> topic.entry().own().isSchedule()).toList();
+    active =
+        (int)
+            schedules.stream()
+                .filter(one -> one.entry().own().scheduleTarget().isPresent())
+                .count();
+    for (Topic schedule : schedules) {
+      if (!runners.containsKey(schedule.id())) {
+        var runner =
+            new ScheduleRunner(topics, schedule, dependencies, shared, this::windowCapacity);
+        runners.put(schedule.id(), runner);
+        runner.start();
+      }
+    }
+  }
+
+  private int windowCapacity() {
+    long jobs = memoryBytes.getAsLong() / Window.JOB_BYTES;
+    return Math.clamp(jobs / Math.max(1, active), 1, Integer.MAX_VALUE);
+  }
+
+  /** Empty unless the topic is a schedule. */
+  public Optional<ScheduleStatus> status(UUID topic) {
+    return Optional.ofNullable(runners.get(topic)).map(ScheduleRunner::status);
+  }
+
+  /** The highest {@link ScheduleStatus#lateSeconds}. */
+  public long lateSeconds() {
+    return runners.values().stream().mapToLong(one -> one.status().lateSeconds()).max().orElse(0);
+  }
+
+  /** Wait for the result before closing the topics, or the next start repeats the last jobs. */
+  public synchronized CompletableFuture<Void> stop() {
+    running = false;
+    return CompletableFuture.allOf(
+        runners.values().stream().map(ScheduleRunner::stop).toArray(CompletableFuture<?>[]::new));
+  }
+}

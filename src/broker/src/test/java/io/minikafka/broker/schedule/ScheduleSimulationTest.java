@@ -1,0 +1,136 @@
+package io.minikafka.broker.schedule;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.broker.schedule.JobTable.Violation;
+import io.minikafka.broker.schedule.ScheduleWorld.Coverage;
+import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.PartitionStores;
+import io.minikafka.partition.TransactionIndex;
+import io.minikafka.partition.admin.LogMaintenance;
+import io.minikafka.partition.admin.ObsoleteRecords;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.sim.Seeds;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@link ScheduleWorld}. Each negative control removes one safeguard. */
+@Scaled
+class ScheduleSimulationTest {
+  @Test
+  void acknowledgedJobsAreDeliveredOnTimeUnlessCancelled() {
+    List<Coverage> runs = new ArrayList<>();
+    Seeds.each(Scale.of(20, 500), seed -> runs.add(new ScheduleWorld(seed).run()));
+    for (ToLongFunction<Coverage> count :
+        List.<ToLongFunction<Coverage>>of(
+            Coverage::delivered, Coverage::cancelled, Coverage::aborted, Coverage::compacted)) {
+      assertTrue(runs.stream().mapToLong(count).sum() > 10L * runs.size(), runs::toString);
+    }
+  }
+
+  @Test
+  void findsEarlyJobsWithAClockThatIsAhead() {
+    assertFinds("early", world -> world.clockErrorMs = 200);
+  }
+
+  @Test
+  void findsDuplicatesIfAStopDoesNotWaitForTheMarks() {
+    assertFinds("duplicate", world -> world.awaitsLastStep = false);
+  }
+
+  @Test
+  void findsAbortedJobsWithoutTheTransactionIndex() {
+    assertFinds("aborted", changeStores(store -> withIndex(store, "hasAbortedFrom", false)));
+  }
+
+  @Test
+  void findsLostJobsIfCompactionRemovesWaitingOnes() {
+    ObsoleteRecords all = (_, _) -> true;
+    UnaryOperator<LogMaintenance> overeager =
+        real ->
+            after(
+                LogMaintenance.class,
+                real,
+                "compactObsolete",
+                nothing -> {
+                  real.compactObsolete(all);
+                  return nothing;
+                });
+    assertFinds(
+        "lost",
+        changeStores(
+            store ->
+                after(
+                    PartitionStore.class,
+                    store,
+                    "maintenance",
+                    real -> overeager.apply((LogMaintenance) real))));
+  }
+
+  @Test
+  void findsCancelledJobsIfCommittedCancellationsAreSkipped() {
+    Predicate<BatchMarker> all = _ -> true;
+    assertFinds("cancelled", changeStores(store -> withIndex(store, "aborted", all)));
+  }
+
+  private static void assertFinds(String guarantee, Consumer<ScheduleWorld> fault) {
+    List<String> others = new ArrayList<>();
+    for (long seed = 1; seed <= 100; seed++) {
+      var world = new ScheduleWorld(seed);
+      fault.accept(world);
+      try {
+        world.run();
+      } catch (Violation found) {
+        if (found.getMessage().startsWith(guarantee)) {
+          return;
+        }
+        others.add(found.getMessage());
+      }
+    }
+    throw new AssertionError("No seed found: " + guarantee + "; others: " + others);
+  }
+
+  private static Consumer<ScheduleWorld> changeStores(UnaryOperator<PartitionStore> change) {
+    return world ->
+        world.stores =
+            real ->
+                after(
+                    PartitionStores.class,
+                    real,
+                    "open",
+                    store -> change.apply((PartitionStore) store));
+  }
+
+  private static PartitionStore withIndex(PartitionStore store, String method, Object result) {
+    return after(
+        PartitionStore.class,
+        store,
+        "transactions",
+        index -> after(TransactionIndex.class, (TransactionIndex) index, method, _ -> result));
+  }
+
+  /** Changes the results of one method. */
+  private static <T> T after(Class<T> type, T real, String name, UnaryOperator<Object> change) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
+              try {
+                Object result = method.invoke(real, arguments);
+                return method.getName().equals(name) ? change.apply(result) : result;
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            }));
+  }
+}

@@ -1,0 +1,303 @@
+package io.minikafka.broker.schedule;
+
+import static io.minikafka.topic.Fixtures.done;
+import static io.minikafka.topic.SettingChange.set;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.schedule.JobTable.Row;
+import io.minikafka.broker.schedule.JobTable.State;
+import io.minikafka.codec.Bytes;
+import io.minikafka.kafkabatch.Compression;
+import io.minikafka.kafkabatch.KafkaBatches;
+import io.minikafka.kafkabatch.TransactionalBatches;
+import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.Durability;
+import io.minikafka.partition.Partition;
+import io.minikafka.partition.PartitionStores;
+import io.minikafka.record.BatchBuilder;
+import io.minikafka.record.BatchCheck;
+import io.minikafka.record.CheckedBatch;
+import io.minikafka.record.Partitioner;
+import io.minikafka.sim.PowerOff;
+import io.minikafka.sim.SimClock;
+import io.minikafka.sim.SimDisk;
+import io.minikafka.topic.Topic;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/**
+ * Producers of one schedule and a consumer of its target, checked against a {@link JobTable}. The
+ * seed decides the records, the transactions, the steps of the clock and the order of all tasks.
+ * With an odd seed, there are also kills, power failures and a full disk.
+ */
+final class ScheduleWorld {
+  private static final int TARGET_PARTITIONS = 3;
+  private static final int LATEST_DUE_MS = 20_000;
+
+  // A negative control changes one of these.
+  UnaryOperator<PartitionStores> stores = UnaryOperator.identity();
+  long clockErrorMs;
+  boolean awaitsLastStep = true;
+
+  private final Random random;
+  private final SimDisk disk;
+  private final boolean hasFailures;
+  private final int windowJobs;
+  private final SimClock clock = new SimClock();
+  private final JobTable table = new JobTable();
+  private final List<Transaction> transactions = new ArrayList<>();
+  private final long[] consumed = new long[TARGET_PARTITIONS];
+  private SimulatedBroker broker;
+  private Partition schedule;
+  private long producerIds;
+
+  /** How much a run exercised. */
+  record Coverage(long delivered, long cancelled, long aborted, long compacted) {}
+
+  private final class Transaction {
+    final long producerId = ++producerIds;
+    final List<Row> rows = new ArrayList<>();
+    int acknowledged;
+    boolean decided;
+    boolean commits;
+  }
+
+  ScheduleWorld(long seed) {
+    PowerOff.keepOutOfLogs();
+    random = new Random(seed);
+    disk = new SimDisk(seed);
+    hasFailures = seed % 2 == 1;
+    windowJobs = 1 + random.nextInt(6);
+    table.onClock(clock.millis());
+  }
+
+  Coverage run() {
+    try {
+      start();
+      create();
+      for (int life = 0; life < 5; life++) {
+        live();
+        start();
+        catchUp(0);
+      }
+      catchUp(5 * LATEST_DUE_MS);
+      table.checkDeliveredBy(Long.MAX_VALUE);
+      return new Coverage(table.delivered(), table.cancelled(), table.aborted(), compacted());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void start() throws IOException {
+    clock.forgetTimers();
+    broker =
+        new SimulatedBroker(
+            random, disk, clock, () -> clock.millis() + clockErrorMs, windowJobs, stores);
+    broker.topics.topic("later").ifPresent(topic -> schedule = topic.partitions().getFirst());
+    broker.schedules.start();
+    List.copyOf(transactions).forEach(open -> end(open, false));
+  }
+
+  private void create() {
+    var target = List.of(set("retention.ms", "-1"), set("retention.bytes", "-1"));
+    done(broker.await(broker.topics.create("jobs", TARGET_PARTITIONS, target, false)));
+    var configs =
+        List.of(
+            set("schedule.target.topic", "jobs"),
+            set("min.cleanable.dirty.ratio", "0"),
+            set("delete.retention.ms", "0"));
+    done(broker.await(broker.topics.create("later", 1, configs, false)));
+    Topic created = broker.topics.topic("later").orElseThrow();
+    schedule = created.partitions().getFirst();
+    broker.schedules.onChanged(created);
+  }
+
+  private void live() throws IOException {
+    if (hasFailures) {
+      disk.stopBefore(disk.operations() + random.nextInt(2_000));
+    }
+    try {
+      for (int steps = 500 + random.nextInt(2_500); steps > 0 && !disk.isOff(); steps--) {
+        step();
+      }
+    } catch (PowerOff expected) {
+      // The crash under test.
+    }
+    if (!hasFailures) {
+      var stopped = broker.schedules.stop();
+      if (awaitsLastStep) {
+        broker.await(stopped);
+      }
+      broker.close();
+    } else if (random.nextBoolean()) {
+      disk.powerLoss();
+    } else {
+      disk.processKill();
+    }
+    disk.limitFreeBytes(Long.MAX_VALUE);
+  }
+
+  private void step() {
+    int choice = random.nextInt(1000);
+    if (choice < 50) {
+      produce();
+    } else if (choice < 75) {
+      transact();
+    } else if (choice < 150) {
+      advance(random.nextInt(200));
+    } else if (choice < 153) {
+      clock.setWall(clock.millis() + random.nextInt(-3_000, 3_000));
+      table.onClock(clock.millis());
+    } else if (choice < 156 && hasFailures) {
+      disk.limitFreeBytes(random.nextInt(3) == 0 ? random.nextInt(500) : Long.MAX_VALUE);
+    } else if (choice < 158 && !hasFailures) {
+      catchUp(0);
+    } else if (choice < 250) {
+      consume();
+    } else {
+      broker.step();
+    }
+  }
+
+  private void advance(long ms) {
+    table.onClock(clock.millis() + ms);
+    clock.advance(ms);
+  }
+
+  private Row newRow(State state) {
+    String key = "k" + random.nextInt(random.nextBoolean() ? 6 : 1_000);
+    int delayMs =
+        random.nextInt(4) == 0 ? random.nextInt(LATEST_DUE_MS) : random.nextInt(-1_000, 3_000);
+    // Whole tenths of a second, so that many jobs are due together.
+    return table.add(key, (clock.millis() + delayMs) / 100 * 100, random.nextInt(5) == 0, state);
+  }
+
+  private static SimpleRecord record(Row row) {
+    return new SimpleRecord(row.dueMs, row.key.getBytes(UTF_8), value(row));
+  }
+
+  private static byte[] value(Row row) {
+    return row.isCancellation ? null : Integer.toString(row.id).getBytes(UTF_8);
+  }
+
+  private void produce() {
+    List<Row> rows =
+        Stream.generate(() -> newRow(State.UNKNOWN)).limit(1 + random.nextInt(4)).toList();
+    CheckedBatch batch;
+    if (random.nextBoolean()) {
+      var records = rows.stream().map(ScheduleWorld::record).toArray(SimpleRecord[]::new);
+      batch = KafkaBatches.checked(Compression.NONE, records);
+    } else {
+      var builder = new BatchBuilder(64);
+      rows.forEach(
+          row -> builder.append(row.dueMs, row.key.getBytes(UTF_8), value(row), List.of()));
+      batch = (CheckedBatch) BatchCheck.version1(Bytes.of(builder.version1()));
+    }
+    append(batch, () -> rows.forEach(table::onAcknowledged));
+  }
+
+  /** The producer asks for no fsync, which a schedule must ignore. */
+  private void append(CheckedBatch batch, Runnable onAcknowledged) {
+    schedule.append(
+        batch,
+        Durability.WRITTEN,
+        result -> {
+          if (result instanceof AppendResult.Appended && !disk.isOff()) {
+            onAcknowledged.run();
+          }
+        });
+  }
+
+  private void transact() {
+    if (transactions.isEmpty() || (transactions.size() < 2 && random.nextInt(8) == 0)) {
+      transactions.add(new Transaction());
+      schedule.transactions().admit(transactions.getLast().producerId, (short) 0);
+    }
+    Transaction open = transactions.get(random.nextInt(transactions.size()));
+    if (open.decided || (!open.rows.isEmpty() && random.nextBoolean())) {
+      end(open, open.acknowledged == open.rows.size() && random.nextInt(3) > 0);
+    } else {
+      Row row = newRow(State.IN_TRANSACTION);
+      int sequence = open.rows.size();
+      open.rows.add(row);
+      append(
+          TransactionalBatches.batch(open.producerId, 0, sequence, record(row)),
+          () -> open.acknowledged++);
+    }
+  }
+
+  /** Like the coordinator, this tells the producer first, and retries the marker until it holds. */
+  private void end(Transaction open, boolean commit) {
+    if (!open.decided) {
+      open.decided = true;
+      open.commits = commit;
+      open.rows.forEach(commit ? table::onAcknowledged : row -> row.state = State.ABORTED);
+    }
+    var _ =
+        schedule
+            .transactions()
+            .complete(open.producerId, (short) 0, open.commits)
+            .thenAccept(done -> transactions.removeIf(one -> one == open && done && !disk.isOff()));
+  }
+
+  /** Without failures and transactions, the jobs that are due arrive within a second. */
+  private void catchUp(long afterMs) {
+    List.copyOf(transactions).forEach(open -> end(open, false));
+    advance(afterMs);
+    long timeMs = clock.millis();
+    for (int ms = 0; ms < 1_000; ms += 50) {
+      broker.settle();
+      advance(50);
+    }
+    broker.settle();
+    consume();
+    table.checkDeliveredBy(timeMs);
+  }
+
+  private void consume() {
+    Topic topic = broker.topics.topic("jobs").orElseThrow();
+    for (Partition partition : topic.partitions()) {
+      int number = partition.id().partition();
+      // A consumer can see a copy before its fsync, and a power failure would then take it back.
+      long end = Math.min(partition.highWatermark(), partition.snapshot().durable());
+      while (consumed[number] < end) {
+        consumed[number] =
+            RawRecord.scan(
+                new Target(topic, partition),
+                consumed[number],
+                end,
+                (_, copy) -> {
+                  String key = UTF_8.decode(copy.key()).toString();
+                  assertEquals(
+                      Partitioner.MURMUR2.partition(key.getBytes(UTF_8), TARGET_PARTITIONS),
+                      number);
+                  int id = Integer.parseInt(UTF_8.decode(copy.value()).toString());
+                  table.onDelivered(id, key, copy.timestamp(), hasFailures);
+                  return true;
+                },
+                _ -> {});
+      }
+    }
+  }
+
+  /** The offsets of the schedule that have no record any more. */
+  private long compacted() {
+    var target = new Target(broker.topics.topic("later").orElseThrow(), schedule);
+    long[] records = {0};
+    for (long offset = 0; offset < schedule.highWatermark(); ) {
+      offset =
+          RawRecord.scan(
+              target, offset, schedule.highWatermark(), (_, _) -> ++records[0] > 0, _ -> {});
+    }
+    return schedule.highWatermark() - records[0];
+  }
+}

@@ -1,0 +1,135 @@
+package io.minikafka.topic;
+
+import static io.minikafka.topic.SettingKey.MESSAGE_TIMESTAMP_AFTER_MAX_MS;
+import static io.minikafka.topic.SettingKey.MESSAGE_TIMESTAMP_BEFORE_MAX_MS;
+import static io.minikafka.topic.SettingKey.SCHEDULE_TARGET_TOPIC;
+
+import io.minikafka.directory.FormatVersion;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The rules for the configs of a schedule, which is a topic with {@code schedule.target.topic}.
+ *
+ * <p>A topic is a schedule from its creation to its deletion. If an existing topic became one, all
+ * its records would be delivered as jobs. If a schedule became an ordinary topic, retention would
+ * delete its jobs. An empty target pauses a schedule instead.
+ */
+public final class ScheduleRules {
+  private static final String TARGET = SCHEDULE_TARGET_TOPIC.key();
+
+  /** A time in seconds or microseconds is decades away, so this limit catches wrong units. */
+  private static final long MAX_DISTANCE_MS = Duration.ofDays(366).toMillis();
+
+  /** These replace the broker's defaults. They are not stored, so no reset can remove them. */
+  static final Map<SettingKey, String> IMPLIED =
+      Map.ofEntries(
+          Map.entry(SettingKey.CLEANUP_POLICY, "compact"),
+          Map.entry(SettingKey.FLUSH_POLICY, "commit"),
+          Map.entry(SettingKey.REMOTE_STORAGE_ENABLE, "false"),
+          Map.entry(SettingKey.MESSAGE_TIMESTAMP_TYPE, "CreateTime"),
+          Map.entry(MESSAGE_TIMESTAMP_BEFORE_MAX_MS, Long.toString(MAX_DISTANCE_MS)),
+          Map.entry(MESSAGE_TIMESTAMP_AFTER_MAX_MS, Long.toString(MAX_DISTANCE_MS)));
+
+  private ScheduleRules() {}
+
+  /** The configs of a schedule that conflict with the implied ones. */
+  static List<FieldError> conflicts(Map<SettingKey, String> own) {
+    List<FieldError> errors = new ArrayList<>();
+    own.forEach(
+        (key, value) -> {
+          String implied = IMPLIED.getOrDefault(key, value);
+          boolean isLimit =
+              key == MESSAGE_TIMESTAMP_BEFORE_MAX_MS || key == MESSAGE_TIMESTAMP_AFTER_MAX_MS;
+          if (isLimit ? Long.parseLong(value) > MAX_DISTANCE_MS : !value.equals(implied)) {
+            errors.add(
+                new FieldError(
+                    "settings." + key.key(),
+                    "%s is '%s', must be %s%s in a topic with %s"
+                        .formatted(key.key(), value, isLimit ? "at most " : "", implied, TARGET)));
+          }
+        });
+    return errors;
+  }
+
+  /** Why a topic cannot receive jobs. */
+  public static Optional<String> targetError(TopicEntry target) {
+    if (target.own().isSchedule()) {
+      return Optional.of("the target '%s' is itself a schedule".formatted(target.name()));
+    }
+    return target.own().validatedRoles().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the target '%s' validates schemas, which could refuse a job when it is due; validate them in the schedule instead"
+                .formatted(target.name()));
+  }
+
+  /**
+   * Checks a new or changed topic. A target that does not exist yet is allowed.
+   *
+   * @param limit the number of schedules that the memory allows
+   */
+  static Optional<Refusal> check(TopicEntry entry, Registry topics, int format, int limit) {
+    Optional<TopicSettings> before = topics.topic(entry.name()).map(old -> old.entry().own());
+    boolean isSchedule = entry.own().isSchedule();
+    if (before.isPresent() && before.get().isSchedule() != isSchedule) {
+      return invalid(
+          isSchedule
+              ? TARGET + " can be added only when a topic is created; create a new topic"
+              : TARGET
+                  + " cannot be removed, because retention would delete the waiting jobs; make it empty to pause the schedule, or delete the topic");
+    }
+    if (!isSchedule) {
+      return Optional.empty();
+    }
+    if (entry.partitions() != 1) {
+      return Optional.of(
+          Refusal.invalid(
+              "partitions",
+              "partition count is %d, must be 1 in a topic with %s"
+                  .formatted(entry.partitions(), TARGET)));
+    }
+    if (format < FormatVersion.SCHEDULES) {
+      return Optional.of(
+          Refusal.of(
+              BrokerError.NOT_POSSIBLE,
+              "a schedule needs data format %d, which release 0.10.0 cannot open; run 'minikafka upgrade finalize' first"
+                  .formatted(FormatVersion.SCHEDULES)));
+    }
+    Optional<String> oldTarget = before.flatMap(TopicSettings::scheduleTarget);
+    Optional<String> target = entry.own().scheduleTarget();
+    if (target.isEmpty() || target.equals(oldTarget)) {
+      return Optional.empty();
+    }
+    return (target.get().equals(entry.name())
+            ? Optional.of(entry)
+            : topics.topic(target.get()).map(Topic::entry))
+        .flatMap(ScheduleRules::targetError)
+        .flatMap(ScheduleRules::invalid)
+        .or(() -> oldTarget.isEmpty() ? limitError(topics, limit) : Optional.empty());
+  }
+
+  private static Optional<Refusal> limitError(Registry topics, int limit) {
+    long active =
+        topics.topics().stream()
+            .filter(topic -> topic.entry().own().scheduleTarget().isPresent())
+            .count();
+    return active < limit
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                BrokerError.LIMIT_REACHED,
+                "this broker's memory allows %d schedules; delete one or give it more memory"
+                    .formatted(limit)));
+  }
+
+  private static Optional<Refusal> invalid(String message) {
+    return Optional.of(Refusal.invalid("settings." + TARGET, message));
+  }
+}

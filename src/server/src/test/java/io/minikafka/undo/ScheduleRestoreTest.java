@@ -1,0 +1,84 @@
+package io.minikafka.undo;
+
+import static io.minikafka.suite.Poll.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.broker.topics.TopicHistory.Outcome;
+import io.minikafka.caller.Caller;
+import io.minikafka.topic.SettingChange;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The schedule "t" has delivered one job, and another waits, when it is deleted. */
+class ScheduleRestoreTest extends UndoRig {
+  private static final String TARGET = "schedule.target.topic";
+
+  /** Below the size of a jump that the broker distrusts. */
+  private static final long DELAY_MS = 200_000;
+
+  private final long nowMs = System.currentTimeMillis();
+
+  @BeforeEach
+  void deliverOneJobAndDeleteTheSchedule() throws Exception {
+    broker.createTopic("jobs", 1);
+    broker.createTopic("t", 1, TARGET, "jobs");
+    schedule("waiting", nowMs + DELAY_MS);
+    schedule("delivered", nowMs);
+    awaitJobs("delivered");
+    await(() -> status("t").nextDueMs().equals(OptionalLong.of(nowMs + DELAY_MS)));
+    delete("t");
+  }
+
+  @Test
+  void aRestoreReturnsToTheJobsOfItsPoint() throws Exception {
+    restore(UNDELETE);
+    schedule("new", nowMs - 1);
+    awaitJobs("delivered", "new");
+    broker.moveClock(DELAY_MS);
+    awaitJobs("delivered", "new", "waiting");
+  }
+
+  @Test
+  void aCopyIsPausedAndKnowsWhatWasDelivered() throws Exception {
+    restore(as("copy", false));
+    assertEquals("", status("copy").target());
+
+    broker.moveClock(DELAY_MS);
+    var resume = List.of(SettingChange.set(TARGET, "jobs"));
+    RefusedException.orThrow(topics().updateConfig(Caller.BROKER, "copy", resume, false).get());
+    awaitJobs("delivered", "waiting");
+  }
+
+  @Test
+  void aReplacedScheduleIsPausedAndLaterJobsRunAgain() throws Exception {
+    var toThePoint = as("t", true);
+    restore(UNDELETE);
+    broker.moveClock(DELAY_MS);
+    awaitJobs("delivered", "waiting");
+
+    Outcome outcome = restore(toThePoint);
+
+    assertEquals("", status(outcome.replacedAs()).target());
+    awaitJobs("delivered", "waiting", "waiting");
+  }
+
+  private void schedule(String job, long dueMs) throws Exception {
+    byte[] bytes = job.getBytes(UTF_8);
+    producer.send(new ProducerRecord<>("t", 0, dueMs, bytes, bytes)).get();
+  }
+
+  private ScheduleStatus status(String topic) throws IOException {
+    return topics().scheduleStatus(entry(topic).id()).orElseThrow();
+  }
+
+  private void awaitJobs(String... jobs) throws Exception {
+    await(() -> read("jobs").size() >= jobs.length);
+    assertEquals(List.of(jobs), read("jobs"));
+  }
+}
