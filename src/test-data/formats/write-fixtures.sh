@@ -96,6 +96,16 @@ consumer = KafkaConsumer(bootstrap_servers=os.environ["MINIKAFKA_BROKER"], group
 consumer.commit({TopicPartition("jobs", 0): OffsetAndMetadata(-2, "")})
 EOF
 
+# Format and catalog version 7: a schedule with a delivered, a cancelled and a waiting job.
+# It is paused, so that the contents do not change as the fixture ages.
+create reminders
+create reminders.later --config schedule.target.topic=reminders
+echo delivered | "$m" produce reminders.later --key a
+printf 'b:cancelled\nb:NULL\n' | "$m" produce reminders.later --key-separator : --null-value NULL --at +1d
+"$m" consume reminders --follow --max 1
+"$m" topic alter reminders.later --config schedule.target.topic=
+echo waiting | "$m" produce reminders.later --key c --at "$(date -u -d "300 days ago" +%FT%TZ)"
+
 # Format version 2. This comes later, because its member and its transaction time out.
 create kafka --config message.timestamp.type=LogAppendTime
 create kafka-compacted --config cleanup.policy=compact --config min.cleanable.dirty.ratio=0.01
@@ -164,4 +174,7 @@ start
   # The records that wait get their letters once the topic exists.
   printf '%s\n' '$ topic create dlq.waiting --config errors.deadletterqueue.group.enable=true' '{}' \
     '$ consume dlq.waiting --follow --max 3' '{"value":"1"}' '{"value":"2"}' '{"value":"3"}'
+  # Only the job that waits is delivered once the schedule resumes.
+  printf '%s\n' '$ topic alter reminders.later --config schedule.target.topic=reminders' '{}' \
+    '$ consume reminders --follow --max 2' '{"value":"delivered"}' '{"value":"waiting"}'
 } >"$out/expected.txt"
