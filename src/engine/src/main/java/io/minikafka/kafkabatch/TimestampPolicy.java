@@ -41,7 +41,7 @@ public record TimestampPolicy(
   boolean allows(long timestamp, long nowMs) {
     boolean past = timestamp < nowMs;
     long limit = past ? beforeMaxMs : afterMaxMs;
-    if (limit == Long.MAX_VALUE || logAppendTime || timestamp == NO_TIMESTAMP) {
+    if (limit == Long.MAX_VALUE || logAppendTime || (timestamp == NO_TIMESTAMP && !dueTimes)) {
       return true;
     }
     // Unsigned, because the distance can exceed Long.MAX_VALUE.

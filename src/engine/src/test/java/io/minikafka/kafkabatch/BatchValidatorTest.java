@@ -186,6 +186,16 @@ class BatchValidatorTest {
   }
 
   @Test
+  void onlyAScheduleRefusesARecordWithoutATimestamp() throws IOException {
+    ByteBuffer wire = wire(Compression.LZ4, new SimpleRecord(-1, new byte[1], new byte[1]));
+    validate(wire, new TimestampPolicy(false, 500, 500), 1000);
+
+    var schedule = new TimestampPolicy(false, 500, 500, true);
+    var error = assertThrows(InvalidBatchException.class, () -> validate(wire, schedule, 1000));
+    assertEquals(Reason.INVALID_TIMESTAMP, error.reason());
+  }
+
+  @Test
   void logAppendTimeIsSeenByKafkaAndNativeReaders() throws IOException {
     CheckedBatch batch =
         validate(wire(Compression.ZSTD, RECORDS), new TimestampPolicy(true, 0, 0), 77);
