@@ -41,7 +41,8 @@ class ReleaseCoverageTest {
             // Jazzer fuzzes one test per JVM, so each has a part of its own.
             "frontend/kafka/RequestFuzzTest.java",
             "kafkabatch/BatchFuzzTest.java",
-            // A measurement.
+            // Measurements.
+            "it/smallpod/ScheduleRateIT.java",
             "it/smallpod/SearchRateIT.java"),
         filesWith(OWN_SWITCH.asPredicate()),
         "use @Chaos, @Interop, @Upgrade, @Slow or @Scaled");
