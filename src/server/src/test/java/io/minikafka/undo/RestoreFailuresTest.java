@@ -93,6 +93,9 @@ class RestoreFailuresTest extends UndoRig {
   }
 
   private void deleteDuringAnOutage() throws Exception {
+    // A producer that knows the topic would create it again when it reconnects.
+    producer.close();
+    producer = broker.producer("linger.ms", "0");
     bucketIs(MemoryBucket.Fault.UNAVAILABLE);
     delete("t");
     bucketIs(MemoryBucket.Fault.NONE);
