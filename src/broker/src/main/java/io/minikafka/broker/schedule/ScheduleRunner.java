@@ -123,11 +123,11 @@ final class ScheduleRunner {
       nextDueMs = current.nextDueMs();
       deliveredToMs = current.deliveredToMs();
     }
-    switch (result) {
+    return switch (result) {
       case Result.Done<Next>(Next next) -> {
         awaitsTransaction = next == Next.AWAIT_TRANSACTION;
         failure = next == Next.READ_MORE ? failure : "";
-        return next == Next.READ_MORE || next == Next.CONTINUE;
+        yield next == Next.READ_MORE || next == Next.CONTINUE;
       }
       case Result.Refused<Next>(Refusal why) -> {
         if (failure.isEmpty() && !task.isStopped()) {
@@ -140,9 +140,9 @@ final class ScheduleRunner {
         if (current != null) {
           current.abandonRound();
         }
-        return false;
+        yield false;
       }
-    }
+    };
   }
 
   /** Empty if the schedule is paused or deleted. */
