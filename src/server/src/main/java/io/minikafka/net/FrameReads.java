@@ -34,7 +34,8 @@ final class FrameReads implements RecvByteBufAllocator {
   /**
    * The read size after a large frame. The next frame is probably large too. Its first read must be
    * copied into the frame's buffer, so that read is kept small. This size also applies while memory
-   * is short, because no limit counts a paused connection's input.
+   * is short, because no limit counts a paused connection's input. It applies to the reads after a
+   * disconnect too, so that half-empty buffers do not use up the limit on backlogs.
    */
   private static final int LITTLE_BYTES = 16 << 10;
 
@@ -111,7 +112,7 @@ final class FrameReads implements RecvByteBufAllocator {
       if (decoder.othersWait()) {
         return allocator.ioBuffer(withinFrame(decoder.holdsMemory() ? MAX_TLS_BYTES : 0));
       }
-      return (!tls && decoder.lastWasLarge()) || decoder.isMemoryShort()
+      return (!tls && decoder.lastWasLarge()) || decoder.isMemoryShort() || decoder.isHeld()
           ? allocator.ioBuffer(LITTLE_BYTES)
           : handle.allocate(allocator);
     }

@@ -249,6 +249,21 @@ class FrameDecoderTest {
     least.release();
   }
 
+  /** The limit on a disconnected client's backlog counts whole buffers, however empty they are. */
+  @Test
+  void readsWhilePausedAreSmall() {
+    gate.open = false;
+    feed(frame(new byte[10]));
+
+    ByteBuf read =
+        new FrameReads(decoder, gate.spooler, false).newHandle().allocate(channel.alloc());
+    int bytes = read.capacity();
+    read.release();
+    decoder.end();
+
+    assertEquals(16 << 10, bytes);
+  }
+
   @Test
   void inputIsUnreadOnlyAfterAReadThatFilledItsBuffer() {
     var reads = new FrameReads(decoder, gate.spooler, false);
