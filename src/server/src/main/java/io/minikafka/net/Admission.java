@@ -81,7 +81,7 @@ final class Admission implements FrameDecoder.Gate {
 
   /** Updates the memory accounting after the connection has closed. */
   void end() {
-    memory.releaseBacklog(backlogBytes);
+    releaseBacklog();
     if (held) {
       memory.connectionPaused(false);
     }
@@ -204,6 +204,12 @@ final class Admission implements FrameDecoder.Gate {
     }
     backlogBytes += bytes;
     return true;
+  }
+
+  @Override
+  public void releaseBacklog() {
+    memory.releaseBacklog(backlogBytes);
+    backlogBytes = 0;
   }
 
   @Override

@@ -159,10 +159,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     /** Whether other frames wait for memory, so that new input will probably be held. */
     boolean othersWait();
 
-    /** Reserves memory, until the connection closes, for input read after a disconnect. */
+    /** Reserves memory for input that is read after a disconnect. */
     default boolean reserveBacklog(int bytes) {
       return false;
     }
+
+    /** Releases that memory, because the input is decoded or spooled. */
+    default void releaseBacklog() {}
 
     /** Called when the client has disconnected, and no more of its input will be decoded. */
     void clientGone();
@@ -399,6 +402,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       ByteBuf next = unread.isEmpty() ? Unpooled.EMPTY_BUFFER : unread.remove();
       decodeOrKeep(context, next);
     } while (!held && !ended && !unread.isEmpty());
+    if (hasBacklog && unread.isEmpty()) {
+      gate.releaseBacklog();
+    }
     context.fireChannelReadComplete();
     if (!held && endOfInput) {
       gate.clientGone();

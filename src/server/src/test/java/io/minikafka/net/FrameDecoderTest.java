@@ -295,5 +295,6 @@ class FrameDecoderTest {
     }
     assertEquals(0, next().length);
     assertTrue(gate.gone > 0);
+    assertFalse(gate.holdsBacklog);
   }
 }

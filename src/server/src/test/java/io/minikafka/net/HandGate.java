@@ -28,6 +28,7 @@ final class HandGate implements FrameDecoder.Gate {
   int releasedFrames;
   int spoolFailures;
   long backlogLeft;
+  boolean holdsBacklog;
   Framing framing = NativeProtocol.FRAMING;
   Supplier<FrameFilter> filter = FrameDecoder.Gate.super::oversizedFrameFilter;
   private boolean one;
@@ -57,7 +58,13 @@ final class HandGate implements FrameDecoder.Gate {
   @Override
   public boolean reserveBacklog(int bytes) {
     backlogLeft -= bytes;
-    return backlogLeft >= 0;
+    holdsBacklog = backlogLeft >= 0;
+    return holdsBacklog;
+  }
+
+  @Override
+  public void releaseBacklog() {
+    holdsBacklog = false;
   }
 
   @Override
