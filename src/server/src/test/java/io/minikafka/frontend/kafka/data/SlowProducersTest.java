@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Producers that pause in the middle of requests that together exceed the memory. */
 class SlowProducersTest {
-  private static final int PRODUCERS = 10;
+  /** The limit for requests in a container of 256 MiB. */
+  private static final String MEMORY_BYTES = String.valueOf(7 << 20);
+
+  private static final int PRODUCERS = 14;
   private static final int SENT_BYTES = 20_000;
 
   @TempDir static Path directory;
@@ -38,9 +41,9 @@ class SlowProducersTest {
             "net.max-frame-bytes",
             "1048576",
             "net.connection-in-flight-bytes",
-            "4194304",
+            MEMORY_BYTES,
             "net.total-in-flight-bytes",
-            "4194304");
+            MEMORY_BYTES);
   }
 
   @AfterAll
@@ -73,10 +76,13 @@ class SlowProducersTest {
           producer.readFrame();
         }
         producer.close();
-        long end = 2L + slow.indexOf(producer);
-        var list = topic.listOffsets(-1);
-        list.topics().getFirst().partitions().getFirst().setPartitionIndex(batches - 1);
-        Poll.await(() -> listed(fast.call(list, 7)).offset() == (batches == 1 ? end : end - 1));
+        int stored = slow.indexOf(producer) + 1;
+        for (int partition = 0; partition < batches; partition++) {
+          long end = partition == 0 ? stored + 1 : stored;
+          var list = topic.listOffsets(-1);
+          list.topics().getFirst().partitions().getFirst().setPartitionIndex(partition);
+          Poll.await(() -> listed(fast.call(list, 7)).offset() == end);
+        }
       }
       long[] offsets = new long[batches];
       Arrays.fill(offsets, PRODUCERS - 1);
