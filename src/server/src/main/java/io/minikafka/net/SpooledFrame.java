@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * failed, the decoder reads it all back.
  *
  * <p>Event loop only. One operation runs at a time, and its buffer must stay untouched until {@code
- * done} is told whether it succeeded.
+ * done} receives its outcome.
  */
 final class SpooledFrame {
   /** No limit counts the buffer for an oversized frame's input, so it is small. */
@@ -43,7 +43,7 @@ final class SpooledFrame {
     this.missingBytes = totalBytes;
   }
 
-  /** Whether the socket's next bytes belong into the spool. */
+  /** Whether the socket's next bytes go to the spool. */
   boolean isReceiving() {
     return missingBytes > 0 && !writeFailed;
   }

@@ -43,7 +43,7 @@ public final class Spooler {
   }
 
   /**
-   * @param done told whether {@code io} succeeded, on the spooler's thread
+   * @param done receives whether {@code io} succeeded, on the spooler's thread
    */
   void submit(Io io, Consumer<Boolean> done) {
     thread.execute(
