@@ -10,6 +10,7 @@ import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.data.ProducerIds;
+import io.minikafka.broker.data.Replays;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
@@ -115,6 +116,7 @@ public class TestDataPlane implements AutoCloseable {
             coordinator,
             new ProducerIds(stores.meta(), InstantSource.system(), worker),
             parkedFetches,
+            new Replays(1),
             limits,
             timers,
             worker,

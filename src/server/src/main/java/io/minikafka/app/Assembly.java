@@ -22,6 +22,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ProducerIds;
+import io.minikafka.broker.data.Replays;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.bucket.Bucket;
@@ -374,6 +375,7 @@ final class Assembly {
             core.coordinator,
             new ProducerIds(logs.meta(), dependencies.clock, threads.worker()),
             resources.parkedFetches(),
+            new Replays(Runtime.getRuntime().availableProcessors()),
             EngineSettings.limits(settings),
             threads.timers(),
             threads.worker(),

@@ -34,6 +34,7 @@ class LoginTimeoutTest extends DataPortHarness {
         data.coordinator(),
         data.producerIds(),
         data.parkedFetches(),
+        data.replays(),
         data.limits(),
         data.timers(),
         data.worker(),

@@ -29,6 +29,7 @@ public record DataPlane(
     Coordinator coordinator,
     ProducerIds producerIds,
     ParkedFetches parkedFetches,
+    Replays replays,
     BrokerLimits limits,
     Timers timers,
     Executor worker,

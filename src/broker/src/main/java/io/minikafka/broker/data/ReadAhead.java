@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #expect}: a response leaves the consumer behind in some partitions. Their {@link
  *       Cursor}s are the prediction of the next fetch.
  *   <li>{@link #start}: the socket has accepted that response. If the previous prediction was
- *       right, a worker reads at those cursors, into spare memory.
+ *       right, and there are not too many {@link Replays}, a worker reads at those cursors, into
+ *       spare memory.
  *   <li>{@link #onFetch}: the next fetch gets the prepared records only if it would now read at all
  *       of those cursors. After a seek, a deny, a compaction or any other change, it reads as
  *       usual.
@@ -83,7 +84,10 @@ final class ReadAhead {
     if (!next.isEmpty()) {
       expected = next;
       expectedSinceNanos = session.data().timers().nanoTime();
-      predecessor = sequential && backoffFetches == 0 ? fetch : null;
+      if (sequential) {
+        session.data().replays().add(this);
+        predecessor = backoffFetches == 0 ? fetch : null;
+      }
       expiry =
           session.data().timers().after(EXPIRY_NANOS, () -> session.peer().execute(this::expire));
     }
@@ -104,7 +108,10 @@ final class ReadAhead {
   void start() {
     Fetcher previous = predecessor;
     predecessor = null;
-    if (previous == null || submitted || session.fetchDelayMs() > 0) {
+    if (previous == null
+        || submitted
+        || session.fetchDelayMs() > 0
+        || session.data().replays().exceedCores()) {
       return;
     }
     long wantedBytes = expected.stream().mapToLong(Cursor::maxBytes).sum();
@@ -201,6 +208,7 @@ final class ReadAhead {
     if (expiry != null) {
       expiry.cancel();
       expiry = null;
+      session.data().replays().remove(this);
     }
     expected = List.of();
     predecessor = null;

@@ -118,6 +118,44 @@ class ReadAheadTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readingAheadPausesWhileReplaysExceedTheCores(boolean oneDisconnects) throws Exception {
+    assign(1, 40);
+    List<ReplayingConsumer> all = new ArrayList<>(List.of(consumer));
+    while (all.size() <= ReplayRig.CORES) {
+      assertTrue(readsAheadWhenTakingTurns(all));
+      all.add(new ReplayingConsumer(rig, "bob"));
+      all.getLast().assign(rig.topic(topic));
+    }
+    assertFalse(readsAheadWhenTakingTurns(all));
+
+    ReplayingConsumer stopped = all.removeLast();
+    if (oneDisconnects) {
+      stopped.close();
+    } else {
+      rig.timers.advanceMs(TimeUnit.NANOSECONDS.toMillis(ReadAhead.EXPIRY_NANOS) / 2);
+      assertFalse(readsAheadWhenTakingTurns(all));
+      rig.timers.advanceMs(TimeUnit.NANOSECONDS.toMillis(ReadAhead.EXPIRY_NANOS) / 2);
+      stopped.idle();
+    }
+    assertTrue(readsAheadWhenTakingTurns(all));
+    stopped.close();
+    all.subList(1, all.size()).forEach(ReplayingConsumer::close);
+  }
+
+  /** Lets each consumer poll a few times, and returns whether the last response was read ahead. */
+  private static boolean readsAheadWhenTakingTurns(List<ReplayingConsumer> consumers)
+      throws Exception {
+    boolean readAhead = false;
+    for (int turn = 0; turn < 4; turn++) {
+      for (ReplayingConsumer next : consumers) {
+        readAhead = wasReadAhead(next.poll());
+      }
+    }
+    return readAhead;
+  }
+
   @Test
   void aConsumerThatKeepsSeekingWastesFewReads() throws Exception {
     assign(1, 10);

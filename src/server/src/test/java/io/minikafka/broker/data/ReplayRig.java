@@ -52,6 +52,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ReplayRig {
   static final int MEMORY_BYTES = 32 << 20;
+  static final int CORES = 2;
   static final String ALLOW_ALL = "allow * read topic *";
 
   final HandTimers timers = new HandTimers();
@@ -81,6 +82,7 @@ final class ReplayRig {
             real.coordinator(),
             real.producerIds(),
             real.parkedFetches(),
+            new Replays(CORES),
             new BrokerLimits(16 << 20, maxFetchBytes, 60_000, 100, 1_000),
             timers,
             real.worker(),
