@@ -175,7 +175,7 @@ public final class Authenticator {
     }
     Executor hasher =
         check -> {
-          if (!hashing.offer(source.host(), tokens.get().queuePlaces(token), check)) {
+          if (!hashing.offer(source.host(), tokens.get().queueSlots(token), check)) {
             throw new RejectedExecutionException();
           }
         };

@@ -25,7 +25,7 @@ public final class BearerTokens {
   static final int MAX_MESSAGE_BYTES = 512 << 10;
 
   /** How many of the longest tokens may wait for the hasher, and how many for a download. */
-  private static final int LONGEST_WAITING = 8;
+  private static final int MAX_QUEUED_LONG_TOKENS = 8;
 
   private final Options options;
   private final SigningKeys keys;
@@ -52,18 +52,18 @@ public final class BearerTokens {
     this.keys = keys;
     this.clock = clock;
     this.timers = timers;
-    this.charsAwaitingKeys = new Semaphore(LONGEST_WAITING * options.maxChars());
+    this.charsAwaitingKeys = new Semaphore(MAX_QUEUED_LONG_TOKENS * options.maxChars());
   }
 
   /** The length limit at which each of the two queues of tokens takes up to 1/64 of the heap. */
   public static int maxChars(long heapBytes) {
-    return (int) Math.min(heapBytes / 64 / LONGEST_WAITING, MAX_MESSAGE_BYTES);
+    return (int) Math.min(heapBytes / 64 / MAX_QUEUED_LONG_TOKENS, MAX_MESSAGE_BYTES);
   }
 
   /** The places that a token takes in the {@link HashQueue}. One host can queue the longest. */
-  int queuePlaces(String token) {
+  int queueSlots(String token) {
     long chars = Math.min(token.length(), options.maxChars());
-    return 1 + (int) (chars * HashQueue.MAX_WAITING / LONGEST_WAITING / options.maxChars());
+    return 1 + (int) (chars * HashQueue.MAX_WAITING / MAX_QUEUED_LONG_TOKENS / options.maxChars());
   }
 
   /** The groups of a token that lacks the claim. */

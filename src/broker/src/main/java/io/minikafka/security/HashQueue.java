@@ -21,7 +21,7 @@ final class HashQueue {
   private final LinkedHashMap<String, Queue<Check>> byHost = new LinkedHashMap<>();
   private int waiting;
 
-  private record Check(Runnable work, int places) {}
+  private record Check(Runnable work, int slots) {}
 
   HashQueue(Executor hasher) {
     this.hasher = hasher;
@@ -33,8 +33,8 @@ final class HashQueue {
   }
 
   /** The same for a check that takes several places, because it retains a long token. */
-  boolean offer(String host, int places, Runnable check) {
-    if (!add(host, new Check(check, places))) {
+  boolean offer(String host, int slots, Runnable check) {
+    if (!add(host, new Check(check, slots))) {
       return false;
     }
     try {
@@ -46,14 +46,14 @@ final class HashQueue {
   }
 
   private synchronized boolean add(String host, Check check) {
-    if (waiting + check.places > MAX_WAITING) {
+    if (waiting + check.slots > MAX_WAITING) {
       return false;
     }
     Queue<Check> checks = byHost.computeIfAbsent(host, _ -> new ArrayDeque<>());
-    if (checks.stream().mapToInt(Check::places).sum() + check.places > MAX_PER_HOST) {
+    if (checks.stream().mapToInt(Check::slots).sum() + check.slots > MAX_PER_HOST) {
       return false;
     }
-    waiting += check.places;
+    waiting += check.slots;
     return checks.add(check);
   }
 
@@ -63,7 +63,7 @@ final class HashQueue {
     if (!first.getValue().isEmpty()) {
       byHost.putLast(first.getKey(), first.getValue());
     }
-    waiting -= check.places;
+    waiting -= check.slots;
     return check.work;
   }
 }

@@ -156,8 +156,8 @@ public final class SigningKeys {
   }
 
   private void succeed(List<PublicJsonWebKey> published) {
-    boolean isNews = !loaded || isStale();
-    if (replace(published) || isNews) {
+    boolean firstOrRecovered = !loaded || isStale();
+    if (replace(published) || firstOrRecovered) {
       LOG.log(
           published.isEmpty() ? Level.WARNING : Level.INFO,
           "The token issuer publishes %s at %s"
