@@ -88,7 +88,7 @@
     <!-- To upgrade Quarkus:
          1. Remove netty.version and its BOM once the Quarkus BOM has Netty 4.1.138 or later. Do the same for
             the other overrides below once it has their versions.
-         2. Review DataPort, ClusterPorts, Relays, HttpBounds, OpenCalls and LocalCall, which use the impl packages
+         2. Review DataPort, ClusterPorts, Relays, HttpLimits, OpenCalls and LocalCall, which use the impl packages
             of Vert.x. Review SettingsReader, HealthGrpcService and the filters in frontend.grpc.http, which use
             Quarkus's runtime classes.
          3. If the layout of target/quarkus-app changes, update the launcher, trim-natives, BenchCurves and

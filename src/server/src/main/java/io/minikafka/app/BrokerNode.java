@@ -30,7 +30,7 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.monitoring.NodeStatus;
-import io.minikafka.net.http.HttpBounds;
+import io.minikafka.net.http.HttpLimits;
 import io.minikafka.net.relay.Routing;
 import io.minikafka.text.Printable;
 import io.minikafka.text.output.ProcessOutput;
@@ -173,7 +173,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       }
     }
     engine = Optional.of(made);
-    HttpBounds.set(made.httpConnections());
+    HttpLimits.set(made.httpConnections());
     NodeThreads.daemon("minikafka-node", () -> run(made)).start();
   }
 

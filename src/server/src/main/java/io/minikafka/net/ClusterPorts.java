@@ -1,6 +1,6 @@
 package io.minikafka.net;
 
-import io.minikafka.net.http.HttpBounds;
+import io.minikafka.net.http.HttpLimits;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.relay.Relays;
 import io.minikafka.net.relay.Route;
@@ -98,7 +98,7 @@ public final class ClusterPorts {
         new ChannelInitializer<Channel>() {
           @Override
           protected void initChannel(Channel accepted) {
-            HttpBounds.spare(accepted);
+            HttpLimits.exempt(accepted);
             // Wait until the channel's registration has finished, because it may move to another
             // event loop.
             accepted.eventLoop().execute(() -> relays.accept(routeName, accepted));

@@ -3,7 +3,7 @@ package io.minikafka.net;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.caller.Caller;
-import io.minikafka.net.http.HttpBounds;
+import io.minikafka.net.http.HttpLimits;
 import io.minikafka.text.HostPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -118,7 +118,7 @@ final class DataPort extends AbstractVerticle {
   }
 
   private void accept(Listener listener, ChannelHandlerContext socket) {
-    HttpBounds.spare(socket.channel());
+    HttpLimits.exempt(socket.channel());
     // The client may already have disconnected.
     var peer = (InetSocketAddress) socket.channel().remoteAddress();
     String host = peer == null ? "" : peer.getAddress().getHostAddress();

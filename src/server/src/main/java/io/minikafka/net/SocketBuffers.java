@@ -12,7 +12,7 @@ import io.netty.channel.epoll.EpollChannelOption;
  * autotuning, because a fixed receive buffer limits the rate of a distant producer.
  *
  * <p>Netty loads this class from {@code META-INF/services} once {@link
- * io.minikafka.net.http.HttpBounds#set} has enabled extensions. Vert.x has no other way to
+ * io.minikafka.net.http.HttpLimits#set} has enabled extensions. Vert.x has no other way to
  * configure a listening socket. Any thread.
  */
 public final class SocketBuffers extends ChannelInitializerExtension {

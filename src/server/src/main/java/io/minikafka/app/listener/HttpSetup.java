@@ -2,7 +2,7 @@ package io.minikafka.app.listener;
 
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.net.http.CallMemory;
-import io.minikafka.net.http.HttpBounds;
+import io.minikafka.net.http.HttpLimits;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.vertx.core.http.HttpServerOptions;
 import jakarta.enterprise.inject.Produces;
@@ -25,7 +25,7 @@ public class HttpSetup implements HttpServerOptionsCustomizer {
 
   @Override
   public void customizeHttpServer(HttpServerOptions options) {
-    HttpBounds.limitCalls(memory);
+    HttpLimits.limitCalls(memory);
     options.setMaxInitialLineLength(
         Math.max(options.getMaxInitialLineLength(), REQUEST_LINE_BYTES));
     options.getInitialSettings().setMaxConcurrentStreams(memory.maxCallsPerConnection());

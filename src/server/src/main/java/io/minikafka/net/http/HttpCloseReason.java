@@ -5,7 +5,7 @@ enum HttpCloseReason {
   /** All others were owed an answer. */
   CONNECTION_LIMIT("connection limit"),
   /** The next one was let in for it. */
-  MADE_ROOM("made room"),
+  REPLACED("made room"),
   /** Its calls held the most when {@link CallMemory} was full. */
   MEMORY_LIMIT("memory limit"),
   REQUEST_TIMEOUT("request timeout"),
@@ -23,7 +23,7 @@ enum HttpCloseReason {
     return text;
   }
 
-  boolean isForWantOfRoom() {
-    return this == CONNECTION_LIMIT || this == MADE_ROOM;
+  boolean isCausedByConnectionLimit() {
+    return this == CONNECTION_LIMIT || this == REPLACED;
   }
 }

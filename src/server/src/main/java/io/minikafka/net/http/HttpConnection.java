@@ -3,7 +3,7 @@ package io.minikafka.net.http;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.minikafka.Timers;
-import io.minikafka.net.http.HttpConnections.Standing;
+import io.minikafka.net.http.HttpConnections.State;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -35,56 +35,56 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Life-cycle.</b> Begins with the channel's activity and ends with it. Who takes all handlers
  * out for another protocol (an upgrade to HTTP/2 does) does not take this one out: it comes back.
- * It goes, and counts nothing, only when it is told to ({@link #spare}).
+ * It goes, and counts nothing, only when it is told to ({@link #exempt}).
  *
  * <p><b>Threads.</b> The channel's event loop, except for {@link #close}.
  */
 final class HttpConnection extends ChannelDuplexHandler {
   /** Looks come at least so often, and more often when time-outs are short. */
-  private static final long LONGEST_LOOK_MS = 1000;
+  private static final long MAX_CHECK_INTERVAL_MS = 1000;
 
-  private static final int LOOKS_PER_TIMEOUT = 8;
+  private static final int CHECKS_PER_TIMEOUT = 8;
 
   /** Frames of HTTP/2 that carry nothing of an answer, such as those that answer pings. */
-  private static final int LARGEST_UPKEEP_BYTES = 17;
+  private static final int MAX_CONTROL_FRAME_BYTES = 17;
 
-  private final HttpConnections all;
+  private final HttpConnections connections;
 
   // Touched only by the event loop; the context is set before anybody else can know of this.
   private @Nullable ChannelHandlerContext context;
-  private Timers.@Nullable Timer nextLook;
+  private Timers.@Nullable Timer nextCheck;
   private Optional<Http2Connection> http2 = Optional.empty();
   private Optional<OpenCalls> calls = Optional.empty();
-  private Standing standing = Standing.STRANGER;
+  private State state = State.UNUSED;
 
   /** Whether it is somebody else's. */
-  private boolean spared;
+  private boolean exempted;
 
   /** When something of an answer last went out. */
   private long sentNanos;
 
   /** Whether it has asked for something before. */
-  private boolean answered;
+  private boolean used;
 
   /** Whether its place in the order of those that wait is old. */
-  private boolean touched;
+  private boolean wroteSinceUpdate;
 
   /** Whether a request has begun to come, or is the first. */
-  private boolean awaited = true;
+  private boolean awaitingRequest = true;
 
-  private long awaitedSinceNanos;
+  private long awaitingSinceNanos;
 
   /** When there last was a request or an answer. */
   private long usedNanos;
 
   /** The last one that the other side has opened. */
-  private int seenStream;
+  private int lastStreamId;
 
   /** Read by any thread. */
   private volatile boolean stalled;
 
-  HttpConnection(HttpConnections all) {
-    this.all = all;
+  HttpConnection(HttpConnections connections) {
+    this.connections = connections;
   }
 
   /** Call before it is added to the pipeline. */
@@ -106,19 +106,19 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
-    if (!all.admit(this)) {
+    if (!connections.admit(this)) {
       close(HttpCloseReason.CONNECTION_LIMIT);
       return;
     }
-    awaitedSinceNanos = all.timers().nanoTime();
-    usedNanos = awaitedSinceNanos;
-    sentNanos = awaitedSinceNanos;
-    lookLater(ctx);
+    awaitingSinceNanos = connections.timers().nanoTime();
+    usedNanos = awaitingSinceNanos;
+    sentNanos = awaitingSinceNanos;
+    scheduleCheck(ctx);
     ctx.fireChannelActive();
     SslHandler tls = ctx.pipeline().get(SslHandler.class);
     if (tls != null) {
       SocketAddress peer = ctx.channel().remoteAddress();
-      tls.handshakeFuture().addListener(done -> all.handshakeEnded(peer, done.cause()));
+      tls.handshakeFuture().addListener(done -> connections.handshakeEnded(peer, done.cause()));
       // It comes back after TLS, where the handshake does not look like a request and a response.
       ctx.pipeline().remove(this);
     }
@@ -126,25 +126,25 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    leave();
+    unregister();
     ctx.fireChannelInactive();
   }
 
   /** Also for one that is closed before it was active. */
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
-    if (spared || !ctx.channel().isActive()) {
-      leave();
+    if (exempted || !ctx.channel().isActive()) {
+      unregister();
     } else {
       // Not now: whoever takes handlers out may be going through them.
-      ctx.executor().execute(() -> comeBack(ctx.channel()));
+      ctx.executor().execute(() -> reinsert(ctx.channel()));
     }
   }
 
-  private void comeBack(Channel channel) {
+  private void reinsert(Channel channel) {
     ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
     if (!channel.isActive()) {
-      leave();
+      unregister();
     } else if (tls == null) {
       channel.pipeline().addFirst(this);
     } else {
@@ -155,10 +155,10 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   /** Takes itself out, for good, before it counts. */
-  void spare(ChannelPipeline pipeline) {
-    spared = true;
+  void exempt(ChannelPipeline pipeline) {
+    exempted = true;
     pipeline.remove(this);
-    leave();
+    unregister();
   }
 
   /** That the other side is gone, or has reset, is no news. */
@@ -172,17 +172,17 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   /** It counts no more. */
-  void leave() {
-    all.ended(this);
+  void unregister() {
+    connections.ended(this);
     calls.ifPresent(OpenCalls::release);
-    if (nextLook != null) {
-      nextLook.cancel();
+    if (nextCheck != null) {
+      nextCheck.cancel();
     }
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    if (!awaited && http2.isEmpty()) {
+    if (!awaitingRequest && http2.isEmpty()) {
       awaitRequest();
     }
     ctx.fireChannelRead(message);
@@ -192,19 +192,19 @@ final class HttpConnection extends ChannelDuplexHandler {
   public void channelReadComplete(ChannelHandlerContext ctx) {
     calls.ifPresent(OpenCalls::shed);
     ctx.fireChannelReadComplete();
-    judge(ctx);
+    updateState(ctx);
   }
 
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-    if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > LARGEST_UPKEEP_BYTES) {
-      sentNanos = all.timers().nanoTime();
+    if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > MAX_CONTROL_FRAME_BYTES) {
+      sentNanos = connections.timers().nanoTime();
     }
     if (http2(ctx).isEmpty()) {
-      answered = true;
-      touched = true;
-      awaited = false;
-      usedNanos = all.timers().nanoTime();
+      used = true;
+      wroteSinceUpdate = true;
+      awaitingRequest = false;
+      usedNanos = connections.timers().nanoTime();
     }
     ctx.write(message, promise);
   }
@@ -212,12 +212,12 @@ final class HttpConnection extends ChannelDuplexHandler {
   @Override
   public void flush(ChannelHandlerContext ctx) {
     ctx.flush();
-    judge(ctx);
+    updateState(ctx);
   }
 
   /** Closes it, whatever is under way, without any farewell that could wait for the other side. */
   void close(HttpCloseReason reason) {
-    all.closing(reason);
+    connections.closing(reason);
     if (context != null) {
       context.close();
     }
@@ -230,97 +230,100 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   /** Closes it to free memory. Any thread. */
   void evict() {
-    all.warn(
+    connections.warn(
         "memory",
         "Closed the HTTP connection whose open calls held the most memory. If its client is well-behaved, raise the heap size (-Xmx).");
     close(HttpCloseReason.MEMORY_LIMIT);
   }
 
-  private void lookLater(ChannelHandlerContext ctx) {
-    HttpSettings settings = all.settings();
-    long everyMs = Math.min(LONGEST_LOOK_MS, settings.requestTimeoutMs() / LOOKS_PER_TIMEOUT);
+  private void scheduleCheck(ChannelHandlerContext ctx) {
+    HttpSettings settings = connections.settings();
+    long everyMs =
+        Math.min(MAX_CHECK_INTERVAL_MS, settings.requestTimeoutMs() / CHECKS_PER_TIMEOUT);
     if (settings.idleTimeoutMs() > 0) {
-      everyMs = Math.min(everyMs, settings.idleTimeoutMs() / LOOKS_PER_TIMEOUT);
+      everyMs = Math.min(everyMs, settings.idleTimeoutMs() / CHECKS_PER_TIMEOUT);
     }
-    nextLook =
-        all.timers()
+    nextCheck =
+        connections
+            .timers()
             .after(
                 MILLISECONDS.toNanos(Math.max(1, everyMs)),
-                () -> ctx.executor().execute(() -> look(ctx)));
+                () -> ctx.executor().execute(() -> checkTimeouts(ctx)));
   }
 
-  private void look(ChannelHandlerContext ctx) {
+  private void checkTimeouts(ChannelHandlerContext ctx) {
     if (!ctx.channel().isActive()) {
       return;
     }
-    judge(ctx);
-    HttpSettings settings = all.settings();
-    long now = all.timers().nanoTime();
-    boolean unread = isLeftStanding(ctx);
-    stalled = unread && now - sentNanos >= MILLISECONDS.toNanos(LONGEST_LOOK_MS);
+    updateState(ctx);
+    HttpSettings settings = connections.settings();
+    long now = connections.timers().nanoTime();
+    boolean unread = isSendBlocked(ctx);
+    stalled = unread && now - sentNanos >= MILLISECONDS.toNanos(MAX_CHECK_INTERVAL_MS);
     if (unread && now - sentNanos >= MILLISECONDS.toNanos(settings.sendTimeoutMs())) {
       close(HttpCloseReason.SEND_TIMEOUT);
-    } else if (standing == Standing.BUSY) {
-      lookLater(ctx);
-    } else if (awaited
-        && now - awaitedSinceNanos >= MILLISECONDS.toNanos(settings.requestTimeoutMs())) {
+    } else if (state == State.BUSY) {
+      scheduleCheck(ctx);
+    } else if (awaitingRequest
+        && now - awaitingSinceNanos >= MILLISECONDS.toNanos(settings.requestTimeoutMs())) {
       close(HttpCloseReason.REQUEST_TIMEOUT);
     } else if (settings.idleTimeoutMs() > 0
         && now - usedNanos >= MILLISECONDS.toNanos(settings.idleTimeoutMs())) {
       close(HttpCloseReason.IDLE);
     } else {
-      lookLater(ctx);
+      scheduleCheck(ctx);
     }
   }
 
   /** Whether there is something of an answer that the other side does not take. */
-  private boolean isLeftStanding(ChannelHandlerContext ctx) {
-    boolean standing =
-        !ctx.channel().isWritable() || http2(ctx).map(this::anyHeldBack).orElse(false);
-    if (!standing) {
-      sentNanos = all.timers().nanoTime();
+  private boolean isSendBlocked(ChannelHandlerContext ctx) {
+    boolean blocked =
+        !ctx.channel().isWritable() || http2(ctx).map(this::anyStreamBlocked).orElse(false);
+    if (!blocked) {
+      sentNanos = connections.timers().nanoTime();
     }
-    return standing;
+    return blocked;
   }
 
-  private boolean anyHeldBack(Http2Connection streams) {
+  private boolean anyStreamBlocked(Http2Connection streams) {
     Http2RemoteFlowController flow = streams.remote().flowController();
     // What serves HTTP keeps an answer to itself while its stream may send nothing at all.
     return flow != null
         && any(
             streams,
-            stream -> flow.hasFlowControlled(stream) || isOwed(stream) && !flow.isWritable(stream));
+            stream ->
+                flow.hasFlowControlled(stream) || (isBusy(stream) && !flow.isWritable(stream)));
   }
 
   /** What it is now, as far as what went by can have changed that. */
-  private void judge(ChannelHandlerContext ctx) {
+  private void updateState(ChannelHandlerContext ctx) {
     Optional<Http2Connection> streams = http2(ctx);
-    Standing now = streams.map(open -> ofStreams(ctx, open)).orElseGet(this::notBusy);
-    if (now != standing || touched) {
-      standing = now;
-      touched = false;
-      all.becomes(now, this);
+    State now = streams.map(open -> http2State(ctx, open)).orElseGet(this::notBusy);
+    if (now != state || wroteSinceUpdate) {
+      state = now;
+      wroteSinceUpdate = false;
+      connections.setState(now, this);
     }
     calls.ifPresent(OpenCalls::report);
   }
 
-  private Standing ofStreams(ChannelHandlerContext ctx, Http2Connection streams) {
+  private State http2State(ChannelHandlerContext ctx, Http2Connection streams) {
     int lastStream = streams.remote().lastStreamCreated();
-    if (lastStream != seenStream) {
-      seenStream = lastStream;
-      usedNanos = all.timers().nanoTime();
+    if (lastStream != lastStreamId) {
+      lastStreamId = lastStream;
+      usedNanos = connections.timers().nanoTime();
       // One that is gone already was answered, or given up.
-      answered |= streams.numActiveStreams() == 0;
+      used |= streams.numActiveStreams() == 0;
     }
-    if (anyOwed(streams) && !isUpgrading(ctx)) {
-      answered = true;
-      awaited = false;
-      usedNanos = all.timers().nanoTime();
-      return Standing.BUSY;
+    if (anyBusy(streams) && !isUpgrading(ctx)) {
+      used = true;
+      awaitingRequest = false;
+      usedNanos = connections.timers().nanoTime();
+      return State.BUSY;
     }
     if (streams.numActiveStreams() == 0) {
-      awaited = false;
-    } else if (!awaited) {
+      awaitingRequest = false;
+    } else if (!awaitingRequest) {
       awaitRequest();
     }
     return notBusy();
@@ -334,12 +337,12 @@ final class HttpConnection extends ChannelDuplexHandler {
     return ctx.pipeline().get(HttpRequestDecoder.class) != null;
   }
 
-  private Standing notBusy() {
-    return answered ? Standing.WAITING : Standing.STRANGER;
+  private State notBusy() {
+    return used ? State.USED : State.UNUSED;
   }
 
-  private static boolean anyOwed(Http2Connection streams) {
-    return any(streams, HttpConnection::isOwed);
+  private static boolean anyBusy(Http2Connection streams) {
+    return any(streams, HttpConnection::isBusy);
   }
 
   private static boolean any(Http2Connection streams, Predicate<Http2Stream> condition) {
@@ -351,7 +354,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   /** Whether the other side has done its part, or is in the midst of a conversation. */
-  private static boolean isOwed(Http2Stream stream) {
+  private static boolean isBusy(Http2Stream stream) {
     return switch (stream.state()) {
       case HALF_CLOSED_REMOTE -> true;
       case OPEN -> stream.isHeadersSent();
@@ -362,14 +365,14 @@ final class HttpConnection extends ChannelDuplexHandler {
   /** Over HTTP/2, the codec knows this by itself. */
   void requestReceived() {
     if (http2.isEmpty()) {
-      awaited = false;
-      usedNanos = all.timers().nanoTime();
+      awaitingRequest = false;
+      usedNanos = connections.timers().nanoTime();
     }
   }
 
   private void awaitRequest() {
-    awaited = true;
-    awaitedSinceNanos = all.timers().nanoTime();
+    awaitingRequest = true;
+    awaitingSinceNanos = connections.timers().nanoTime();
   }
 
   /** Present from the preface on. */

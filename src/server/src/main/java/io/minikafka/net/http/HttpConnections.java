@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Any; nothing here waits.
  *
  * <p><b>Bounds.</b> The connections. Those that were accepted and are not let in yet, and those
- * that had to go and are not closed yet, hold a descriptor too: at {@link #MOST_UNSETTLED} of them
+ * that had to go and are not closed yet, hold a descriptor too: at {@link #MAX_UNCOUNTED} of them
  * nothing more is accepted until there are fewer, and the system lets the others wait.
  */
 public final class HttpConnections {
   /** Enough to never wait for each other, and few beside what the program has for itself. */
-  static final int MOST_UNSETTLED = 32;
+  static final int MAX_UNCOUNTED = 32;
 
   private static final System.Logger LOG = System.getLogger(HttpConnections.class.getName());
 
@@ -41,18 +41,18 @@ public final class HttpConnections {
   private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofMinutes(1));
 
   // Guarded by this; each in the order in which they came to be so.
-  private final SequencedSet<HttpConnection> strangers = new LinkedHashSet<>();
-  private final SequencedSet<HttpConnection> waiting = new LinkedHashSet<>();
+  private final SequencedSet<HttpConnection> unused = new LinkedHashSet<>();
+  private final SequencedSet<HttpConnection> used = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> busy = new LinkedHashSet<>();
-  private final Set<HttpConnection> unsettled = new HashSet<>();
+  private final Set<HttpConnection> uncounted = new HashSet<>();
   private final Set<Channel> pausedListeners = new HashSet<>();
 
   /** What a connection is at the moment. */
-  enum Standing {
+  enum State {
     /** It has not asked for anything yet. */
-    STRANGER,
+    UNUSED,
     /** It has asked before. */
-    WAITING,
+    USED,
     /** An answer is owed. */
     BUSY
   }
@@ -65,7 +65,7 @@ public final class HttpConnections {
 
   /** How many are open. */
   public synchronized int count() {
-    return strangers.size() + waiting.size() + busy.size();
+    return unused.size() + used.size() + busy.size();
   }
 
   /** How many of them wait for an answer, or have a stream that is open. */
@@ -88,17 +88,17 @@ public final class HttpConnections {
 
   /** One was accepted, by whichever listener; on that one's thread. */
   synchronized void accepted(HttpConnection connection, Channel listener) {
-    unsettled.add(connection);
-    if (unsettled.size() >= MOST_UNSETTLED) {
+    uncounted.add(connection);
+    if (uncounted.size() >= MAX_UNCOUNTED) {
       pausedListeners.add(listener);
       listener.config().setAutoRead(false);
     }
   }
 
   /** One was let in, is closed, or is none of these. */
-  private void settled(HttpConnection connection) {
-    if (unsettled.remove(connection)
-        && unsettled.size() < MOST_UNSETTLED
+  private void removeUncounted(HttpConnection connection) {
+    if (uncounted.remove(connection)
+        && uncounted.size() < MAX_UNCOUNTED
         && !pausedListeners.isEmpty()) {
       pausedListeners.forEach(listener -> listener.config().setAutoRead(true));
       pausedListeners.clear();
@@ -107,29 +107,28 @@ public final class HttpConnections {
 
   /** Lets one in, as a stranger; false if all others are owed an answer. */
   boolean admit(HttpConnection connection) {
-    Optional<HttpConnection> leaves = Optional.empty();
+    Optional<HttpConnection> replaced = Optional.empty();
     synchronized (this) {
       if (count() >= settings.maxConnections()) {
-        SequencedSet<HttpConnection> crowd =
-            strangers.size() >= waiting.size() ? strangers : waiting;
-        leaves =
-            crowd.stream()
+        SequencedSet<HttpConnection> larger = unused.size() >= used.size() ? unused : used;
+        replaced =
+            larger.stream()
                 .findFirst()
                 .or(() -> busy.stream().filter(HttpConnection::isStalled).findFirst());
-        if (leaves.isEmpty()) {
+        if (replaced.isEmpty()) {
           return false;
         }
-        remove(leaves.get());
-        unsettled.add(leaves.get());
+        remove(replaced.get());
+        uncounted.add(replaced.get());
       }
-      strangers.add(connection);
-      settled(connection);
+      unused.add(connection);
+      removeUncounted(connection);
     }
     observer.onHttpConnection(true);
-    leaves.ifPresent(
+    replaced.ifPresent(
         one -> {
           observer.onHttpConnection(false);
-          one.close(HttpCloseReason.MADE_ROOM);
+          one.close(HttpCloseReason.REPLACED);
         });
     return true;
   }
@@ -139,13 +138,13 @@ public final class HttpConnections {
    *
    * @return false if it had to leave
    */
-  synchronized boolean becomes(Standing standing, HttpConnection connection) {
+  synchronized boolean setState(State state, HttpConnection connection) {
     if (!remove(connection)) {
       return false;
     }
-    return switch (standing) {
-      case STRANGER -> strangers.add(connection);
-      case WAITING -> waiting.add(connection);
+    return switch (state) {
+      case UNUSED -> unused.add(connection);
+      case USED -> used.add(connection);
       case BUSY -> busy.add(connection);
     };
   }
@@ -155,7 +154,7 @@ public final class HttpConnections {
     boolean counted;
     synchronized (this) {
       counted = remove(connection);
-      settled(connection);
+      removeUncounted(connection);
     }
     if (counted) {
       observer.onHttpConnection(false);
@@ -164,7 +163,7 @@ public final class HttpConnections {
 
   /** A connection is about to be closed from this side. */
   void closing(HttpCloseReason reason) {
-    observer.onHttpConnectionRefused(reason.text(), reason.isForWantOfRoom());
+    observer.onHttpConnectionRefused(reason.text(), reason.isCausedByConnectionLimit());
   }
 
   /** A connection that just closes, as a TCP probe does, is not logged. */
@@ -184,6 +183,6 @@ public final class HttpConnections {
   }
 
   private boolean remove(HttpConnection connection) {
-    return strangers.remove(connection) || waiting.remove(connection) || busy.remove(connection);
+    return unused.remove(connection) || used.remove(connection) || busy.remove(connection);
   }
 }

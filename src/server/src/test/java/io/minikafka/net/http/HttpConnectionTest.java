@@ -340,7 +340,7 @@ class HttpConnectionTest {
   @Test
   void connectionThatIsTakenOutCountsNothing() throws Exception {
     EmbeddedChannel channel = accept(new EmbeddedChannel());
-    HttpBounds.spare(channel);
+    HttpLimits.exempt(channel);
     channel.register();
 
     assertEquals(0, all.count());
@@ -356,9 +356,9 @@ class HttpConnectionTest {
     while (listener.config().isAutoRead()) {
       accepted.add(accept(listener));
     }
-    assertEquals(HttpConnections.MOST_UNSETTLED, accepted.size());
+    assertEquals(HttpConnections.MAX_UNCOUNTED, accepted.size());
 
-    HttpBounds.spare(accepted.getFirst());
+    HttpLimits.exempt(accepted.getFirst());
 
     assertTrue(listener.config().isAutoRead());
     accept(listener);
@@ -371,7 +371,7 @@ class HttpConnectionTest {
   private EmbeddedChannel accept(EmbeddedChannel listener) {
     EmbeddedChannel channel =
         new EmbeddedChannel(listener, DefaultChannelId.newInstance(), false, false);
-    HttpBounds.bound(channel, all);
+    HttpLimits.install(channel, all);
     return channel;
   }
 

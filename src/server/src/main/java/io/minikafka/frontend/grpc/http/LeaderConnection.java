@@ -1,7 +1,7 @@
 package io.minikafka.frontend.grpc.http;
 
 import io.minikafka.frontend.grpc.BrokerAccess;
-import io.minikafka.net.http.HttpBounds;
+import io.minikafka.net.http.HttpLimits;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.relay.Route;
 import io.minikafka.net.relay.Routing;
@@ -71,7 +71,7 @@ final class LeaderConnection {
     if (connection == null) {
       connection = new LeaderConnection(request, vertx, broker);
       OPEN.put(request.connection(), connection);
-      HttpBounds.onClose(request.connection(), connection::close);
+      HttpLimits.onClose(request.connection(), connection::close);
     }
     return connection;
   }

@@ -9,13 +9,13 @@ import java.util.Optional;
  * Puts the bounds of the HTTP port before everything that decodes it: whoever serves HTTP counts a
  * connection only after its first bytes. Netty makes one of these, by the name in {@code
  * META-INF/services}, and asks it at every connection that any listener of the process accepts; the
- * data port, which has bounds of its own, takes its connections out again ({@link #spare}).
+ * data port, which has bounds of its own, takes its connections out again ({@link #exempt}).
  *
  * <p>Does nothing before {@link #set}, which must come before anything listens.
  *
  * <p><b>Threads.</b> Any.
  */
-public final class HttpBounds extends ChannelInitializerExtension {
+public final class HttpLimits extends ChannelInitializerExtension {
   /** For the one that Netty makes; constant once the process listens. */
   private static volatile Optional<HttpConnections> connections = Optional.empty();
 
@@ -34,10 +34,10 @@ public final class HttpBounds extends ChannelInitializerExtension {
 
   @Override
   public void postInitializeServerChildChannel(Channel accepted) {
-    connections.ifPresent(all -> bound(accepted, all));
+    connections.ifPresent(all -> install(accepted, all));
   }
 
-  static void bound(Channel accepted, HttpConnections all) {
+  static void install(Channel accepted, HttpConnections all) {
     HttpConnection connection = new HttpConnection(all);
     callMemory.ifPresent(memory -> connection.countCalls(accepted, memory));
     accepted.pipeline().addFirst(connection);
@@ -50,10 +50,10 @@ public final class HttpBounds extends ChannelInitializerExtension {
   }
 
   /** Takes a connection out that has bounds of its own, before it counts. On its event loop. */
-  public static void spare(Channel accepted) {
+  public static void exempt(Channel accepted) {
     HttpConnection connection = accepted.pipeline().get(HttpConnection.class);
     if (connection != null) {
-      connection.spare(accepted.pipeline());
+      connection.exempt(accepted.pipeline());
     }
   }
 }
