@@ -48,7 +48,7 @@ public final class Access {
     return authorizer == null;
   }
 
-  /** Decides without logging; for filtering listings. */
+  /** Does not log a denial, so it is suitable for filtering listings. */
   public boolean allows(Operation operation, ResourceType type, String name) {
     return authorizer == null || decide(operation, type, name).allowed();
   }
@@ -62,7 +62,7 @@ public final class Access {
     return decision.allowed() && decision.acl() != null;
   }
 
-  /** Not for a caller that {@link #isUnrestricted}. */
+  /** Must not be called if {@link #isUnrestricted} is true. */
   Decision decide(Operation operation, ResourceType type, String name) {
     return isAuthenticated()
         ? Objects.requireNonNull(authorizer).decide(caller, operation, type, name)
@@ -92,7 +92,7 @@ public final class Access {
     return allowsCluster(DESCRIBE) || allows(DESCRIBE, GROUP, name);
   }
 
-  /** Decides, and logs a denial. */
+  /** The opposite of {@link #allows}, but it also logs a denial. */
   public boolean denies(Operation operation, ResourceType type, String name) {
     if (allows(operation, type, name)) {
       return false;
@@ -112,13 +112,14 @@ public final class Access {
     return check(operation, CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
-  /** The first denial among topics that the caller named. */
+  /** Returns the first denial among topics that the caller named in its request. */
   public Optional<Refusal> checkTopics(Operation operation, Stream<String> names) {
     return names.flatMap(name -> check(operation, TOPIC, name).stream()).findFirst();
   }
 
   /**
-   * For a topic that was found by id or through a group: the error does not reveal a hidden name.
+   * Checks a topic that the broker found by its ID or through a consumer group. The caller may not
+   * know the name, so the error includes it only if the caller may describe the topic.
    */
   public Optional<Refusal> checkResolvedTopic(Operation operation, String name) {
     return check(operation, TOPIC, name)
@@ -131,7 +132,10 @@ public final class Access {
     return allowsCluster(operation) ? Optional.empty() : check(operation, TOPIC, name);
   }
 
-  /** Deletion by name. DELETE implies DESCRIBE, but as in Kafka a deny of DESCRIBE prevents it. */
+  /**
+   * Checks the deletion of a topic by name. DELETE implies DESCRIBE, but as in Kafka a deny of
+   * DESCRIBE prevents the deletion.
+   */
   public Optional<Refusal> checkDeleteTopic(String name) {
     return allowsCluster(DELETE)
         ? Optional.empty()
@@ -145,7 +149,10 @@ public final class Access {
         : refuse("WRITE any topic");
   }
 
-  /** For what no ACL can grant, which includes every API without a rule. */
+  /**
+   * Refuses every caller that is subject to ACLs. This guards the operations that no ACL can grant,
+   * which include every API without an authorization rule.
+   */
   public Optional<Refusal> checkSuperUser(String api) {
     return authorizer == null ? Optional.empty() : refuse("use " + api + " (superusers only)");
   }
@@ -170,7 +177,10 @@ public final class Access {
     return authorizer == null ? Stream.empty() : authorizer.topicsWrittenBy(user, groups, existing);
   }
 
-  /** Those groups of the caller's token that decide which topics it may write, denies first. */
+  /**
+   * The groups in the caller's token that have an ACL for writing topics. Groups with a deny come
+   * first, so that a truncated list keeps them.
+   */
   Stream<String> tokenGroupsThatWrite() {
     return authorizer == null
         ? Stream.empty()
@@ -183,9 +193,10 @@ public final class Access {
   }
 
   /**
-   * The caller, for decisions after its request. A token's groups become unknown, because the
-   * broker would never learn that they have changed. Formats below 6 can store only the name and
-   * host.
+   * The caller in a form that can be stored, for decisions that are made after its request has
+   * ended. A token's groups become unknown, because the broker would never learn that they have
+   * changed. Data formats below 6 can store only the name and host, so there the caller gets the
+   * groups of the local user with that name.
    */
   public Caller storableCaller() {
     boolean unknown = hasToken() && authorizer != null && authorizer.acceptsGroups();
@@ -207,7 +218,10 @@ public final class Access {
         && Objects.requireNonNull(authorizer).requester(caller).isCoveredBy(acl, operation);
   }
 
-  /** Logs a denial that another rule has decided. */
+  /**
+   * Logs a denial that was decided elsewhere, such as in {@link SubjectAcls}, and returns the error
+   * for the client.
+   */
   Refusal deny(Operation operation, ResourceType type, String name) {
     String action = action(operation, type, name);
     log(action, type == TOPIC ? name : "");

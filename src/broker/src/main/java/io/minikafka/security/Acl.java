@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * @param grantee the name of a user or group, or {@link #ANY} for every user
  * @param host an IP address as the JDK prints it, or {@link #ANY}
- * @param name the whole name, {@link #ANY}, or a prefix if {@code prefixed}
+ * @param name the resource's full name, {@link #ANY}, or a prefix if {@code prefixed}
  */
 public record Acl(
     boolean forGroup,
@@ -33,7 +33,10 @@ public record Acl(
     boolean deny) {
   public static final String ANY = AclSyntax.ANY;
 
-  /** Marks a group in the stored form. No release has accepted it in a user's name. */
+  /**
+   * Precedes a group's name in the stored form. This is unambiguous, because no release has
+   * accepted the character in a user's name.
+   */
   private static final String STORED_GROUP = "\0";
 
   static final Comparator<Acl> ORDER =
@@ -122,7 +125,10 @@ public record Acl(
     return (forGroup ? AclSyntax.GROUP : AclSyntax.USER) + grantee;
   }
 
-  /** The user, or someone who is only in the group and whom no ACL names as a user. */
+  /**
+   * A caller that represents the grantee. For a group, it is a member of only that group, with an
+   * empty name so that no ACL for a specific user applies.
+   */
   Caller typicalCaller() {
     return forGroup
         ? new Caller(0, "", "", host, UserGroups.ofToken(List.of(grantee)))

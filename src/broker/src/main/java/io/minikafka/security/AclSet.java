@@ -19,17 +19,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All ACLs, indexed so that a decision reads only the caller's own and the group ACLs that match
- * the resource. Its cost therefore does not grow with the number of the caller's groups. Immutable.
+ * An immutable set of all ACLs, indexed for fast decisions. A token can have many groups, and a
+ * lookup per group would slow down each of its requests. Group ACLs are therefore indexed by
+ * resource, and user ACLs by user and resource. A decision reads only the user ACLs for the caller
+ * or for every user, and the group ACLs that match the resource.
  */
 final class AclSet {
   static final Codec<AclSet> CODEC =
       Messages.of(AclSet::new, field("acls", Codecs.list(Acl.CODEC), AclSet::all));
 
-  /** No user has this name. */
+  /** The user under which {@link #index} holds group ACLs. No real user has this name. */
   private static final String ALL_GROUPS = "\0";
 
-  /** Prefixed ACLs are filed with the wildcards, under the name {@link Acl#ANY}. */
+  /** Prefixed ACLs are indexed together with the wildcards, under the name {@link Acl#ANY}. */
   private record Key(String user, ResourceType type, String name) {}
 
   /**
@@ -41,13 +43,16 @@ final class AclSet {
 
   private final List<Acl> all;
 
-  /** The ACLs of users, and under {@link #ALL_GROUPS} those of groups with a whole name. */
+  /**
+   * The ACLs of users. It also holds the group ACLs that have a full resource name, under the user
+   * {@link #ALL_GROUPS}.
+   */
   private final Map<Key, List<Acl>> index;
 
   private final Map<ResourceType, NavigableMap<String, Prefix>> groupPrefixes =
       new EnumMap<>(ResourceType.class);
 
-  /** The ACLs of all principals, filed under {@link Acl#ANY}. */
+  /** The ACLs of all principals, under the user {@link Acl#ANY}. */
   private final Map<Key, List<Acl>> byResource;
 
   private final boolean hasGroups;
@@ -89,7 +94,14 @@ final class AclSet {
     return prefixes;
   }
 
-  /** Every prefix of a name is also a prefix of the last entry that sorts before the name. */
+  /**
+   * Returns the longest entry that is a prefix of the name, or null. Every such entry is also a
+   * prefix of the last entry that sorts at or before the name, so the search starts there and
+   * follows the parents.
+   *
+   * <p>For example, with the entries "a", "ab" and "abc", the search for "abd" starts at "abc" and
+   * ends at its parent "ab".
+   */
   private static @Nullable Prefix longest(NavigableMap<String, Prefix> prefixes, String name) {
     Map.Entry<String, Prefix> floor = prefixes.floorEntry(name);
     Prefix prefix = floor == null ? null : floor.getValue();
@@ -129,7 +141,7 @@ final class AclSet {
     return Collections.binarySearch(all, acl, Acl.ORDER) >= 0;
   }
 
-  /** By the first deny that applies, or else by the first allow. */
+  /** The first deny that applies decides. If there is none, the first allow does. */
   Decision decide(Requester who, Operation operation, ResourceType type, String name) {
     Decision decision = Decision.NO_ACL;
     for (Acl acl : applying(who, operation, type, name)) {
@@ -171,7 +183,8 @@ final class AclSet {
 
   /** Whether the operation is allowed on at least one possible name. */
   boolean allowsAny(Requester who, Operation operation, ResourceType type) {
-    // No ACL has a control character, so only a deny of the whole prefix matches the longer name.
+    // A prefix is tested by appending a NUL to it. No ACL contains a control character, so only a
+    // deny that covers the whole prefix matches that name.
     return all.stream()
         .filter(acl -> !acl.deny() && acl.type() == type && who.isNamedBy(acl))
         .map(acl -> acl.prefixed() ? acl.name() + '\0' : acl.name())

@@ -17,12 +17,13 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authentication state of one data port connection, on its event loop. A connection gets one
- * SASL exchange, whose result replaces the identity of a client certificate.
+ * The authentication state of one data port connection. It is accessed only by the connection's
+ * event loop. A connection gets one SASL exchange, whose result replaces the identity of a client
+ * certificate.
  *
  * <p>A login that expires can be renewed by further exchanges with the same mechanism and principal
- * (KIP-368), even after it has expired: Kafka's Java client re-authenticates only when it has a
- * request to send.
+ * (KIP-368). This is allowed even after it has expired, because Kafka's Java client
+ * re-authenticates only when it has a request to send.
  */
 public final class Authentication {
   /** The largest frame that an unauthenticated client may send, unless it may send a token. */
@@ -43,7 +44,7 @@ public final class Authentication {
   private String protocol = "";
   private boolean closed;
 
-  /** Null unless a token is expected. */
+  /** The exchange that waits for the client's next SASL token, or null if none is expected. */
   private @Nullable Exchange exchange;
 
   private @Nullable CompletableFuture<Result<SaslExchange.Step>> evaluating;
@@ -68,7 +69,7 @@ public final class Authentication {
     this.onRevoked = onRevoked;
   }
 
-  /** Whether the connection is limited to handshakes. */
+  /** Whether the client must authenticate before it may send anything but handshake requests. */
   public boolean isRequired() {
     return security.enabled() && (login == null ? !policy.anonymous() : login.isRevoked());
   }
@@ -80,7 +81,10 @@ public final class Authentication {
         : MAX_FRAME_BYTES;
   }
 
-  /** Whether any request but a re-authentication must close the connection. */
+  /**
+   * Whether the login has expired. Any request except a re-authentication must then close the
+   * connection.
+   */
   public boolean isExpired() {
     return login != null && login.isExpired();
   }
@@ -113,11 +117,15 @@ public final class Authentication {
     }
   }
 
-  /** Starts the exchange, or says why not. Call it only if there are {@link #mechanisms}. */
+  /**
+   * Starts a SASL exchange, or returns the error if the mechanism is not offered. Call it only if
+   * {@link #mechanisms} is not empty.
+   */
   public Optional<Refusal> begin(String protocol, String mechanism) {
     List<String> offered = mechanisms();
     boolean supported = offered.contains(mechanism);
-    // A login lasts while it is being renewed, since large requests may be in flight.
+    // The old login stays valid during a re-authentication, because large requests may be in
+    // flight.
     login = begun && supported ? login : null;
     begun = true;
     if (!supported) {
@@ -137,7 +145,10 @@ public final class Authentication {
     return Optional.empty();
   }
 
-  /** Evaluates an expected token. Completes on the event loop, with the token for the client. */
+  /**
+   * Evaluates the client's SASL token. Call it only if {@link #expectsToken} is true. The future
+   * completes on the event loop, with the token to send back.
+   */
   public CompletableFuture<Result<Bytes>> evaluate(byte[] token) {
     Exchange current = Objects.requireNonNull(exchange);
     exchange = null;
@@ -147,7 +158,8 @@ public final class Authentication {
   }
 
   private Result<Bytes> advance(Exchange current, SaslExchange.Step step) {
-    // It would keep the token's own copy of the groups.
+    // The completed future would keep the token's own copy of its groups in memory, in addition to
+    // the shared copy from ConnectionGroups.
     evaluating = null;
     Login verified = step.login();
     if (verified == null) {

@@ -57,10 +57,10 @@ public final class Authenticator {
   private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofSeconds(1));
 
   /**
-   * Where an attempt comes from.
+   * Where an authentication attempt comes from.
    *
-   * @param protocol kafka, native or grpc
-   * @param excludedUsers whose passwords are not valid there
+   * @param protocol kafka, native, grpc or registry
+   * @param excludedUsers the users whose passwords are not valid on that listener
    */
   public record Source(String protocol, String host, Set<String> excludedUsers) {
     public Source(String protocol, String host) {
@@ -111,9 +111,9 @@ public final class Authenticator {
   }
 
   /**
-   * The error for a client without a password, if {@link #certificate} is empty too.
+   * The error for a client that sent no password and has no usable {@link #certificate}.
    *
-   * @param password how this protocol sends one
+   * @param password how a client of this protocol sends a password, such as "SASL"
    */
   public static String whyRequired(@Nullable SSLSession tls, String password) {
     return whyRequired(tls != null, subject(tls), password);
@@ -144,7 +144,7 @@ public final class Authenticator {
     return subject;
   }
 
-  /** Checks a password that was sent as it is: SASL PLAIN or Basic. */
+  /** Checks a plaintext password, from SASL PLAIN or HTTP Basic authentication. */
   public CompletableFuture<Result<Login>> password(Source source, String name, String password) {
     if (name.length() > User.MAX_NAME_CHARS || User.passwordError(password).isPresent()) {
       return conclude(source, name, invalidCredentials(""));
@@ -159,7 +159,7 @@ public final class Authenticator {
         source.host(), () -> checked.complete(verify(name, password, fingerprint)))) {
       checked.complete(tooManyAttempts());
     }
-    // A copy, so that cancelling cannot keep a failure from being recorded.
+    // Return a copy, so that a caller that cancels it cannot prevent a failure from being recorded.
     return checked.thenCompose(result -> conclude(source, name, result)).copy();
   }
 
@@ -193,9 +193,10 @@ public final class Authenticator {
   }
 
   /**
-   * The login of an account that the console's identity provider has authenticated. No user, token
-   * or certificate can have its principal. It does not expire, so that a download outlasts a
-   * renewal; the console checks the session instead.
+   * Returns the login of an account that the console's identity provider has authenticated. Its
+   * principal starts with {@code sso:}, which no user, token or certificate can use. The login does
+   * not expire, so that a download continues when the session is renewed. The console checks the
+   * session instead.
    */
   public Result<Login> singleSignOn(String account, UserGroups groups) {
     String principal = SSO_PREFIX + account;
@@ -218,8 +219,9 @@ public final class Authenticator {
   }
 
   /**
-   * An unknown user gets a stable salt and keys that nothing matches, so it looks like a wrong
-   * password.
+   * Returns the user's login, or a decoy if there is no such user or credential. The decoy has a
+   * stable salt and keys that no password matches, so a client cannot tell an unknown user from a
+   * wrong password.
    *
    * @param wanted the mechanism that the user must have a credential for; null for any
    */
@@ -242,11 +244,14 @@ public final class Authenticator {
         "Authentication failed: invalid user name or password" + detail);
   }
 
-  /** Records the result of an attempt, and returns it after the delay that it has earned. */
+  /**
+   * Records the result of an attempt, and returns it after the delay that {@link FailureDelays}
+   * imposes.
+   */
   CompletableFuture<Result<Login>> conclude(Source source, String name, Result<Login> checked) {
     Result<Login> result = source.excludedUsers().contains(name) ? invalidCredentials("") : checked;
     if (result instanceof Result.Refused<Login>(Refusal refusal)) {
-      // An unknown name may be a password in the wrong field.
+      // An unknown name is not logged, because it may be a password in the wrong field.
       String known = users.login(name).isPresent() ? name : "";
       String who = known.isEmpty() ? " (unknown user)" : " (user '%s')".formatted(known);
       report(source, known, Refusal.of(refusal.error(), refusal.message() + who));

@@ -53,7 +53,10 @@ public final class Authorizer {
         dependencies.meta(), dependencies.worker(), "acls", AclSet.CODEC, new AclSet(List.of()));
   }
 
-  /** Blocks. Unreadable ACLs count, and do not stop a broker that would ignore them. */
+  /**
+   * Whether the data has ACLs. Blocks. Unreadable ACLs count as present instead of causing an
+   * error, because they must not stop a broker that would ignore them.
+   */
   static boolean hasStoredAcls(Security.Dependencies dependencies) {
     try {
       return !load(dependencies).get().all().isEmpty();
@@ -72,7 +75,7 @@ public final class Authorizer {
     return !openWithoutAcls;
   }
 
-  /** Refused if the data's format cannot store the ACL yet. */
+  /** Refuses a group ACL if the data's format version cannot store it yet. */
   public Result<Acl> checkFormat(Acl acl) {
     return acl.forGroup() && !acceptsGroups()
         ? Result.refused(StoredValue.NEEDS_FINALIZE)
@@ -113,7 +116,12 @@ public final class Authorizer {
         });
   }
 
-  /** {@code edit} returns the next ACLs and fills {@code changed}. */
+  /**
+   * Stores a change, and then notifies the listeners and the audit log.
+   *
+   * @param edit returns the new list of all ACLs, and adds the created or deleted ones to {@code
+   *     changed}
+   */
   private CompletableFuture<Result<List<Acl>>> change(
       Caller caller,
       AuditAction action,
@@ -172,7 +180,12 @@ public final class Authorizer {
         .toList();
   }
 
-  /** Empty for a user that may write any name, which says nothing about the topics that it uses. */
+  /**
+   * The topics that a user may write, from at least one host. The result is empty if the user may
+   * write any name, because such a right says nothing about the topics that it uses.
+   *
+   * @param existing the names of the existing topics, against which prefixes are matched
+   */
   Stream<String> topicsWrittenBy(
       String user, UserGroups groups, Supplier<Stream<String>> existing) {
     Requester who = requester(new Caller(0, user, "", "", groups));
@@ -191,7 +204,7 @@ public final class Authorizer {
                                 .allowed()));
   }
 
-  /** The ACLs that decide which topics someone may write, from any host. */
+  /** The ACLs, for any host, that decide which topics the requester may write. */
   Stream<Acl> writeAcls(Requester who) {
     return list().stream()
         .filter(acl -> acl.type() == TOPIC && acl.operation().implies(WRITE) && who.isNamedBy(acl));
@@ -210,13 +223,19 @@ public final class Authorizer {
     scheduleTargets = targets;
   }
 
-  /** A write to a schedule is also a write to its target, whichever API asks. */
+  /**
+   * A write to a schedule is also a write to its target topic, so it needs WRITE on both. The rule
+   * is here so that it applies to every API.
+   */
   Decision decide(Caller caller, Operation operation, ResourceType type, String name) {
     return decideByName(
         caller, operation, type, deniedTarget(caller, operation, type, name).orElse(name));
   }
 
-  /** The target of a schedule, if only that keeps the caller from writing to the schedule. */
+  /**
+   * Returns the target of a schedule if the caller may write the schedule but not its target. Empty
+   * for every other request.
+   */
   Optional<String> deniedTarget(
       Caller caller, Operation operation, ResourceType type, String name) {
     if (operation != WRITE || type != TOPIC) {
@@ -254,7 +273,10 @@ public final class Authorizer {
         caller.principal(), caller.host(), caller.groups(), users.groups(caller.principal()));
   }
 
-  /** Only an ACL that names the trail opens it, and only for reading. */
+  /**
+   * The audit trail can only be read or described, and only with an ACL that has its full name. A
+   * wildcard or a prefix allows nothing, but every deny applies.
+   */
   private static Decision decideOnAuditTrail(List<Acl> applying, Operation operation) {
     boolean reads =
         operation == READ

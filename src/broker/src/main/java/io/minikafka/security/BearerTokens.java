@@ -24,7 +24,11 @@ public final class BearerTokens {
   /** Kafka's default limit for a SASL message. */
   static final int MAX_MESSAGE_BYTES = 512 << 10;
 
-  /** How many of the longest tokens may wait for the hasher, and how many for a download. */
+  /**
+   * Limits the memory of waiting tokens. They wait in two queues: for the hasher, and for a
+   * download of the keys. Each queue holds at most as many characters as this number of tokens of
+   * the maximum length.
+   */
   private static final int MAX_QUEUED_LONG_TOKENS = 8;
 
   private final Options options;
@@ -36,7 +40,8 @@ public final class BearerTokens {
   /**
    * What a token must claim.
    *
-   * @param audiences one of them is enough; if there are none, the audience is not verified
+   * @param audiences the token must have one of these. If the set is empty, the audience is not
+   *     verified.
    */
   public record Options(
       String issuer,
@@ -55,12 +60,22 @@ public final class BearerTokens {
     this.charsAwaitingKeys = new Semaphore(MAX_QUEUED_LONG_TOKENS * options.maxChars());
   }
 
-  /** The length limit at which each of the two queues of tokens takes up to 1/64 of the heap. */
+  /**
+   * The maximum length of a token. It is chosen so that each of the two queues of waiting tokens
+   * takes at most 1/64 of the heap.
+   */
   public static int maxChars(long heapBytes) {
     return (int) Math.min(heapBytes / 64 / MAX_QUEUED_LONG_TOKENS, MAX_MESSAGE_BYTES);
   }
 
-  /** The places that a token takes in the {@link HashQueue}. One host can queue the longest. */
+  /**
+   * The number of slots that a token takes in the {@link HashQueue}. A waiting check keeps its
+   * token in memory, so a longer token takes more slots, and the queue's limit also limits that
+   * memory.
+   *
+   * <p>A short token takes 1 of the queue's 1,024 slots, and a token of the maximum length takes
+   * 129. That is within the 256 slots of one host, so any host can queue such a token.
+   */
   int queueSlots(String token) {
     long chars = Math.min(token.length(), options.maxChars());
     return 1 + (int) (chars * HashQueue.MAX_WAITING / MAX_QUEUED_LONG_TOKENS / options.maxChars());
@@ -76,9 +91,10 @@ public final class BearerTokens {
   }
 
   /**
-   * A refusal is THROTTLED if the token could not be checked, so that the client retries.
+   * Verifies a token. The error is THROTTLED if the token could not be checked, so that the client
+   * retries.
    *
-   * @param hasher parses and verifies; it rejects work when it is busy
+   * @param hasher runs the parsing and the signature check. It rejects work when it is busy.
    */
   CompletableFuture<Result<Login>> verify(String token, Executor hasher) {
     if (token.length() > options.maxChars()) {

@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the heap that the groups of tokens take in data port connections. Connections with the
- * same groups share one copy. Any thread.
+ * Limits the heap that data port connections use for the groups in their tokens. A token can have
+ * many groups, and its connection keeps them while it is open. Connections with the same groups
+ * therefore share one copy. Thread-safe.
  */
 final class ConnectionGroups {
   private static final System.Logger LOG = System.getLogger(ConnectionGroups.class.getName());
@@ -28,8 +29,9 @@ final class ConnectionGroups {
   }
 
   /**
-   * The copy to keep and to {@link #release}. Beyond the limit it is {@link UserGroups#UNKNOWN} and
-   * not a refusal, so that clients that need no group ACL keep working.
+   * Returns the shared copy of the groups, which the caller must later {@link #release}. If a new
+   * copy would exceed the limit, the result is {@link UserGroups#UNKNOWN}. The connection is not
+   * refused, so that clients that need no group ACL keep working.
    */
   synchronized UserGroups acquire(UserGroups groups) {
     if (groups.names().isEmpty()) {

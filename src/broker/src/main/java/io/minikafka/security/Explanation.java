@@ -27,10 +27,13 @@ import java.util.Optional;
 public record Explanation(
     boolean allowed, String reason, Optional<Acl> acl, List<Acl> others, List<String> notes) {
   /**
+   * Explains the decision that a request would get.
+   *
    * @param request the principal, operation and resource. A group stands for a member of only that
-   *     group, and the host {@link Acl#ANY} for an address that no ACL names.
-   * @param groups those of a user. Without any, a name that only a token or single sign-on can have
-   *     is taken to lack the groups claim.
+   *     group. The host {@link Acl#ANY} stands for an address that no ACL names.
+   * @param groups the user's groups, or {@link UserGroups#LOCAL} if none were given. In that case,
+   *     a name that can only come from a token or from single sign-on is assumed to have no groups
+   *     claim.
    */
   public static Result<Explanation> of(Security security, Acl request, UserGroups groups) {
     if (request.operation() == Operation.ALL) {
@@ -70,7 +73,10 @@ public record Explanation(
                     : explain(access, authorizer, authorizer.requester(caller), request, notes));
   }
 
-  /** Notes the assumption if a group's deny depends on it. */
+  /**
+   * Chooses the groups of a user for whom none were given. Adds a note if a group's deny makes the
+   * result depend on that choice.
+   */
   private static UserGroups assumeGroups(Security security, Acl request, List<String> notes) {
     String name = request.grantee();
     Access unknown = security.access(new Caller(0, name, "", request.host(), UserGroups.UNKNOWN));

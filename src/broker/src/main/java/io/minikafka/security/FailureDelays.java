@@ -5,8 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows down password guessing, per host and user name. After a failure the next success is delayed
- * too, or a guesser would not need to wait for the response. Nobody is ever locked out. Any thread.
+ * Slows down password guessing by delaying responses, per host and user name. The first failure is
+ * delayed by 100 ms, and each further one by twice as much, up to 2 s. No user is ever locked out.
+ *
+ * <p>The first success after a failure is delayed too. Otherwise any delay would reveal a wrong
+ * password, and a guesser would not need to wait for the response. Thread-safe.
  */
 final class FailureDelays {
   private static final long FIRST_MS = 100;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the groups from the claims of a token.
  *
  * @param name a claim, or a path such as {@code realm_access.roles}
- * @param optional whether a token without the claim has no groups. Otherwise they are unknown,
- *     because its owner may have left out the scope that adds the claim.
+ * @param optional whether a token without the claim counts as having no groups. If false, its
+ *     groups are unknown, because the client may have omitted the scope that adds the claim.
  */
 public record GroupsClaim(String name, boolean optional) {
   public static final GroupsClaim DEFAULT = new GroupsClaim("groups", false);
@@ -40,7 +40,8 @@ public record GroupsClaim(String name, boolean optional) {
   }
 
   private boolean isLeftOut(Map<String, ?> claims) {
-    // Entra marks the claim "groups" as left out even if it was to send them as "roles".
+    // If a user has too many groups, Entra marks the claim "groups" as left out. It does so even if
+    // it is configured to send the groups in the claim "roles".
     boolean overage =
         (name.equals(DEFAULT.name) || value(claims) == null)
             && (isDistributed(claims, DEFAULT.name)
@@ -59,7 +60,10 @@ public record GroupsClaim(String name, boolean optional) {
     return value;
   }
 
-  /** OpenID Connect's way to say that a claim must be fetched from elsewhere. */
+  /**
+   * Whether this is a distributed claim of OpenID Connect, whose value must be fetched from
+   * elsewhere.
+   */
   private static boolean isDistributed(Map<String, ?> claims, String claim) {
     return claims.get("_claim_names") instanceof Map<?, ?> names && names.containsKey(claim);
   }

@@ -8,8 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Runs password and token checks on the hasher, taking hosts in turn so that one cannot starve the
- * rest. Any thread.
+ * Queues password and token checks for the hasher thread. It takes the hosts in turn, so that one
+ * host cannot starve the rest. The limits per host and in total count slots, of which a check takes
+ * at least one. Thread-safe.
  */
 final class HashQueue {
   static final int MAX_PER_HOST = 256;
@@ -27,12 +28,15 @@ final class HashQueue {
     this.hasher = hasher;
   }
 
-  /** False if the queue is full or the broker is stopping. */
+  /**
+   * Queues a check that takes one slot. Returns false if the queue or the host's share of it is
+   * full, or if the broker is stopping.
+   */
   boolean offer(String host, Runnable check) {
     return offer(host, 1, check);
   }
 
-  /** The same for a check that takes several places, because it retains a long token. */
+  /** Queues a check that may take several slots, because it keeps a long token in memory. */
   boolean offer(String host, int slots, Runnable check) {
     if (!add(host, new Check(check, slots))) {
       return false;

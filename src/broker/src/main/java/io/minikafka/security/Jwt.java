@@ -19,14 +19,17 @@ import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.lang.JoseException;
 
 /**
- * A token with acceptable claims, whose signature is still to be verified. One thread.
+ * A token with acceptable claims, whose signature is still to be verified. Not thread-safe.
  *
- * <p>Refusals quote nothing from the token. The library's exceptions do, so they are dropped.
+ * <p>Errors quote nothing from the token. The library's exceptions do, so they are dropped.
  *
- * @param lifetimeMs how much longer it is accepted, including the clock skew; at least 1
+ * @param lifetimeMs how much longer the token is accepted, including the clock skew; at least 1
  */
 record Jwt(JsonWebSignature signature, String principal, UserGroups groups, long lifetimeMs) {
-  /** Only asymmetric ones: with HMAC, anyone who knows a published key could sign. */
+  /**
+   * Only asymmetric algorithms are accepted. With HMAC, anyone who knows a published key could sign
+   * a token.
+   */
   private static final Set<String> ALGORITHMS =
       Set.of(
           "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA");
@@ -92,7 +95,8 @@ record Jwt(JsonWebSignature signature, String principal, UserGroups groups, long
   }
 
   private static Optional<String> principalError(String name) {
-    // Many issuers have a user named admin, which nobody chose to make a superuser here.
+    // Many issuers have a user named admin, which must not become this broker's superuser by
+    // accident.
     if (User.isReserved(name) || name.equals(Security.ADMIN)) {
       return Optional.of("names a principal that is built in or reserved");
     }

@@ -27,7 +27,7 @@ public final class LetterKeys {
             dependencies.meta(), dependencies.worker(), "letter-keys", Codecs.STR, "");
   }
 
-  /** Empty before the first letter. */
+  /** The key, which is empty until the first dead letter needs it. */
   public Optional<String> current() {
     return Optional.of(stored.get()).filter(key -> !key.isEmpty());
   }

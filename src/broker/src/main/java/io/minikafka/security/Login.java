@@ -17,8 +17,8 @@ public final class Login {
   final User user;
 
   /**
-   * A keyed hash of the last verified password, so that not every gRPC call pays for PBKDF2. Never
-   * stored.
+   * A keyed hash of the last verified password. Each gRPC call sends the password, and comparing
+   * this hash avoids running PBKDF2 every time. It is kept only in memory.
    */
   volatile byte @Nullable [] verified;
 
@@ -54,12 +54,18 @@ public final class Login {
     this.expiry = expiry;
   }
 
-  /** The login for the user's new credentials. Revoking it also revokes this one. */
+  /**
+   * Returns the login for the user's new credentials or groups. Revoking the result also revokes
+   * this login.
+   */
   Login with(User changed) {
     return changed.equals(user) ? this : new Login(changed, groups, listeners, revoked, expiry);
   }
 
-  /** The login of a token. Revoking this one also revokes it. */
+  /**
+   * Derives a token's login from the login of its signing key. Revoking the key's login also
+   * revokes the result.
+   */
   Login forToken(String principal, UserGroups groups, long lifetimeMs, Timers timers) {
     long atNanos = timers.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lifetimeMs);
     return new Login(
@@ -70,7 +76,10 @@ public final class Login {
     return groups.names().isEmpty() ? this : new Login(user, other, listeners, revoked, expiry);
   }
 
-  /** A login that ends after that time at the latest. Revoking this one also revokes it. */
+  /**
+   * Returns a login that expires within the given time. Revoking this login also revokes the
+   * result.
+   */
   Login expiringWithin(long lifetimeMs, Timers timers) {
     long lifetimeNanos = TimeUnit.MILLISECONDS.toNanos(lifetimeMs);
     return expiry != null && expiry.leftNanos() <= lifetimeNanos
@@ -122,7 +131,10 @@ public final class Login {
     return revoked.get();
   }
 
-  /** Calls the listener once after revocation, even a past one. Run the result to unsubscribe. */
+  /**
+   * Calls the listener once when the login is revoked, or at once if it already is. Run the result
+   * to unsubscribe.
+   */
   public Runnable whenRevoked(Runnable listener) {
     listeners.add(listener);
     if (isRevoked()) {

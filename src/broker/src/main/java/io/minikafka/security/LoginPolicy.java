@@ -9,8 +9,8 @@ import java.util.function.Predicate;
  * @param anonymous whether a client that does not authenticate is served, as {@link
  *     Security#ANONYMOUS_USER}
  * @param certificates whether a verified client certificate authenticates
- * @param mechanisms selects from the SASL mechanisms that the broker has
- * @param excludedUsers whose passwords are valid only on other listeners
+ * @param mechanisms selects which of the broker's SASL mechanisms the listener offers
+ * @param excludedUsers the users whose passwords are valid only on other listeners
  */
 public record LoginPolicy(
     boolean anonymous,

@@ -34,9 +34,9 @@ public final class Quotas {
   private volatile boolean stopped;
 
   /**
-   * An absent rate is kept, and 0 removes it.
+   * A change to one quota. An absent rate keeps its current value, and a rate of 0 removes it.
    *
-   * @param user empty for the default
+   * @param user empty for the default quota
    */
   public record Change(Optional<String> user, OptionalLong produceRate, OptionalLong fetchRate) {
     private Quota applyTo(List<Quota> all) {

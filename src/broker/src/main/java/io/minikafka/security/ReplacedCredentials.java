@@ -6,13 +6,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The credentials that were replaced without ending their user's logins. They are not stored,
- * because no login survives a restart. Not thread-safe.
+ * Remembers the credentials that were replaced while their user's connections stayed open, as they
+ * do after {@link Users#setCredential}. An open connection may have logged in with any of them, so
+ * {@link Users#setPassword} needs them to decide whether to close the connections.
+ *
+ * <p>They are not stored, because no login survives a restart. Not thread-safe.
  */
 final class ReplacedCredentials {
   /**
-   * A tool may store the same password again and again. The oldest credential always stays, so such
-   * repetitions cannot hide that the password has changed since.
+   * A tool may store the same password again and again, so the list needs a limit. At the limit,
+   * the second oldest credential is dropped. The oldest always stays, so that such repetitions
+   * cannot hide that the password has changed since.
    */
   private static final int MAX_PER_MECHANISM = 4;
 

@@ -4,9 +4,9 @@ import io.minikafka.caller.UserGroups;
 import java.util.Set;
 
 /**
- * Whom one decision is about.
+ * The client that one authorization decision is about.
  *
- * @param localGroups the groups that the broker's own user of this name has now
+ * @param localGroups the current groups of the local user with this name
  */
 record Requester(String name, String host, UserGroups groups, Set<String> localGroups) {
   boolean isNamedBy(Acl acl) {
@@ -16,7 +16,8 @@ record Requester(String name, String host, UserGroups groups, Set<String> localG
     String group = acl.grantee();
     return switch (groups.source()) {
       case LOCAL -> localGroups.contains(group);
-      // A token shares the allows of a local user with its name, so that user's denies apply too.
+      // A token gets the allows of the local user with the same name, so the denies of that user's
+      // groups apply to it too.
       case TOKEN -> groups.names().contains(group) || (acl.deny() && localGroups.contains(group));
       case UNKNOWN -> acl.deny();
     };

@@ -8,11 +8,14 @@ package io.minikafka.security;
 public record RuleWarning(Severity severity, String reason) {
   /** How certain the mistake is. */
   public enum Severity {
-    /** It applies only to a name that is unlikely to be meant. */
+    /** The rule can apply, but probably not as its author meant. */
     SUSPECT,
-    /** It never applies on this broker. Released programs create these beside useful ones. */
+    /**
+     * The rule never applies on this broker. It is still accepted, because programs written against
+     * a release create such rules together with useful ones.
+     */
     NO_EFFECT,
-    /** It names a user or topic that cannot exist. Only Kafka's API accepts it. */
+    /** The rule names a user, group or topic that cannot exist. Only Kafka's API accepts it. */
     INVALID
   }
 

@@ -51,7 +51,11 @@ public final class RuleWarnings {
         .max(Comparator.comparing(RuleWarning::severity));
   }
 
-  /** Also tells whom a group's deny stops outside the group, which is not a lasting mistake. */
+  /**
+   * Like {@link #in}, for an ACL that is being created. It also warns that a group's deny stops
+   * clients outside the group if their token has no groups claim. That is not a mistake in the ACL,
+   * so {@link #in} does not report it.
+   */
   public Optional<RuleWarning> inNew(Acl acl) {
     return in(acl).or(() -> inGroupDeny(acl));
   }
@@ -150,7 +154,10 @@ public final class RuleWarnings {
     return group.contains("=") ? Optional.empty() : inLiteral("group of users", group);
   }
 
-  /** openssl and keytool print subjects in other forms, whose order of parts is ambiguous. */
+  /**
+   * Whether a certificate's subject is in the form that the broker compares. openssl and keytool
+   * print subjects in other forms, in which the order of the parts is ambiguous.
+   */
   private static boolean isRfc2253(String name) {
     try {
       return new X500Principal(name).getName().equals(name);
@@ -159,7 +166,7 @@ public final class RuleWarnings {
     }
   }
 
-  /** Whom an ACL cannot apply to, although the name is valid. */
+  /** Finds a principal or host that is valid, but to which the ACL can never apply. */
   private Optional<RuleWarning> inClient(Acl acl) {
     if (acl.deny() && !acl.forGroup() && security.isSuperUser(acl.grantee())) {
       return found(
@@ -222,7 +229,10 @@ public final class RuleWarnings {
         : found(NO_EFFECT, "no request needs %s on a %s".formatted(operation, acl.type().label()));
   }
 
-  /** What requests check; see the table in docs/operate/security.md. */
+  /**
+   * The operations that requests need on a type of resource. See "Operations" in
+   * docs/reference/security.md.
+   */
   private static List<Operation> operations(ResourceType type) {
     return switch (type) {
       case TOPIC ->

@@ -27,7 +27,9 @@ final class SaslExchange {
   private @Nullable Challenge challenge;
 
   /**
-   * @param token for the client
+   * The result of one step of an exchange.
+   *
+   * @param token the SASL token to send to the client
    * @param login null until the exchange is complete
    */
   record Step(Bytes token, @Nullable Login login) {}
@@ -95,7 +97,8 @@ final class SaslExchange {
 
   private CompletableFuture<Result<Step>> scramFinal(String message, Challenge sent) {
     Matcher last = CLIENT_FINAL.matcher(message);
-    // endsWith, as in Kafka: older librdkafka repeats its own nonce in front.
+    // As in Kafka, the nonce only has to end with the one that was sent, because older versions of
+    // librdkafka repeat their own nonce in front of it.
     if (!last.matches()
         || !last.group("header").equals(sent.header)
         || !last.group("nonce").endsWith(sent.nonce)) {

@@ -42,7 +42,10 @@ public record ScramCredential(
         Bytes.of(scram.serverKey(saltedPassword)));
   }
 
-  /** One credential per mechanism, each with a new salt. Slow. */
+  /**
+   * Returns one credential per mechanism, each with a new salt. This is slow, because it runs
+   * PBKDF2.
+   */
   static List<ScramCredential> hash(String password) {
     List<ScramCredential> all = new ArrayList<>();
     for (Scram scram : Scram.values()) {
@@ -57,7 +60,7 @@ public record ScramCredential(
     return all;
   }
 
-  /** Slow. */
+  /** This is slow, because it runs PBKDF2. */
   boolean matchesPassword(String password) {
     return matchesKey(scram.clientKey(scram.saltedPassword(password, salt.toArray(), iterations)));
   }

@@ -26,8 +26,9 @@ public final class Security {
   public static final String ADMIN = "admin";
 
   /**
-   * The principal of a client that a listener admits without credentials, under Kafka's name. Not
-   * {@link Caller#ANONYMOUS}, which has yet to authenticate and may do nothing.
+   * The principal of a client that a listener admits without credentials. The name is Kafka's. It
+   * differs from {@link Caller#ANONYMOUS}, which is a client that has yet to authenticate and may
+   * do nothing.
    */
   public static final String ANONYMOUS_USER = "ANONYMOUS";
 
@@ -44,7 +45,7 @@ public final class Security {
       new ConnectionGroups(Runtime.getRuntime().maxMemory() / 32);
   private final Audit audit;
 
-  /** Null if disabled, so that an open broker starts without loading cryptography. */
+  /** Null if security is disabled, so that the broker then starts without loading cryptography. */
   private final @Nullable Authenticator authenticator;
 
   /**
@@ -64,8 +65,11 @@ public final class Security {
       boolean singleSignOn) {}
 
   /**
-   * @param worker runs what may block
-   * @param hasher one thread that hashes passwords, so that logins cannot delay storage work
+   * The parts of the broker that security uses.
+   *
+   * @param worker runs tasks that may block
+   * @param hasher one thread that hashes passwords and verifies tokens, so that logins cannot delay
+   *     storage work
    */
   public record Dependencies(
       MetaStore meta,
@@ -136,7 +140,10 @@ public final class Security {
     return options.singleSignOn() || requiresGroupsClaim(Acl.ANY);
   }
 
-  /** The same for one principal. */
+  /**
+   * Whether this principal can have unknown groups because its token or single sign-on lacks the
+   * groups claim.
+   */
   boolean requiresGroupsClaim(String principal) {
     return principal.startsWith(Authenticator.SSO_PREFIX)
         || tokens
@@ -144,7 +151,10 @@ public final class Security {
             .isPresent();
   }
 
-  /** Whether a name is a local user's or looks like a certificate's subject. */
+  /**
+   * Whether a name is a local user's, is {@link #ANONYMOUS_USER}, or looks like a certificate's
+   * subject.
+   */
   boolean isLocal(String principal) {
     return users.login(principal).isPresent()
         || principal.equals(ANONYMOUS_USER)
@@ -171,7 +181,7 @@ public final class Security {
     }
   }
 
-  /** They also apply to an open broker, whose clients are all anonymous. */
+  /** Quotas also apply while security is disabled. All clients are then anonymous. */
   public Quotas quotas() {
     return quotas;
   }
@@ -198,7 +208,7 @@ public final class Security {
     return users;
   }
 
-  /** Only if {@link #enabled}. */
+  /** Call it only if security is {@link #enabled}. */
   public Authenticator authenticator() {
     return Objects.requireNonNull(authenticator);
   }
@@ -207,7 +217,7 @@ public final class Security {
     return options.authenticationTimeoutMs();
   }
 
-  /** The login of a connection that has just completed a SASL exchange. */
+  /** Limits the lifetime of a login from a SASL exchange to {@link Options#maxReauthMs}. */
   Login forSaslSession(Login verified) {
     return options.maxReauthMs() == 0
         ? verified
@@ -226,7 +236,7 @@ public final class Security {
         : new Access(authorizer, caller);
   }
 
-  /** Refused unless ACLs are enforced. */
+  /** Returns the authorizer, or an error if ACLs are not enforced. */
   public Result<Authorizer> authorizer() {
     if (authorizer != null && options.aclMode() == AclMode.OFF) {
       return Result.refused(

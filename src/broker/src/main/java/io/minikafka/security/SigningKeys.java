@@ -30,12 +30,14 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The public keys of the token issuer, from its JWKS. Any thread; never blocks.
+ * The public keys of the token issuer, from its JSON Web Key Set (JWKS). Thread-safe; never blocks.
  *
- * <p>A download replaces all keys and revokes the logins of those that are gone. A failed download
- * changes nothing. The keys are also stored, as the URL, a newline and the JWKS, for a restart or
- * failover while the issuer is down. Stored keys are used only after a download has failed, because
- * they may have been withdrawn since.
+ * <p>A download replaces all keys, and revokes the logins of the tokens whose key is no longer
+ * published. A failed download keeps the current keys.
+ *
+ * <p>The broker may restart or fail over while the issuer is down, so the keys are also stored, as
+ * the URL, a newline and the JWKS. The stored keys are used only if the first download fails,
+ * because the issuer may have withdrawn them since.
  */
 public final class SigningKeys {
   private static final System.Logger LOG = System.getLogger(SigningKeys.class.getName());
@@ -47,7 +49,7 @@ public final class SigningKeys {
 
   static final long RETRY_MS = 10_000;
 
-  /** Each waiting client retains its token. */
+  /** Limits the clients that wait for a download, because each keeps its token in memory. */
   static final int MAX_WAITING = 64;
 
   private final Source source;
@@ -73,7 +75,10 @@ public final class SigningKeys {
   public record Source(String url, long refreshMs, Supplier<CompletableFuture<String>> download) {}
 
   /**
-   * @param login the parent of the logins of all tokens that this key has signed
+   * One published key.
+   *
+   * @param login the login from which those of this key's tokens are derived. Revoking it revokes
+   *     them all.
    */
   record Key(PublicJsonWebKey jwk, Login login) {}
 

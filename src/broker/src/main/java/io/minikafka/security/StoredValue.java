@@ -20,11 +20,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * An immutable value, such as the set of users, that is read from memory and replaced durably. Any
- * thread.
+ * An immutable value, such as the set of users, that is read from memory and replaced durably.
+ * Thread-safe.
  *
- * <p>It is one entry of the {@link MetaStore}, so a copy of that entry is always consistent. The
- * entries need format version 2, and 6 once they have a group:
+ * <p>The value is one entry of the {@link MetaStore}, so a copy of that entry is always consistent.
+ * The entries need format version 2, or version 6 once they name a group of users:
  *
  * <pre>
  * users:  list(str name, list(str mechanism, u32 iterations, blob salt, blob storedKey, blob serverKey))
@@ -44,10 +44,15 @@ public final class StoredValue<T> {
           "Groups of users need data format %d, which release 0.5.0 cannot open; run 'minikafka upgrade finalize' first"
               .formatted(FormatVersion.USER_GROUPS));
 
-  /** The value stays on the heap, and each change rewrites all of it. */
+  /**
+   * The size is limited because the value stays on the heap, and each change rewrites all of it.
+   */
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Each change of a batch keeps its own copy of the value until the write. */
+  /**
+   * Limits the memory of a batch, in which each change keeps its own copy of the value until the
+   * write.
+   */
   private static final int MAX_BATCH_BYTES = 4 * MAX_BYTES;
 
   private final MetaStore meta;
@@ -112,7 +117,8 @@ public final class StoredValue<T> {
           next = changed;
         }
       } else if (result instanceof Result.Done<T>) {
-        // Drops the equal copy.
+        // Nothing changed. Return the existing instance, so that the equal copy does not stay in
+        // memory.
         result = Result.done(next);
       }
       results.add(result);
@@ -130,10 +136,10 @@ public final class StoredValue<T> {
   private Result<T> store(T next) {
     ByteBuffer bytes = BufferSink.encode(codec, next);
     try {
-      // An older build would ignore the value and serve everyone.
+      // A build that knows only an older format would ignore the value and serve every client.
       meta.requireFormat(FormatVersion.KAFKA);
       long version = meta.read(PREFIX + name).map(MetaStore.Versioned::version).orElse(0L);
-      // From the reserve, so that access can be revoked on a full disk.
+      // The write may use the reserved disk space, so that access can be revoked on a full disk.
       if (!meta.replaceFromReserve(PREFIX + name, bytes, version)) {
         throw new IOException("concurrent modification");
       }

@@ -21,18 +21,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Derives the rights on a subject of the built-in registry from topic ACLs, because Kafka's ACL API
- * has no resource type for subjects. A right on the cluster covers all subjects.
+ * Decides what a caller may do with a subject of the built-in schema registry. Kafka's ACL API has
+ * no resource type for subjects, so the rights are derived from topic ACLs. A right on the cluster
+ * covers all subjects. Otherwise the form of the subject's name decides:
  *
  * <ol>
- *   <li>{@code TOPIC-key} and {@code TOPIC-value} follow their topic.
- *   <li>{@code TOPIC-record.Name} follows its topic, and the ACLs that name the subject.
- *   <li>A record name or an imported file does not say which topics use it. It follows the ACLs
- *       that match its name, and the topics of the producers that have sent its text.
- *   <li>{@code hr-types} can be of either kind, so it needs the rights of both.
+ *   <li>{@code orders-key} and {@code orders-value} follow the ACLs of the topic {@code orders}.
+ *   <li>{@code orders-shop.Order} consists of a topic and a record name. It follows the ACLs of
+ *       {@code orders}, and the topic ACLs that name the subject itself.
+ *   <li>A record name such as {@code shop.Order}, or an imported file such as {@code order.proto},
+ *       does not say which topics use it. It follows the topic ACLs that match its name, and the
+ *       ACLs of the topics that a producer may write if that producer has sent the schema's text.
+ *   <li>{@code hr-types} can be of the second or the third form, so the caller needs the rights of
+ *       both.
  * </ol>
  *
- * <p>A subject's topic comes from its name alone, so that deleting a topic exposes no schema.
+ * <p>A subject's topic is derived from the subject's name alone, so that deleting a topic exposes
+ * no schema.
  */
 public record SubjectAcls(Access access, Topics topics, Caller caller, Audit audit)
     implements SubjectAccess {
@@ -81,8 +86,9 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
 
   @Override
   public String user() {
-    // A token's groups cannot be looked up later, so they are stored with its name.
-    // Without any, the separator keeps it from getting the groups of a local user with that name.
+    // A token's groups cannot be looked up later, so they are stored with its name. The separator
+    // is stored even if there are no groups. Otherwise topicsOf() would give the token the groups
+    // of a local user with that name.
     Stream<String> groups = access.tokenGroupsThatWrite().limit(MAX_STORED_GROUPS);
     return access.hasToken()
         ? access.principal() + SEPARATOR + groups.collect(Collectors.joining(SEPARATOR))
@@ -100,7 +106,10 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
         && (allows(action, subject) || !isReservedForOthers(onTopic(action), subject));
   }
 
-  /** No record has a file as its schema. Readers see it through the schemas that import it. */
+  /**
+   * An imported file is never the schema of a record, so the result is false for a file. Readers
+   * see the file through the schemas that import it.
+   */
   @Override
   public boolean readsRecordsOf(String producer, String subject) {
     return !isFile(subject)
@@ -109,7 +118,8 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
 
   @Override
   public boolean lacksTopicsOf(String producer, Action action, String subject) {
-    // With an ACL for its name, the subject keeps the users that it had in release 0.5.0.
+    // If an allow matches the subject by name or prefix, the producer's topics do not restrict it.
+    // The subject then keeps the users that it had in release 0.5.0.
     return access.topicAcls(subject).noneMatch(SubjectAcls::isGrantByName)
         && topicsOf(producer).noneMatch(topic -> access.allows(onTopic(action), TOPIC, topic))
         && topicsOf(producer).findAny().isPresent();
@@ -123,7 +133,11 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
         parts.getFirst(), groups, () -> topics.topics().stream().map(Topic::name));
   }
 
-  /** A right on all topics does not show that the caller uses this one. */
+  /**
+   * Whether a subject such as {@code hr-types} is shared with the caller because of its right on
+   * the topic {@code hr}. A right on all topics does not count, because it does not show that the
+   * caller uses this one.
+   */
   private boolean isSharedWithinTopic(Operation operation, String subject) {
     return !isKeyOrValue(subject)
         && !isRecordOfTopic(subject)
@@ -140,7 +154,9 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
     // As in release 0.5.0, a user's allow with the subject's name overrides that user's deny on the
     // topic. Groups have no such exception.
     boolean excepted = grants.stream().anyMatch(acl -> !acl.prefixed() && !acl.forGroup());
-    // Without that topic, a hyphen may be part of the record's name, as in a JSON Schema's title.
+    // If that topic does not exist, a hyphen may be part of the record's name, as in a JSON
+    // Schema's title. The text before any hyphen could then be the topic, so the denies of all
+    // those names apply.
     Stream<String> candidates =
         exists(topic)
             ? Stream.of(topic)
@@ -160,7 +176,11 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
             || (!onlySubjectHasAcls && access.allows(operation, TOPIC, topic)));
   }
 
-  /** A prefix such as "shop." often matches both topics and their records' names. */
+  /**
+   * Whether an allow matches the subject by name or prefix, but matches no existing topic on which
+   * the caller has the right. The second condition is needed because a prefix such as "shop." often
+   * matches both topics and the names of their records.
+   */
   private boolean isReservedForOthers(Operation operation, String subject) {
     return access
         .topicAcls(subject)
@@ -176,7 +196,8 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
   @Override
   public boolean followsReferrers(Action action, String subject) {
     Operation operation = onTopic(action);
-    // A reference such as "hr-Types" only looks as if it had a topic.
+    // A referenced subject such as "hr-Types" may only look like a topic and a record name. It
+    // counts as one only if the topic exists, or the caller has an allow for it by name or prefix.
     return !access.allowsCluster(onCluster(action))
         && !isKeyOrValue(subject)
         && grantsByName(operation, subject).isEmpty()
@@ -232,7 +253,10 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
     return !acl.deny() && !acl.name().equals(Acl.ANY);
   }
 
-  /** The names of Avro records and Protobuf messages have no hyphen, but those of files may. */
+  /**
+   * The subject's topic, which is the text before the last hyphen. The names of Avro records and
+   * Protobuf messages contain no hyphen. A file's name may contain one, so a file has no topic.
+   */
   private static Optional<String> topic(String subject) {
     int hyphen = subject.lastIndexOf('-');
     return isKeyOrValue(subject) || (hyphen > 0 && !isFile(subject))
@@ -240,7 +264,10 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
         : Optional.empty();
   }
 
-  /** By convention, a record's name begins with a capital, after its namespace. */
+  /**
+   * Whether the subject consists of a topic and a record name. By convention, a record's name
+   * begins with a capital letter, after its namespace.
+   */
   private static boolean isRecordOfTopic(String subject) {
     int name = Math.max(subject.lastIndexOf('-'), subject.lastIndexOf('.')) + 1;
     return topic(subject).isPresent()

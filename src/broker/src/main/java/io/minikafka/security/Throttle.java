@@ -9,16 +9,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
 
 /**
- * A token bucket per principal, for one direction. A request may overdraw it; the principal then
- * waits until it is refilled. A changed rate starts with a full bucket. Any thread.
+ * Enforces the produce or the fetch quotas, with one token bucket per principal. A request may take
+ * more bytes than the bucket holds. The principal then waits until the refill has covered the
+ * deficit. A changed rate starts with a full bucket. Thread-safe.
+ *
+ * <p>For example, at 1 MB/s a full bucket holds 1 MB. A request of 3 MB then delays the principal
+ * by 2 s.
  */
 public final class Throttle {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A full bucket holds this much time at the quota's rate. */
+  /** A full bucket holds the bytes that the quota allows in this time. */
   private static final long BURST_NANOS = SECOND_NANOS;
 
-  /** Kafka clients sit out the whole delay even if a mistaken quota is corrected meanwhile. */
+  /**
+   * The delay is capped because Kafka clients wait for all of it, even if a mistaken quota is
+   * corrected meanwhile.
+   */
   private static final long MAX_DELAY_NANOS = 60 * SECOND_NANOS;
 
   private static final int PRUNE_EVERY = 1024;
@@ -29,7 +36,10 @@ public final class Throttle {
   private final AtomicInteger charges = new AtomicInteger();
 
   /**
-   * @param dueNanos when the bytes charged so far are paid for
+   * A token bucket, stored as a time so that it needs no periodic refill.
+   *
+   * @param dueNanos when the refill covers all bytes charged so far. The principal waits until
+   *     then.
    */
   private record Bucket(long rate, long dueNanos) {}
 

@@ -17,11 +17,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The other names whose ACLs protect the records of one topic.
+ * The other topic names whose ACLs protect the records of one topic. ACLs match names, but a
+ * restore or a dead-letter topic puts records under a new name. The ACLs of the old name must keep
+ * protecting them there.
  *
- * @param replaced whether a restore chose the name, so that a prefix can match it by accident
- * @param earlierNames their ACLs apply; the first is the original
- * @param sources the topic has records from these, and only their denies of READ apply
+ * <p>For example, a copy of {@code payroll} that is restored under the unused name {@code review}
+ * has the earlier name {@code payroll}. A dead-letter topic that receives records of {@code
+ * payroll} has it as a source.
+ *
+ * @param replaced whether a restore replaced this topic and chose a new name for it, such as {@code
+ *     payroll-replaced}. A prefix ACL can match such a name by accident.
+ * @param earlierNames the names that the topic had before, starting with the original. Their allows
+ *     and denies apply.
+ * @param sources other topics from which this one has records. Only their denies of READ apply.
  */
 public record TopicOrigin(
     UUID id, String name, boolean replaced, List<String> earlierNames, List<String> sources) {
@@ -39,7 +47,11 @@ public record TopicOrigin(
           field("earlierNames", Codecs.list(Codecs.STR), TopicOrigin::earlierNames),
           field("sources", Codecs.list(Codecs.STR), TopicOrigin::sources));
 
-  /** For a topic with no stored origin. Release 0.5.0 stored none for those that it replaced. */
+  /**
+   * The origin of a topic that has no stored one. Release 0.5.0 stored none for the topics that a
+   * restore replaced, so their source is derived from the name: {@code payroll-replaced} has the
+   * source {@code payroll}.
+   */
   static TopicOrigin implied(UUID id, String name) {
     Matcher match = REPLACED_NAME.matcher(name);
     return new TopicOrigin(
@@ -55,8 +67,10 @@ public record TopicOrigin(
   }
 
   /**
-   * @param inUse whether the name belongs to another topic, whose future records the users of this
-   *     one must not gain
+   * The origin of this topic after a restore under the given name.
+   *
+   * @param inUse whether the name belongs to another topic. The users of this topic must not gain
+   *     access to future records under that name, so this topic's names become only sources.
    */
   public TopicOrigin restoredAs(String newName, boolean inUse) {
     if (newName.equals(name)) {
@@ -100,14 +114,17 @@ public record TopicOrigin(
     if (deny.isPresent()) {
       return Decision.by(deny.get());
     }
-    // An ACL that names both the user and this topic is a deliberate exception. It does not cover
-    // the deny of a group, because whoever created it may not have known the user's groups.
+    // An allow that names both the user and this topic is a deliberate exception to the inherited
+    // denies. It does not override the deny of a group, because its author may not have known the
+    // user's groups.
     Optional<Acl> exception =
         own.stream()
             .filter(
                 acl -> acl.name().equals(name) && !acl.forGroup() && !acl.grantee().equals(Acl.ANY))
             .findFirst();
-    // The name of a copy can match a prefix by accident, so a prefix admits no new reader.
+    // The name of a copy can match a prefix by accident, which must not add a reader. A prefixed
+    // allow therefore applies only if the requester may read the original, or if the prefix also
+    // matches the original's name.
     boolean readsOriginal =
         earlierNames.isEmpty()
             || acls.decide(who, READ, TOPIC, earlierNames.getFirst()).allowed()

@@ -27,12 +27,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stores the {@link TopicOrigin} of restored topics and dead-letter topics, also while security is
- * off. Any thread.
+ * Stores the {@link TopicOrigin} of restored topics and dead-letter topics, even while security is
+ * disabled. Thread-safe.
  *
- * <p>An origin is durable before its records are visible, and belongs to a topic's ID. A crash
- * therefore exposes nothing, and a later topic of the same name inherits nothing. Origins are not
- * ACLs, so a tool that replaces all ACLs cannot remove them.
+ * <p>An origin is durable before its records are visible, so a crash exposes no records. It belongs
+ * to a topic's ID, so a later topic of the same name inherits nothing. Origins are not ACLs, so a
+ * tool that replaces all ACLs cannot remove them.
  */
 public final class TopicOrigins {
   private static final String NAME = "topic-origins";
@@ -81,7 +81,10 @@ public final class TopicOrigins {
     return stored.get().find(id, name);
   }
 
-  /** The origin of a topic according to the value of an earlier {@link #FILE}. */
+  /**
+   * Reads the origin of a topic from an earlier version of {@link #FILE}, such as the one in a
+   * recovery point.
+   */
   public static TopicOrigin read(Optional<ByteBuffer> value, UUID id, String name) {
     return value
         .map(bytes -> CODEC.readAll(bytes.slice().order(ByteOrder.LITTLE_ENDIAN)).find(id, name))
@@ -89,8 +92,9 @@ public final class TopicOrigins {
   }
 
   /**
-   * Restricts reads of a name until {@link #endRestore}, because a request is authorized before its
-   * topic is looked up.
+   * Applies an origin to the reads of its name until {@link #endRestore}, although the restored
+   * topic is not published yet. A request is authorized before its topic is looked up. Without
+   * this, a fetch could be authorized just before the topic is published, and then read it.
    */
   public void expect(TopicOrigin origin) {
     expected.add(origin);
@@ -101,25 +105,33 @@ public final class TopicOrigins {
     expected.clear();
   }
 
-  /** Call just before the topics are published, while no other topic can change. */
+  /**
+   * Stores the origins of restored topics. Call it just before the topics are published, while no
+   * other topic can change.
+   */
   public CompletableFuture<Result<Boolean>> addRestored(List<TopicOrigin> origins) {
     return update(this::exists, () -> origins);
   }
 
-  /** Call before records of the source are copied to the topic. */
+  /**
+   * Adds a source to a topic's origin. Call it before records of the source are copied to the
+   * topic.
+   */
   public CompletableFuture<Result<Boolean>> addSource(UUID id, String name, TopicOrigin source) {
     TopicOrigin now = of(id, name);
     return now.withRecordsOf(source).equals(now)
         ? CompletableFuture.completedFuture(Result.done(true))
-        // A restored topic that does not exist may be about to be published.
+        // Keep the origin of a restored topic that does not exist, because the topic may be about
+        // to be published.
         : update(
             old -> exists(old) || TopicIds.isRestored(old.id()),
             () -> List.of(of(id, name).withRecordsOf(source)));
   }
 
   /**
-   * Links the copies of release 0.5.0, which stored no origins, to the topics that their IDs are
-   * derived from. Call before the first request; blocks.
+   * Adds the missing source to each copy that release 0.5.0 restored, because that release stored
+   * no origins. The source is the topic from whose ID the copy's ID is derived. Call it before the
+   * first request. Blocks.
    */
   public void linkEarlierCopies(Topics topics) {
     for (Topic copy : topics.topics()) {
@@ -162,7 +174,10 @@ public final class TopicOrigins {
     return ids.apply(origin.name()).equals(Optional.of(origin.id()));
   }
 
-  /** False for most names, which then need no further lookup. */
+  /**
+   * Whether an origin may affect the decisions on this name. It is false for most names, which then
+   * need no further lookup.
+   */
   boolean mayAffect(String name) {
     return !expected.isEmpty()
         || !stored.get().named(name).isEmpty()

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * A principal with a password.
  *
  * @param credentials at most one per mechanism, newest first; PLAIN and Basic use the newest
- * @param groups which ACLs for {@code Group:NAME} match
+ * @param groups the user's groups, which ACLs for {@code Group:NAME} match
  */
 public record User(String name, List<ScramCredential> credentials, Set<String> groups) {
   static final int MAX_NAME_CHARS = 255;
@@ -40,7 +40,10 @@ public record User(String name, List<ScramCredential> credentials, Set<String> g
 
   private static final Codec<List<List<String>>> GROUPS = Codecs.list(Codecs.list(Codecs.STR));
 
-  /** Without any group, these are the bytes of release 0.5.0. */
+  /**
+   * Writes the groups only if a user has some. Otherwise the bytes are the same as in release
+   * 0.5.0.
+   */
   static final Codec<List<User>> LIST_CODEC =
       new Codec<>() {
         @Override
@@ -82,7 +85,7 @@ public record User(String name, List<ScramCredential> credentials, Set<String> g
 
   public User {
     credentials = List.copyOf(credentials);
-    // Many users share a few names.
+    // Interning saves memory, because many users share a few group names.
     groups = groups.stream().map(String::intern).collect(Collectors.toUnmodifiableSet());
   }
 
@@ -107,7 +110,10 @@ public record User(String name, List<ScramCredential> credentials, Set<String> g
         || name.startsWith(Authenticator.SSO_PREFIX);
   }
 
-  /** The same rules for a user of the broker's configuration, where admin and broker are usual. */
+  /**
+   * Like {@link #nameError}, for a user in the broker's configuration. The names admin and broker
+   * are common there, so they are allowed.
+   */
   public static Optional<String> configuredNameError(String name) {
     return name.equals(Security.ADMIN) || name.equals(Caller.BROKER.principal())
         ? Optional.empty()
@@ -135,7 +141,10 @@ public record User(String name, List<ScramCredential> credentials, Set<String> g
                 .formatted(MAX_NAME_CHARS));
   }
 
-  /** A list, a pattern or a principal in place of a name would escape the group's denies. */
+  /**
+   * Also rejects a list, a pattern or a principal, such as "a,b", "a*" or "Group:a". It would be
+   * taken as one literal name, so the denies of the intended group would not apply to the user.
+   */
   static Optional<String> groupsError(Set<String> groups) {
     if (groups.size() > MAX_GROUPS) {
       return Optional.of("A user can have at most %d groups".formatted(MAX_GROUPS));

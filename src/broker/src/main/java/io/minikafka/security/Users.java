@@ -56,7 +56,9 @@ public final class Users {
     Connections CLOSE = _ -> true;
     Connections KEEP = _ -> false;
 
-    /** Takes the credentials with which they may have logged in. */
+    /**
+     * @param used the credentials with which the open connections may have logged in
+     */
     boolean mustClose(List<ScramCredential> used);
   }
 
@@ -111,7 +113,10 @@ public final class Users {
     return create(caller, name, password, Set.of(), validateOnly);
   }
 
-  /** The user never exists without the groups, so their denies apply to its first request. */
+  /**
+   * Creates the user and sets its groups in one write, so that the denies of those groups apply to
+   * its first request.
+   */
   public CompletableFuture<Result<String>> create(
       Caller caller, String name, String password, Set<String> groups, boolean validateOnly) {
     Refusal exists =
@@ -134,7 +139,10 @@ public final class Users {
                             current -> current.isEmpty() ? hashed : Result.refused(exists))));
   }
 
-  /** Replaces a user's groups. Open connections and streams follow when this completes. */
+  /**
+   * Replaces a user's groups. When the future completes, the new groups also apply to open
+   * connections and streams.
+   */
   public CompletableFuture<Result<String>> setGroups(
       Caller caller, String name, Set<String> groups, boolean validateOnly) {
     return change(
@@ -149,8 +157,9 @@ public final class Users {
   }
 
   /**
-   * Closes the user's connections if one may have used another password. Keeps the credentials that
-   * already match, so repeating it changes nothing.
+   * Sets the password for all mechanisms, and closes the user's connections if one of them may have
+   * used another password. Credentials that already match are kept, so repeating the call changes
+   * nothing.
    */
   public CompletableFuture<Result<String>> setPassword(
       Caller caller, String name, String password, boolean validateOnly) {
@@ -197,7 +206,7 @@ public final class Users {
     return Stream.concat(current.stream(), replaced.of(name).stream()).toList();
   }
 
-  /** Slow. */
+  /** This is slow, because it runs PBKDF2 for each credential. */
   private static List<ScramCredential> matching(
       List<ScramCredential> credentials, String password) {
     return credentials.stream().filter(credential -> credential.matchesPassword(password)).toList();
@@ -225,7 +234,8 @@ public final class Users {
 
   /**
    * Sets the credential of one mechanism, and creates the user if needed. Connections stay open, as
-   * in Kafka: clients salt each request anew, so a repeated password looks like a new one.
+   * in Kafka. Clients choose a new salt for each request, so the broker cannot tell a repeated
+   * password from a new one.
    */
   public CompletableFuture<Result<String>> setCredential(
       Caller caller, String name, ScramCredential credential) {
@@ -294,7 +304,7 @@ public final class Users {
       boolean validateOnly,
       Connections connections,
       Change change) {
-    // A separate future: a caller that cancels must not prevent the revocation.
+    // The caller gets a separate future, so that cancelling it cannot prevent the revocation.
     var done = new CompletableFuture<Result<String>>();
     List<Login> revoked = new CopyOnWriteArrayList<>();
     var _ =
@@ -363,7 +373,7 @@ public final class Users {
   }
 
   /**
-   * @param onStored told the users before and after a change that succeeded
+   * @param onStored called after a successful change, with all users before and after it
    */
   private CompletableFuture<Result<String>> store(
       String name,
@@ -440,7 +450,10 @@ public final class Users {
             });
   }
 
-  /** Publishes the current users. Revokes and returns the logins of deleted and named ones. */
+  /**
+   * Publishes the current users. Revokes and returns the logins of the deleted users and of those
+   * in {@code revoke}.
+   */
   private synchronized List<Login> refresh(Set<String> revoke) {
     Map<String, Login> next = new TreeMap<>();
     for (User user : Stream.concat(stored.get().stream(), builtIn.values().stream()).toList()) {
@@ -459,7 +472,8 @@ public final class Users {
     next.forEach(
         (name, login) -> find(name).ifPresent(old -> replaced.addDifference(old, login.user)));
     revoked.forEach(login -> replaced.forget(login.principal()));
-    // In this order, a deleted user's connections do not outlast the denies of its groups.
+    // Revoke before publishing. Otherwise a deleted user's connections could briefly make requests
+    // without the denies of its groups.
     revoked.forEach(Login::revoke);
     logins = next;
     return revoked;

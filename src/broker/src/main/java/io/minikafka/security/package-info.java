@@ -1,6 +1,7 @@
 /**
- * Who a caller is and what it may do, independent of the wire protocol. Lookups never block and run
- * on any thread. Changes run on the worker, and password and token checks on a thread of their own.
+ * Authentication, authorization and quotas, independent of the wire protocol. Lookups never block
+ * and run on any thread. Changes run on the worker. Password and token checks run on a thread of
+ * their own, the hasher.
  */
 @NullMarked
 package io.minikafka.security;
