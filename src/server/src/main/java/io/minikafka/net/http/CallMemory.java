@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The heap that the open calls of the HTTP port hold. Thread-safe.
+ * Limits the heap that the open calls of the HTTP port hold. Thread-safe.
  *
- * <p>Over the limit, the connection that holds the most is closed, so no client can keep a probe or
- * an admin out. Unauthenticated connections go first while they hold over half of the limit. The
- * lower limits, of streams and of one connection, give well-behaved clients an error before that.
+ * <p>Over the limit, the connection that holds the most is closed, so no client can lock out a
+ * health probe or an administrator. While unauthenticated connections hold over half of the limit,
+ * only they are closed. A well-behaved client gets an error before that, from the lower limits on
+ * streaming calls and on the memory of one connection.
  */
 public final class CallMemory {
   /** The state of one call in Netty, Vert.x and gRPC, without its headers and messages. */
@@ -30,7 +31,10 @@ public final class CallMemory {
    * @param singleResponse whether the client is just reading one response, as a scraper does
    */
   record Usage(long bytes, boolean authenticated, boolean singleResponse) {
-    /** A metrics page is large, but its reader is not the cause of the shortage. */
+    /**
+     * The size by which a connection is chosen for closing. It is capped for a single response: a
+     * metrics page is large, but its reader is not the cause of the shortage.
+     */
     private long rank() {
       return singleResponse ? Math.min(bytes, 2 * CALL_BYTES) : bytes;
     }
@@ -40,12 +44,15 @@ public final class CallMemory {
     this.limitBytes = limitBytes;
   }
 
-  /** How many streaming calls may be open in total. They last, so they get only half the memory. */
+  /**
+   * How many streaming calls may be open in total. They are long-lived, so they get only half the
+   * memory.
+   */
   public long maxStreamingCalls() {
     return limitBytes / 2 / CALL_BYTES;
   }
 
-  /** For HTTP/2's MAX_CONCURRENT_STREAMS, at which clients queue their calls. */
+  /** The value for HTTP/2's MAX_CONCURRENT_STREAMS. Clients queue any further calls. */
   public long maxCallsPerConnection() {
     return connectionLimitBytes() / (CALL_BYTES + TYPICAL_REQUEST_BYTES);
   }

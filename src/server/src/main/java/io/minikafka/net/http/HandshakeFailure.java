@@ -9,7 +9,7 @@ public final class HandshakeFailure {
 
   public static String explain(Throwable failure) {
     if (failure instanceof NotSslRecordException) {
-      // Its message can quote what the client sent.
+      // The exception's message is left out, because it can quote what the client sent.
       return "Invalid TLS record. Is TLS enabled in the client?";
     }
     if (failure.getCause() != null) {

@@ -1,16 +1,18 @@
 package io.minikafka.net.http;
 
-/** Why the broker closes a connection of the HTTP port; the words metrics use. */
+/**
+ * Why the broker closes a connection of the HTTP port. The text is a label value in the metrics.
+ */
 enum HttpCloseReason {
-  /** All others were owed an answer. */
+  /** The port was at its connection limit, and all other connections were busy. */
   CONNECTION_LIMIT("connection limit"),
-  /** The next one was let in for it. */
+  /** The port was at its connection limit, and a new connection replaced this one. */
   REPLACED("made room"),
-  /** Its calls held the most when {@link CallMemory} was full. */
+  /** The connection's calls held the most memory when {@link CallMemory} was full. */
   MEMORY_LIMIT("memory limit"),
   REQUEST_TIMEOUT("request timeout"),
   IDLE("idle"),
-  /** The other side does not take its answer. */
+  /** The client has stopped reading its response. */
   SEND_TIMEOUT("send timeout");
 
   private final String text;

@@ -25,59 +25,72 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of the HTTP port as its bounds see it: the first handler of its pipeline, before
- * anything is decoded, which looks at what goes by and changes nothing.
+ * Enforces the timeouts of one connection of the HTTP port, and reports its state to {@link
+ * HttpConnections}. It is the first handler in the pipeline, or the first after TLS, so it sees the
+ * traffic before HTTP is decoded. It passes all data on unchanged.
  *
- * <p>Over HTTP/1 a request has one time limit, from its first byte until {@link #requestReceived}
- * or the response. Over HTTP/2 the codec knows the streams: one whose request came whole, or that
- * is being answered, keeps its connection for as long as it is open; all others do not, and nor do
- * pings.
+ * <p>Over HTTP/1, the request timeout runs from a request's first byte until {@link
+ * #requestReceived} or the start of the response. Over HTTP/2, the codec provides the state of each
+ * stream. A stream whose request is complete, or whose response has begun, makes the connection
+ * busy for as long as the stream is open. The request and idle timeouts do not close a busy
+ * connection. Other streams and pings do not make a connection busy.
  *
- * <p><b>Life-cycle.</b> Begins with the channel's activity and ends with it. Who takes all handlers
- * out for another protocol (an upgrade to HTTP/2 does) does not take this one out: it comes back.
- * It goes, and counts nothing, only when it is told to ({@link #exempt}).
+ * <p>The connection is counted while its channel is active. A change of protocol, such as an
+ * upgrade to HTTP/2, removes all handlers from the pipeline, so this handler adds itself again.
+ * Only {@link #exempt} removes it permanently.
  *
- * <p><b>Threads.</b> The channel's event loop, except for {@link #close}.
+ * <p>Everything runs on the channel's event loop, except that any thread may call {@link #close},
+ * {@link #evict} and {@link #isStalled}.
  */
 final class HttpConnection extends ChannelDuplexHandler {
-  /** Looks come at least so often, and more often when time-outs are short. */
+  /** The longest time between two checks of the timeouts. Short timeouts are checked more often. */
   private static final long MAX_CHECK_INTERVAL_MS = 1000;
 
   private static final int CHECKS_PER_TIMEOUT = 8;
 
-  /** Frames of HTTP/2 that carry nothing of an answer, such as those that answer pings. */
+  /**
+   * A write of up to this size is taken to be an HTTP/2 control frame, and not part of a response.
+   * The acknowledgement of a ping has this size.
+   */
   private static final int MAX_CONTROL_FRAME_BYTES = 17;
 
   private final HttpConnections connections;
 
-  // Touched only by the event loop; the context is set before anybody else can know of this.
+  // Accessed only by the event loop, except that close() reads the context. The context is set
+  // before another thread can close this connection.
   private @Nullable ChannelHandlerContext context;
   private Timers.@Nullable Timer nextCheck;
   private Optional<Http2Connection> http2 = Optional.empty();
   private Optional<OpenCalls> calls = Optional.empty();
   private State state = State.UNUSED;
 
-  /** Whether it is somebody else's. */
+  /** Whether the connection belongs to a port that has its own limits. */
   private boolean exempted;
 
-  /** When something of an answer last went out. */
+  /** When response data was last written, or sending was last found not to be blocked. */
   private long sentNanos;
 
-  /** Whether it has asked for something before. */
+  /** Whether the connection has served a request. */
   private boolean used;
 
-  /** Whether its place in the order of those that wait is old. */
+  /**
+   * Whether an HTTP/1 response was written since the last {@link #updateState}, which then makes
+   * this the newest of the used connections.
+   */
   private boolean wroteSinceUpdate;
 
-  /** Whether a request has begun to come, or is the first. */
+  /**
+   * Whether the request timeout is running. It starts with the connection, and again when a later
+   * request begins to arrive.
+   */
   private boolean awaitingRequest = true;
 
   private long awaitingSinceNanos;
 
-  /** When there last was a request or an answer. */
+  /** When the connection last had a request or a response. The idle timeout runs from then. */
   private long usedNanos;
 
-  /** The last one that the other side has opened. */
+  /** The ID of the last HTTP/2 stream that the client has opened. */
   private int lastStreamId;
 
   /** Read by any thread. */
@@ -87,13 +100,16 @@ final class HttpConnection extends ChannelDuplexHandler {
     this.connections = connections;
   }
 
-  /** Call before it is added to the pipeline. */
+  /** Call it before this handler is added to the pipeline. */
   void countCalls(Channel channel, CallMemory memory) {
     calls = Optional.of(new OpenCalls(channel, this, memory));
     channel.attr(OpenCalls.KEY).set(calls.get());
   }
 
-  /** So that it can come back; each connection has its own. */
+  /**
+   * Netty lets only a sharable handler be added again after its removal. Each connection still has
+   * its own instance.
+   */
   @Override
   public boolean isSharable() {
     return true;
@@ -119,7 +135,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     if (tls != null) {
       SocketAddress peer = ctx.channel().remoteAddress();
       tls.handshakeFuture().addListener(done -> connections.handshakeEnded(peer, done.cause()));
-      // It comes back after TLS, where the handshake does not look like a request and a response.
+      // handlerRemoved() adds this handler again after the TLS handler. There the handshake does
+      // not look like a request and a response.
       ctx.pipeline().remove(this);
     }
   }
@@ -130,13 +147,13 @@ final class HttpConnection extends ChannelDuplexHandler {
     ctx.fireChannelInactive();
   }
 
-  /** Also for one that is closed before it was active. */
+  /** Also unregisters a connection that was closed before it became active. */
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
     if (exempted || !ctx.channel().isActive()) {
       unregister();
     } else {
-      // Not now: whoever takes handlers out may be going through them.
+      // Add it later, because the code that removes the handlers may still be iterating over them.
       ctx.executor().execute(() -> reinsert(ctx.channel()));
     }
   }
@@ -154,14 +171,14 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
   }
 
-  /** Takes itself out, for good, before it counts. */
+  /** Removes this handler permanently. Call it before the connection is counted. */
   void exempt(ChannelPipeline pipeline) {
     exempted = true;
     pipeline.remove(this);
     unregister();
   }
 
-  /** That the other side is gone, or has reset, is no news. */
+  /** A disconnect, a reset or a TLS error is routine, so it only closes the connection. */
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
@@ -171,7 +188,6 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
   }
 
-  /** It counts no more. */
   void unregister() {
     connections.ended(this);
     calls.ifPresent(OpenCalls::release);
@@ -215,7 +231,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     updateState(ctx);
   }
 
-  /** Closes it, whatever is under way, without any farewell that could wait for the other side. */
+  /**
+   * Closes the connection, even with requests in flight. This bypasses the HTTP codec, whose
+   * graceful shutdown could wait for the client.
+   */
   void close(HttpCloseReason reason) {
     connections.closing(reason);
     if (context != null) {
@@ -223,12 +242,12 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
   }
 
-  /** Whether its client has read nothing of a waiting response for a second. Any thread. */
+  /** Whether the client has read nothing of a pending response for a second. */
   boolean isStalled() {
     return stalled;
   }
 
-  /** Closes it to free memory. Any thread. */
+  /** Closes the connection to free memory. */
   void evict() {
     connections.warn(
         "memory",
@@ -275,7 +294,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
   }
 
-  /** Whether there is something of an answer that the other side does not take. */
+  /**
+   * Whether a response is pending because the client does not read it. If not, the send timeout
+   * starts again.
+   */
   private boolean isSendBlocked(ChannelHandlerContext ctx) {
     boolean blocked =
         !ctx.channel().isWritable() || http2(ctx).map(this::anyStreamBlocked).orElse(false);
@@ -287,7 +309,8 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   private boolean anyStreamBlocked(Http2Connection streams) {
     Http2RemoteFlowController flow = streams.remote().flowController();
-    // What serves HTTP keeps an answer to itself while its stream may send nothing at all.
+    // The HTTP server holds a response back while its stream is not writable, so the flow
+    // controller may have no queued data for a blocked stream.
     return flow != null
         && any(
             streams,
@@ -295,7 +318,7 @@ final class HttpConnection extends ChannelDuplexHandler {
                 flow.hasFlowControlled(stream) || (isBusy(stream) && !flow.isWritable(stream)));
   }
 
-  /** What it is now, as far as what went by can have changed that. */
+  /** Reports the connection's state and the memory of its calls, which traffic may have changed. */
   private void updateState(ChannelHandlerContext ctx) {
     Optional<Http2Connection> streams = http2(ctx);
     State now = streams.map(open -> http2State(ctx, open)).orElseGet(this::notBusy);
@@ -312,7 +335,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     if (lastStream != lastStreamId) {
       lastStreamId = lastStream;
       usedNanos = connections.timers().nanoTime();
-      // One that is gone already was answered, or given up.
+      // If the new stream is already closed, it got its response or was reset.
       used |= streams.numActiveStreams() == 0;
     }
     if (anyBusy(streams) && !isUpgrading(ctx)) {
@@ -353,7 +376,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
   }
 
-  /** Whether the other side has done its part, or is in the midst of a conversation. */
+  /**
+   * Whether the client has sent its whole request, or the response has begun while the client is
+   * still sending.
+   */
   private static boolean isBusy(Http2Stream stream) {
     return switch (stream.state()) {
       case HALF_CLOSED_REMOTE -> true;
@@ -362,7 +388,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     };
   }
 
-  /** Over HTTP/2, the codec knows this by itself. */
+  /**
+   * Stops the request timeout of an HTTP/1 request. Over HTTP/2, the stream's state shows that the
+   * request is complete.
+   */
   void requestReceived() {
     if (http2.isEmpty()) {
       awaitingRequest = false;
@@ -375,7 +404,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     awaitingSinceNanos = connections.timers().nanoTime();
   }
 
-  /** Present from the preface on. */
+  /** The HTTP/2 state of the connection, which is present once the preface has arrived. */
   private Optional<Http2Connection> http2(ChannelHandlerContext ctx) {
     if (http2.isEmpty()) {
       http2 =

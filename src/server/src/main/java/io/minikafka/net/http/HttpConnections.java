@@ -16,21 +16,33 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open connections of the HTTP port, and the bound on them. When there are as many as there may
- * be, the next one takes the place of one that nothing is owed to. Of those that have not asked for
- * anything yet and those that have, the more numerous lose their oldest; so neither a crowd of the
- * ones nor of the others keeps anybody from connecting, asking and being answered. One that waits
- * for an answer, or has an open stream, keeps its place, unless all are like that and its client
- * has stopped reading.
+ * Limits the number of open connections of the HTTP port. If the port simply refused connections at
+ * the limit, idle ones could lock out every other client. A new connection therefore replaces an
+ * existing one, chosen by its {@link State}:
  *
- * <p><b>Threads.</b> Any; nothing here waits.
+ * <ol>
+ *   <li>The unused and the used connections form two groups, and the larger group loses its oldest
+ *       member. A flood of either kind thus replaces its own connections, and another client can
+ *       still connect, send a request and get the response.
+ *   <li>If all connections are busy, one whose client has stopped reading is replaced.
+ *   <li>If there is no such connection, the new one is closed.
+ * </ol>
  *
- * <p><b>Bounds.</b> The connections. Those that were accepted and are not let in yet, and those
- * that had to go and are not closed yet, hold a descriptor too: at {@link #MAX_UNCOUNTED} of them
- * nothing more is accepted until there are fewer, and the system lets the others wait.
+ * <p>For example, with 200 unused, 50 used and 6 busy connections at a limit of 256, a new
+ * connection replaces the oldest unused one.
+ *
+ * <p>Two kinds of connection hold a file descriptor without being counted: those that are accepted
+ * but not yet admitted, and those that are replaced but not yet closed. At {@link #MAX_UNCOUNTED}
+ * of them, the listener stops accepting until there are fewer. Further clients wait in the kernel's
+ * backlog.
+ *
+ * <p>Thread-safe. No method blocks.
  */
 public final class HttpConnections {
-  /** Enough to never wait for each other, and few beside what the program has for itself. */
+  /**
+   * High enough that new connections do not wait for each other, and low compared with the file
+   * descriptors that the broker needs for itself.
+   */
   static final int MAX_UNCOUNTED = 32;
 
   private static final System.Logger LOG = System.getLogger(HttpConnections.class.getName());
@@ -40,20 +52,23 @@ public final class HttpConnections {
   private final EngineObserver observer;
   private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofMinutes(1));
 
-  // Guarded by this; each in the order in which they came to be so.
+  // Guarded by this. The ordered sets start with the connection whose state was set longest ago.
   private final SequencedSet<HttpConnection> unused = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> used = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> busy = new LinkedHashSet<>();
   private final Set<HttpConnection> uncounted = new HashSet<>();
   private final Set<Channel> pausedListeners = new HashSet<>();
 
-  /** What a connection is at the moment. */
+  /** The state of a connection, which decides whether a new one may replace it. */
   enum State {
-    /** It has not asked for anything yet. */
+    /** The connection has not served a request yet. */
     UNUSED,
-    /** It has asked before. */
+    /** The connection has served a request, and is not busy. */
     USED,
-    /** An answer is owed. */
+    /**
+     * An open HTTP/2 stream has a complete request, or a response that has begun. An HTTP/1
+     * connection never has this state.
+     */
     BUSY
   }
 
@@ -63,17 +78,15 @@ public final class HttpConnections {
     this.observer = observer;
   }
 
-  /** How many are open. */
   public synchronized int count() {
     return unused.size() + used.size() + busy.size();
   }
 
-  /** How many of them wait for an answer, or have a stream that is open. */
+  /** The number of connections that are {@link State#BUSY}. */
   public synchronized int busyCount() {
     return busy.size();
   }
 
-  /** How many may be open at once. */
   public int limit() {
     return settings.maxConnections();
   }
@@ -86,7 +99,7 @@ public final class HttpConnections {
     return timers;
   }
 
-  /** One was accepted, by whichever listener; on that one's thread. */
+  /** Records a connection that any listener has accepted. Runs on that listener's thread. */
   synchronized void accepted(HttpConnection connection, Channel listener) {
     uncounted.add(connection);
     if (uncounted.size() >= MAX_UNCOUNTED) {
@@ -95,7 +108,10 @@ public final class HttpConnections {
     }
   }
 
-  /** One was let in, is closed, or is none of these. */
+  /**
+   * Called when a connection is admitted, closed or exempted. Resumes the paused listeners once
+   * there are few enough uncounted connections.
+   */
   private void removeUncounted(HttpConnection connection) {
     if (uncounted.remove(connection)
         && uncounted.size() < MAX_UNCOUNTED
@@ -105,7 +121,10 @@ public final class HttpConnections {
     }
   }
 
-  /** Lets one in, as a stranger; false if all others are owed an answer. */
+  /**
+   * Counts a new connection as unused, and at the limit closes another one for it. Returns false if
+   * no connection can be replaced.
+   */
   boolean admit(HttpConnection connection) {
     Optional<HttpConnection> replaced = Optional.empty();
     synchronized (this) {
@@ -134,9 +153,10 @@ public final class HttpConnections {
   }
 
   /**
-   * A connection has become something else, or so once more.
+   * Sets a connection's state. The connection becomes the newest in that state, even if the state
+   * is unchanged.
    *
-   * @return false if it had to leave
+   * @return false if the connection is no longer counted, for example because it was replaced
    */
   synchronized boolean setState(State state, HttpConnection connection) {
     if (!remove(connection)) {
@@ -149,7 +169,7 @@ public final class HttpConnections {
     };
   }
 
-  /** A connection has ended, or is none of these. */
+  /** Stops counting a connection that is closed or exempted. */
   void ended(HttpConnection connection) {
     boolean counted;
     synchronized (this) {
@@ -161,12 +181,15 @@ public final class HttpConnections {
     }
   }
 
-  /** A connection is about to be closed from this side. */
+  /** Reports that the broker is about to close a connection. */
   void closing(HttpCloseReason reason) {
     observer.onHttpConnectionRefused(reason.text(), reason.isCausedByConnectionLimit());
   }
 
-  /** A connection that just closes, as a TCP probe does, is not logged. */
+  /**
+   * Logs a failed TLS handshake, unless it timed out or the client just disconnected, as a TCP
+   * probe does.
+   */
   void handshakeEnded(@Nullable SocketAddress peer, @Nullable Throwable failure) {
     if (failure instanceof SSLException && !(failure instanceof SslHandshakeTimeoutException)) {
       warn(

@@ -6,28 +6,32 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Optional;
 
 /**
- * Puts the bounds of the HTTP port before everything that decodes it: whoever serves HTTP counts a
- * connection only after its first bytes. Netty makes one of these, by the name in {@code
- * META-INF/services}, and asks it at every connection that any listener of the process accepts; the
- * data port, which has bounds of its own, takes its connections out again ({@link #exempt}).
+ * Installs the limits of the HTTP port on each connection as soon as it is accepted. The HTTP
+ * server counts a connection only after its first bytes, so it cannot limit clients that connect
+ * and send nothing. This class therefore adds an {@link HttpConnection} ahead of all decoders.
  *
- * <p>Does nothing before {@link #set}, which must come before anything listens.
+ * <p>Netty loads this class from {@code META-INF/services}, and calls it for every connection that
+ * any listener of the process accepts. The data port has its own limits, so it removes its
+ * connections again with {@link #exempt}.
  *
- * <p><b>Threads.</b> Any.
+ * <p>The class does nothing until {@link #set} is called, which must happen before any listener
+ * starts. Thread-safe.
  */
 public final class HttpLimits extends ChannelInitializerExtension {
-  /** For the one that Netty makes; constant once the process listens. */
+  /**
+   * This is static because Netty creates the instance. It does not change once the process listens.
+   */
   private static volatile Optional<HttpConnections> connections = Optional.empty();
 
   private static volatile Optional<CallMemory> callMemory = Optional.empty();
 
-  /** From now on all connections but those of the data port are counted in {@code all}. */
+  /** Counts all later connections in {@code all}, except those passed to {@link #exempt}. */
   public static void set(HttpConnections all) {
     connections = Optional.of(all);
     System.setProperty(EXTENSIONS_SYSTEM_PROPERTY, "serviceload");
   }
 
-  /** From now on the calls of new connections are counted in {@code memory}. */
+  /** Counts the calls of all later connections in {@code memory}. */
   public static void limitCalls(CallMemory memory) {
     callMemory = Optional.of(memory);
   }
@@ -44,12 +48,18 @@ public final class HttpLimits extends ChannelInitializerExtension {
     all.accepted(connection, accepted.parent());
   }
 
-  /** Unlike Vert.x's close handler, this does not replace an earlier action. */
+  /**
+   * Runs the action when the connection closes. Unlike Vert.x's close handler, this does not
+   * replace an earlier action.
+   */
   public static void onClose(io.vertx.core.http.HttpConnection connection, Runnable action) {
     ((ConnectionBase) connection).channel().closeFuture().addListener(_ -> action.run());
   }
 
-  /** Takes a connection out that has bounds of its own, before it counts. On its event loop. */
+  /**
+   * Removes these limits from a connection that has its own. Call it on the connection's event
+   * loop, before the connection becomes active and is counted.
+   */
   public static void exempt(Channel accepted) {
     HttpConnection connection = accepted.pipeline().get(HttpConnection.class);
     if (connection != null) {

@@ -1,13 +1,14 @@
 package io.minikafka.net.http;
 
 /**
- * Bounds of the connections of the HTTP port.
+ * The connection limit and the timeouts of the HTTP port.
  *
- * @param maxConnections open at once; for one more another one is closed, or it is closed itself
- * @param requestTimeoutMs for a request to come whole, from the connection's beginning or from the
- *     request's first byte, and for the first byte of an answer over HTTP/1
- * @param idleTimeoutMs without any request; 0 for no limit
- * @param sendTimeoutMs in which nothing of an answer that is there was taken
+ * @param maxConnections how many connections may be open at once. At the limit, a new connection
+ *     replaces another one or is closed.
+ * @param requestTimeoutMs how long a request may take to arrive in full, from the start of the
+ *     connection or from the request's first byte
+ * @param idleTimeoutMs how long a connection may stay open without a request; 0 for no limit
+ * @param sendTimeoutMs how long a client may read nothing of a response that is ready
  */
 public record HttpSettings(
     int maxConnections, long requestTimeoutMs, long idleTimeoutMs, long sendTimeoutMs) {}

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class OpenCalls {
   static final AttributeKey<OpenCalls> KEY = AttributeKey.valueOf(OpenCalls.class, "calls");
 
-  /** For a stream that was rejected before {@link #admit}: the largest headers. */
+  /**
+   * The size assumed for a stream that was rejected before {@link #admit} measured it. It allows
+   * for the largest headers.
+   */
   private static final int UNMEASURED_BYTES = 64 << 10;
 
   private final Channel channel;
@@ -61,12 +64,12 @@ public final class OpenCalls {
       return CallMemory.CALL_BYTES + (measured == null ? UNMEASURED_BYTES : measured.getAsLong());
     }
 
-    /** A reset stream is gone with the next flush. */
+    /** The memory of all streams except those that were reset, which the next flush removes. */
     long bytesAfterFlush() {
       return streams().stream().filter(one -> !one.isResetSent()).mapToLong(this::bytes).sum();
     }
 
-    /** gRPC clients report this code as RESOURCE_EXHAUSTED. */
+    /** Resets the stream with a code that gRPC clients report as RESOURCE_EXHAUSTED. */
     void reset(Http2Stream stream) {
       var _ =
           handler.resetStream(
@@ -86,9 +89,10 @@ public final class OpenCalls {
   }
 
   /**
-   * Counts a new call, or resets it and returns false if its connection holds too much.
+   * Counts a new call. If its connection would hold too much memory, resets the call and returns
+   * false.
    *
-   * @param bytes what its headers and messages hold at the moment
+   * @param bytes supplies the current size of the call's headers and messages
    */
   public boolean admit(int streamId, LongSupplier bytes) {
     Codec http2 = codec();
@@ -104,7 +108,10 @@ public final class OpenCalls {
     return false;
   }
 
-  /** Counts what a route holds of the current request. HTTP/2 has its sizes from {@link #admit}. */
+  /**
+   * Counts the memory that a route holds for the current HTTP/1 request. Over HTTP/2, the sizes
+   * come from {@link #admit}.
+   */
   public void countHttp1Body(LongSupplier bytes) {
     http1Body = bytes;
   }
@@ -129,12 +136,15 @@ public final class OpenCalls {
     }
   }
 
-  /** A call of this connection had valid credentials. */
+  /** Records that a call of this connection had valid credentials. */
   public void authenticated() {
     authenticated = true;
   }
 
-  /** Resets calls whose request is incomplete, and so had no effect, until the rest fit. */
+  /**
+   * Resets calls, newest first, until the connection is within its memory limit. Only calls with an
+   * incomplete request are reset, because they have had no effect.
+   */
   void shed() {
     Codec http2 = codec();
     if (http2 == null) {
@@ -149,7 +159,7 @@ public final class OpenCalls {
     }
   }
 
-  /** Reports the current usage, and closes the connections that have to go. */
+  /** Reports the current usage, and closes the connections that {@link CallMemory} evicts. */
   void report() {
     var now =
         new CallMemory.Usage(
