@@ -16,12 +16,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Takes transactions to their end: commit, abort, timeout and recovery.
+ * Ends transactions: it commits them, aborts them, times them out, and resumes them after a
+ * restart.
  *
- * <p>A commit flushes its partitions, stores the decision with its consumer offsets, and writes the
- * control batches. Completion needs no fsync: repeating the control batches after a restart is
- * harmless, because no batch of the next transaction becomes durable before its own record, which
- * replaces the decision.
+ * <p>A commit first flushes the transaction's partitions. It then stores the decision together with
+ * the consumer offsets, and finally writes the control batches.
+ *
+ * <p>The completion needs no fsync of its own. If a restart finds only the decision, it writes the
+ * control batches again. They cannot end the producer's next transaction by mistake: the record
+ * that begins that transaction replaces the decision, and none of its batches becomes durable
+ * before that record.
  */
 public final class Lifecycle {
   private static final long RETRY_MS = 1_000;
@@ -74,6 +78,12 @@ public final class Lifecycle {
     context.aborted(id, reason);
   }
 
+  /**
+   * Aborts the transaction and raises the epoch.
+   *
+   * @param mayResume becomes {@link Transaction#previous}, so that a producer with this epoch can
+   *     still obtain the new one
+   */
   void fence(Entry entry, ProducerEpoch mayResume) {
     respond(entry, PRODUCER_FENCED, ProducerEpoch.NONE);
     decide(entry, entry.value.withProducer(entry.value.producer().bumped(), mayResume), false);
@@ -132,7 +142,10 @@ public final class Lifecycle {
     }
   }
 
-  /** Expires idle ids, and stores completions so that a restart need not repeat them. */
+  /**
+   * Deletes expired ids, and stores the completed transactions so that a restart need not write
+   * their control batches again.
+   */
   public void sweep() {
     long budget = SWEEP_BYTES;
     for (Entry entry : List.copyOf(table.entries.values())) {
@@ -151,14 +164,18 @@ public final class Lifecycle {
     }
   }
 
-  /** Frees up to this much memory for groups. */
+  /**
+   * Evicts finished ids to free memory for groups. The amount is capped at {@link
+   * TransactionTable#surplusBytes}.
+   */
   public void evictSurplus(long bytes) {
     evict(Math.min(bytes, table.surplusBytes()));
   }
 
   /**
-   * Deletes finished ids until they have freed this much. As after expiry, their producers stay
-   * fenced: an unknown id cannot write, and it registers with a new producer id.
+   * Deletes finished ids until at least {@code bytes} are freed. Their producers stay fenced, as
+   * they do after expiry: a producer cannot write under an unknown id, and gets a new producer id
+   * when it registers again.
    */
   void evict(long bytes) {
     for (long left = bytes; left > 0; ) {
@@ -169,7 +186,10 @@ public final class Lifecycle {
     }
   }
 
-  /** As in Kafka, a later commit or deletion outside the transaction replaces a pending offset. */
+  /**
+   * Removes the group's pending offsets for these partitions from all transactions. As in Kafka, a
+   * later commit or deletion outside a transaction overrides a pending offset.
+   */
   public void dropOffsets(String group, Set<PartitionId> partitions) {
     for (Transaction open : table.ofGroup(group)) {
       if (open.offsets(group).partitions().anyMatch(partitions::contains)) {
@@ -179,8 +199,9 @@ public final class Lifecycle {
   }
 
   /**
-   * After a restore, a surviving producer could commit the rest of a transaction whose start is
-   * lost. It may hold any later epoch, so only the reserved one fences it. Call before {@link
+   * Fences every producer after a restore. A producer that is still running could otherwise commit
+   * the rest of a transaction whose start was lost. Its epoch may be any amount above the restored
+   * one, so only the reserved, highest epoch is certain to fence it. Call this before {@link
    * #recover}.
    */
   public void fenceAll() {
@@ -206,7 +227,9 @@ public final class Lifecycle {
         context.start(
             new PartitionTask(open.id(), Action.ADMIT, open.producer(), open.partitions()));
         long leftMs = open.timeoutMs() - Math.max(0, context.wallMs() - open.startedMs());
-        // Without a minimum, an abort that finds the disk full would reload the log in a loop.
+        // Even an overdue transaction waits RETRY_MS. If the disk is full, its abort cannot be
+        // stored, and the coordinator reloads the log and gets here again. Without the delay, that
+        // would be a tight loop.
         table.schedule(entry, context.nowMs() + Math.max(RETRY_MS, leftMs));
       }
     }
@@ -232,7 +255,10 @@ public final class Lifecycle {
     }
   }
 
-  /** Aborts what is open in partitions but unknown here, as after a repair of either log. */
+  /**
+   * Aborts orphans: transactions that are open in a partition although the coordinator has no
+   * record of that. A repair of the partition or of the offsets log can leave them.
+   */
   public void abortOrphans(Map<ProducerEpoch, List<PartitionId>> openInPartitions) {
     Map<Long, List<PartitionId>> known = new HashMap<>();
     table.open().forEach(open -> known.put(open.writer().id(), open.partitions()));
@@ -247,7 +273,7 @@ public final class Lifecycle {
         });
   }
 
-  /** The producer of aborted orphans must not commit the rest of its transaction. */
+  /** Fences the producer of an orphan, so that it cannot commit the rest of its transaction. */
   private void fenceOwner(ProducerEpoch producer) {
     for (Entry entry : table.entries.values()) {
       Transaction value = entry.value;

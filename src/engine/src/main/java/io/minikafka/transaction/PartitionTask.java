@@ -4,9 +4,12 @@ import io.minikafka.PartitionId;
 import java.util.List;
 
 /**
- * Work on the partitions of a transaction. Tasks start in order, once all records written so far
- * are durable; {@link TransactionRequest.AddPartitions#beforeFsync} is the exception. They are
- * compared by identity, so the result of a task from before a reload is ignored.
+ * An action that the coordinator runs on the partitions of a transaction. Tasks start in order,
+ * once all records written to the offsets log so far are durable. The only exception is {@link
+ * TransactionRequest.AddPartitions#beforeFsync}.
+ *
+ * <p>Tasks are compared by identity, so the result of a task that started before the coordinator
+ * reloaded the log is ignored.
  */
 public final class PartitionTask {
   /** What to do on each partition. */
@@ -19,7 +22,7 @@ public final class PartitionTask {
     ABORT
   }
 
-  /** Empty if no transactional id owns the records. */
+  /** The transactional id, or empty if the task aborts records that no id owns. */
   final String id;
 
   public final Action action;

@@ -100,7 +100,10 @@ public final class RequestRules {
     succeed();
   }
 
-  /** Whether the producer may extend or end its transaction. If not, the request has failed. */
+  /**
+   * Returns whether the producer may extend or end its transaction. If not, this method has
+   * responded with the error.
+   */
   public boolean accepts(ProducerEpoch producer) {
     Entry entry = table.entries.get(id);
     if (entry == null || entry.value.producer().id() != producer.id()) {
@@ -115,7 +118,10 @@ public final class RequestRules {
     return false;
   }
 
-  /** Whether AddOffsetsToTxn added the group. If not, the request has failed. */
+  /**
+   * Returns whether AddOffsetsToTxn added the group. If not, this method has responded with the
+   * error.
+   */
   public boolean includes(String group) {
     boolean added =
         table.entry(id).value.groups().stream().anyMatch(one -> one.group().equals(group));
@@ -125,7 +131,11 @@ public final class RequestRules {
     return added;
   }
 
-  /** Call after {@link #accepts}. If this returns false, the request has failed. */
+  /**
+   * Adds the offsets to the transaction. Call {@link #accepts} first.
+   *
+   * @return false if they exceed a limit, in which case this method has responded with the error
+   */
   public boolean addOffsets(PendingOffsets added) {
     return extend(open -> open.withOffsets(open.offsets(added.group()).with(added.offsets())));
   }
@@ -139,7 +149,7 @@ public final class RequestRules {
     }
     if (!after.equals(before)) {
       long shortfall = table.shortfall(after.heapBytes() - before.heapBytes());
-      // Written first, so that this id is open and cannot be evicted.
+      // Write before evicting, so that this id has an open transaction and cannot be evicted.
       context.write(after);
       lifecycle.evict(shortfall);
     }
@@ -152,7 +162,7 @@ public final class RequestRules {
   private void end(TransactionRequest.End end) {
     Entry entry = table.entries.get(id);
     if (entry != null && end.bumpsEpoch() && isRetry(entry.value, end.producer())) {
-      // The producer of an aborted transaction that now commits was fenced by the broker.
+      // A commit that finds its transaction aborted means that the broker fenced the producer.
       repeatEnd(
           entry.value,
           end,

@@ -5,10 +5,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The stored state of a transactional id. Immutable. Times are wall clock.
+ * The stored state of a transactional id. It is immutable, and its times are from the wall clock.
  *
- * @param previous the epoch whose owner may not have received {@code producer} yet, or NONE
- * @param startedMs -1 before the producer's first transaction
+ * @param producer the current producer id and epoch
+ * @param previous the producer id and epoch from before the epoch was last raised. The producer may
+ *     not know the new ones yet, because the response was lost or because the broker aborted its
+ *     transaction. An InitProducerId or a KIP-890 EndTxn that carries {@code previous} is therefore
+ *     treated as a retry. It is NONE once the next transaction begins, or if no earlier producer
+ *     may continue.
+ * @param startedMs when the latest transaction began, or -1 before the producer's first
  */
 public record Transaction(
     String id,
@@ -22,7 +27,10 @@ public record Transaction(
     List<PendingOffsets> groups) {
   private static final int ID_BYTES = 320;
 
-  /** Per partition, group or offset. It includes the admission that a partition keeps. */
+  /**
+   * The estimated heap use of each partition, group or offset. It includes the admission (the
+   * producer's permission to write) that a partition keeps.
+   */
   private static final int ITEM_BYTES = 200;
 
   public Transaction {
@@ -88,7 +96,10 @@ public record Transaction(
         id, producer, previous, next, timeoutMs, startedMs, updatedMs, List.of(), List.of());
   }
 
-  /** The producer that the partitions know. It differs if the decision changed the producer id. */
+  /**
+   * The producer id and epoch under which the partitions know the open transaction. It differs from
+   * {@link #producer} if the decision used up the epochs and so assigned a new producer id.
+   */
   public ProducerEpoch writer() {
     return previous.equals(ProducerEpoch.NONE) ? producer : previous.bumped();
   }

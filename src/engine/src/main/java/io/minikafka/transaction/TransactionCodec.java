@@ -16,9 +16,10 @@ import io.minikafka.codec.Messages;
 import java.util.stream.Stream;
 
 /**
- * The value of a transaction record in the offsets log. The batch with a prepare commit also holds
- * the commit records of its pending offsets. The previous id and epoch (-1: none) identify a retry
- * of the request that raised the epoch.
+ * Encodes the value of a transaction record in the offsets log. The batch that holds a
+ * PREPARE_COMMIT record also holds the commit records of the transaction's pending offsets. The
+ * previous producer id and epoch identify a retry of the request that raised the epoch, and are -1
+ * if there are none.
  */
 public final class TransactionCodec {
   private static final Codec<ProducerEpoch> PRODUCER =

@@ -3,9 +3,12 @@ package io.minikafka.transaction;
 import io.minikafka.limit.Holder;
 import io.minikafka.result.CoordinatorError;
 
-/** Time, storage and responses for one event. Its writes form one atomic batch. */
+/**
+ * Gives the state machine the time, storage and responses for one event. All writes of the event
+ * form one atomic batch.
+ */
 public interface TransactionContext {
-  /** Monotonic. */
+  /** The time on a monotonic clock. */
   long nowMs();
 
   long wallMs();

@@ -12,9 +12,11 @@ public sealed interface TransactionRequest {
   record Init(ProducerEpoch current, int timeoutMs, long spareId) implements TransactionRequest {}
 
   /**
-   * @param beforeFsync admits the producer and responds once the record is written, so that the
-   *     first batches share its fsync. Only for a disk that keeps the order of writes, and for a
-   *     caller that acknowledges nothing but those batches.
+   * Adds partitions to the transaction, and admits the producer to them.
+   *
+   * @param beforeFsync whether to admit the producer and respond as soon as the record is written,
+   *     so that the first batches share its fsync. This is safe only if the disk makes writes
+   *     durable in order, and the caller acknowledges nothing to the client except those batches.
    */
   record AddPartitions(ProducerEpoch producer, List<PartitionId> partitions, boolean beforeFsync)
       implements TransactionRequest {

@@ -26,7 +26,7 @@ public enum TransactionState {
     return this == ONGOING || isCompleting();
   }
 
-  /** The outcome is decided, and control batches are being written. */
+  /** Whether the outcome is decided, but the control batches are still being written. */
   boolean isCompleting() {
     return this == PREPARE_COMMIT || this == PREPARE_ABORT;
   }

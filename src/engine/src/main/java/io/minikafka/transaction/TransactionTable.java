@@ -24,17 +24,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All transactional ids, with their deadlines, pending offsets and memory use.
+ * Holds all transactional ids in memory, with their deadlines and pending offsets, and limits their
+ * memory use.
  *
- * <p>They share their memory with groups. Ids get between an eighth and a third of it, and between
- * a quarter and a half together with their transactions, depending on what groups leave. The checks
- * count finished ids, which have no open transaction, as free: {@link Lifecycle} evicts them.
+ * <p>Ids and groups share one budget, {@code minikafka.group.max-bytes}. Two limits keep either
+ * from crowding out the other. Both shrink as groups use more of the budget:
+ *
+ * <pre>{@code
+ * Limit on                              Highest  Lowest
+ * The ids alone                         1/3      1/8
+ * The ids and their open transactions   1/2      1/4
+ * }</pre>
+ *
+ * <p>An id without an open transaction is called <em>finished</em>. The checks count the memory of
+ * finished ids as free, because {@link Lifecycle} evicts them when a request needs the space. So
+ * only open transactions can cause a request to be refused.
  */
 public final class TransactionTable {
   /** Keeps a decision and its offsets within one batch of the offsets log. */
   private static final int MAX_TRANSACTION_BYTES = 16 << 20;
 
-  /** As in the alert in deploy/k8s. A producer that was idle for less may still be running. */
+  /**
+   * An eviction is early if the id was idle for less than this, because its producer may still be
+   * running. The alert in deploy/k8s uses the same threshold.
+   */
   private static final long EARLY_EVICTION_MS = 3_600_000;
 
   private static final String MAX_IDS = "minikafka.kafka.max-transactional-ids";
@@ -74,7 +87,10 @@ public final class TransactionTable {
 
     OptionalLong waitingTicket = OptionalLong.empty();
 
-    /** The transaction is complete, but its stored record still holds the decision. */
+    /**
+     * Whether the transaction is complete in memory, while its stored record still has the PREPARE
+     * state.
+     */
     boolean unsaved;
 
     private long deadlineMs;
@@ -144,7 +160,7 @@ public final class TransactionTable {
     return Optional.ofNullable(entries.get(id)).map(entry -> entry.value);
   }
 
-  /** The ids after this one, in order. */
+  /** The transactions whose ids sort after {@code id}, in that order. */
   public Stream<Transaction> after(String id) {
     return entries.tailMap(id, false).values().stream().map(entry -> entry.value);
   }
@@ -172,7 +188,10 @@ public final class TransactionTable {
         .collect(Collectors.toSet());
   }
 
-  /** The least recently used finished id of a dominant family, or else of all. */
+  /**
+   * Chooses the least recently used finished id. If one {@link NameFamily} is dominant, its ids are
+   * chosen before all others.
+   */
   public Optional<Transaction> nextToEvict() {
     NameFamily family = largestFamily.get();
     Stream<Transaction> preferred =
@@ -182,17 +201,20 @@ public final class TransactionTable {
     return preferred.findFirst().or(() -> finished.stream().findFirst());
   }
 
-  /** The memory of finished ids that groups may claim. */
+  /** The memory of finished ids that groups may claim by evicting them. */
   public long surplusBytes() {
     return Math.max(0, finishedBytes - minIdBytes());
   }
 
-  /** The memory in use that groups cannot claim, however full they are. */
+  /** The part of {@link #bytes} that groups cannot claim, however much memory they need. */
   public long keptBytes() {
     return Math.min(bytes, minIdBytes());
   }
 
-  /** The share of the limits that open transactions take. At 1 new ids or writes are refused. */
+  /**
+   * The fraction of the fullest limit that open transactions use. At 1, new ids or additions to
+   * transactions are refused.
+   */
   public double usage() {
     return Math.max(
         (double) open.size() / limits.maxIds(),
@@ -201,7 +223,10 @@ public final class TransactionTable {
             (double) (bytes - finishedBytes) / maxBytes()));
   }
 
-  /** Open transactions that are near their limit, and ids that are evicted early. */
+  /**
+   * Reports if open transactions are near their limit, and if the next new id would cause an early
+   * eviction.
+   */
   public Stream<LimitUse> highUse(long wallMs) {
     boolean evictsEarly =
         nextToEvict()
@@ -213,7 +238,10 @@ public final class TransactionTable {
         LimitUse.ifHigh(evictsEarly ? 1 : 0, this::holderOfIds));
   }
 
-  /** Empty if a transaction was refused only for its own size. */
+  /**
+   * The largest holder of the limit that caused a refusal. It is empty if the limits are not nearly
+   * full, which means that the transaction was refused only for its own size.
+   */
   Optional<Holder> holderOfFullLimit() {
     return LimitUse.ifHigh(usage(), this::holderOfOpen).map(LimitUse::holder).findAny();
   }
@@ -270,7 +298,11 @@ public final class TransactionTable {
     return Math.max(forIds, shortfall(more));
   }
 
-  /** The bytes to evict for this growth. State that is already above the limit may be replaced. */
+  /**
+   * The bytes to evict before the table grows by {@code more}; zero or less if the growth fits. The
+   * result never exceeds {@code more}, so a table that is already above its limit can still replace
+   * old state with new.
+   */
   long shortfall(long more) {
     return Math.min(more, bytes + more - maxBytes());
   }
@@ -279,7 +311,10 @@ public final class TransactionTable {
     return sharedBytes / 8;
   }
 
-  /** Idle ids leave the last quarter to members of groups and to open transactions. */
+  /**
+   * The limit for the ids alone. Above their minimum, they leave the last quarter of the budget to
+   * group members and open transactions.
+   */
   private long maxIdBytes() {
     return Math.clamp(sharedBytes / 4 * 3 - groupBytes.getAsLong(), minIdBytes(), sharedBytes / 3);
   }
