@@ -23,14 +23,18 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Acquires, acknowledges and releases the records of one group. Every response waits for the
- * records of its turn, so a confirmed acknowledgement and a delivery count survive a crash [I41].
+ * Acquires, acknowledges and releases the records of one group. Every response waits until the
+ * changes of its event are durable in the offsets log, so a confirmed acknowledgement and a
+ * delivery count survive a crash [I41].
  */
 final class DeliveryRules {
-  /** A partition with no more ranges may use the memory that is reserved for members. */
+  /** A partition with at most this many ranges may use the memory that is reserved for members. */
   private static final int FEW_RANGES = 32;
 
-  /** Every change rewrites all ranges of its partition, so new records pause at this many. */
+  /**
+   * A partition delivers no new records while this many of its ranges wait for a retry or a dead
+   * letter, because every change rewrites all its ranges.
+   */
   static final int MAX_WAITING_RANGES = 5_000;
 
   private static final String NOT_HELD = "The member holds no records of this partition.";
@@ -43,7 +47,8 @@ final class DeliveryRules {
     this.context = context;
     this.group = context.begin(group);
     this.config = context.table.config(group.name);
-    // The rules that delete offsets know nothing of locks.
+    // Drop the locks of partitions whose offsets were deleted. The code that deletes offsets does
+    // not know about locks.
     group.locks.removeIf(id -> group.offsets.get(id).isEmpty());
   }
 
@@ -64,7 +69,8 @@ final class DeliveryRules {
       stopWaiting(worker::equals);
       release(lock -> lock.worker().equals(worker));
     }
-    // Otherwise the workers that hold all locks would take them again, and the others would starve.
+    // Serve the parked fetches first. Otherwise the workers that hold all locks would take the
+    // freed ones again, and the other workers would starve.
     serveParked();
     Demand demand = request.demand();
     boolean wantsRecords = !request.closes() && demand.maxRecords() > 0;
@@ -138,7 +144,11 @@ final class DeliveryRules {
     return acquired.isEmpty() ? ifNone : new Acquired(acquired);
   }
 
-  /** Waiting records must leave the memory that acknowledgements and other groups need. */
+  /**
+   * Whether the partition may deliver records for the first time. Each new record may end up
+   * waiting for a retry or a dead letter, and waiting records must not use up the memory that
+   * acknowledgements and other groups need.
+   */
   private boolean takesNew(CommittedOffset stored) {
     if (stored.deliveries().size() <= FEW_RANGES) {
       return true;
@@ -153,11 +163,15 @@ final class DeliveryRules {
     return config.shareReadCommitted() ? log.stable() : log.end();
   }
 
-  /** Returns the offsets that were acquired to complete a batch. */
+  /**
+   * Corrects the worker's acquired offsets to match the records that were read. Returns the further
+   * offsets that were acquired to complete a batch.
+   */
   Map<PartitionId, OffsetRange> adjust(ShareRequest.Adjust request) {
     Worker worker = request.worker();
     Map<PartitionId, OffsetRange> acquired = new HashMap<>();
-    // Without a lock, the report may predate a reset.
+    // Ignore the partitions in which the worker has no lock, because its report for them may
+    // predate an offset reset.
     for (PartitionId id : group.locks.partitionsWith(lock -> lock.worker().equals(worker))) {
       Adjustment adjustment = request.partitions().get(id);
       if (adjustment == null) {
@@ -206,7 +220,7 @@ final class DeliveryRules {
     recheck(id);
   }
 
-  /** Offers the partition to the parked fetches at the end of the turn. */
+  /** Offers the partition to the parked fetches at the end of the event. */
   void recheck(PartitionId id) {
     group.changed.add(id);
   }
@@ -246,7 +260,10 @@ final class DeliveryRules {
     return new SharePartition(stored(id), group.locks.of(id), config, context.wallMs);
   }
 
-  /** Returns the limit that the change would exceed; then nothing has changed. */
+  /**
+   * Saves the partition if it fits in memory. Otherwise saves nothing, and returns a message that
+   * names the limit.
+   */
   private Optional<String> saveIfItFits(PartitionId id, SharePartition partition) {
     partition.applyFailures();
     int ranges = partition.deliveries().size();

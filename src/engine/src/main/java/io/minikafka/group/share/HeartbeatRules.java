@@ -14,8 +14,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles one heartbeat. A member gets every partition of its topics, so there is nothing to revoke
- * and members do not need their own epochs: one with an older epoch is sent its assignment again.
+ * Handles one heartbeat. A member is assigned every partition of its topics, so there is nothing to
+ * revoke, and members need no epochs of their own. A member that sends an older group epoch just
+ * receives its assignment again.
  */
 final class HeartbeatRules {
   private static final ShareResponse OTHER_KIND =
@@ -69,7 +70,10 @@ final class HeartbeatRules {
         .orElseGet(() -> new ShareResponse.Accepted(obtain().epoch(), 0, Optional.empty()));
   }
 
-  /** A group that only a reset has created takes its kind from its first member. */
+  /**
+   * Whether the name belongs to a group that is not a share group. A group that was created by an
+   * offset reset and never had a member does not count: its first member decides its kind.
+   */
   private boolean isOtherKind() {
     return existing != null
         && !existing.isShareGroup()
@@ -102,7 +106,7 @@ final class HeartbeatRules {
       group.nextEpoch(context, member.id() + " changed its subscription");
     }
     group.renew(member.id(), context.nowMs);
-    // If the response is lost, the repeated request meets the same condition.
+    // If the response is lost, the retry meets the same condition and gets the assignment again.
     boolean requested = topics != null || request.epoch() != group.epoch();
     if (requested) {
       group.replayed.remove(member.id());

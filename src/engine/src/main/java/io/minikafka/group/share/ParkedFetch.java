@@ -5,7 +5,7 @@ import io.minikafka.group.EventContext;
 import io.minikafka.group.Timed;
 import java.util.Map;
 
-/** A fetch whose acknowledgements are applied, and which waits for records. */
+/** A fetch that waits for records. Its acknowledgements have already been applied. */
 final class ParkedFetch extends Timed {
   final Worker worker;
   final ShareRequest.Demand demand;
@@ -28,7 +28,7 @@ final class ParkedFetch extends Timed {
     this.deadlineMs = nowMs + demand.maxWaitMs();
   }
 
-  /** Responds, unless that has already happened in this turn. */
+  /** Responds, unless the fetch was already completed earlier in this event. */
   void complete(EventContext context, ShareResponse.Outcome outcome) {
     if (group.parked.remove(this)) {
       context.table.deadlines.forget(this);

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** The records that the members of one group have acquired and not yet acknowledged. */
+/**
+ * The locks on the records that the members of one group have acquired and not yet acknowledged.
+ */
 final class RecordLocks extends Timed {
   private static final int PARTITION_BYTES = 120;
   private static final int RANGE_BYTES = 90;
@@ -69,7 +71,7 @@ final class RecordLocks extends Timed {
     byPartition.keySet().stream().filter(which).toList().forEach(id -> put(id, List.of()));
   }
 
-  /** The partitions that have such a lock. */
+  /** The partitions that have a matching lock. */
   List<PartitionId> partitionsWith(Predicate<Lock> which) {
     return byPartition.keySet().stream()
         .filter(id -> of(id).stream().map(LockedRange::lock).anyMatch(which))
@@ -119,7 +121,8 @@ final class RecordLocks extends Timed {
 
   @Override
   protected void expire(EventContext context) {
-    // The time before the records were sent is not the worker's.
+    // A lock's timeout counts from when the records were sent. If the broker delayed the response,
+    // extend the lock, provided that its member is still in the group.
     int lockMs = context.table.config(group.name).shareLockMs();
     replace(
         lock ->

@@ -11,11 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sends dead letters back: the group's original records become available again, so no other group
- * sees a duplicate. The letters are marked in the same append, so a repetition finds none.
+ * Sends dead letters back to their group. It makes the original records available to this group
+ * again, so no other group sees a duplicate. The same append marks the letters as sent back, so a
+ * repeated redrive does not send them twice.
  */
 final class RedriveRules {
-  /** As in a partition of the group, every change rewrites all ranges. */
+  /**
+   * Limits the ranges of marked letters too, because every change rewrites all of them, as it does
+   * in a partition that the group reads.
+   */
   private static final int MAX_RANGES = DeliveryRules.MAX_WAITING_RANGES;
 
   private final EventContext context;
@@ -46,6 +50,10 @@ final class RedriveRules {
     return new GroupResult.Done();
   }
 
+  /**
+   * The group's state of the dead-letter partition after this request. Offsets that have nothing
+   * left to send back are marked as finished.
+   */
   private CommittedOffset marks(ShareRequest.Redrive request) {
     CommittedOffset before =
         group.offsets.redriven().getOrDefault(request.letters(), new CommittedOffset(0, 0, 0, ""));

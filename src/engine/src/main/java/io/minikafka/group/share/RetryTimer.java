@@ -16,7 +16,10 @@ final class RetryTimer extends Timed {
     this.group = group;
   }
 
-  /** Every attempt to acquire calls this, so the timer needs no stored state. */
+  /**
+   * Sets the time of the partition's next retry. Every attempt to acquire from a partition with
+   * delayed records calls this again, so the timer needs no stored state to survive a restart.
+   */
   void schedule(EventContext context, PartitionId partition, long inMs) {
     dueAtMs.put(partition, context.nowMs + inMs);
     nextMs = Math.min(nextMs, context.nowMs + inMs);

@@ -1,9 +1,12 @@
 package io.minikafka.group.share;
 
 /**
- * Whether the records that one fetch acquired have left the broker. A storage stall can delay the
- * response beyond the client's timeout or the lock's. The connection's thread writes this and the
- * rules read it, so that a normal fetch needs no second event.
+ * Tracks whether the records that one fetch acquired have left the broker. A storage stall can
+ * delay the response until the client or the lock has timed out, and that delay must not count
+ * against the worker or the record.
+ *
+ * <p>The connection's thread writes this state and the state machine reads it, so a normal fetch
+ * needs no second event to report that it has responded.
  */
 public final class SendState {
   /** For records that the worker is known to have. */
@@ -22,12 +25,14 @@ public final class SendState {
     this.sentAtMs = sentAtMs;
   }
 
-  /** The time is that of the rules' monotonic clock. */
+  /**
+   * Records the time of the response. {@code nowMs} is from the state machine's monotonic clock.
+   */
   public void markSent(long nowMs) {
     sentAtMs = nowMs;
   }
 
-  /** The records will never be sent. */
+  /** Notes that the records will never be sent. */
   public void cancel() {
     sentAtMs = CANCELLED;
   }
@@ -36,7 +41,10 @@ public final class SendState {
     return sentAtMs < CANCELLED;
   }
 
-  /** The time from which a lock's timeout counts, so far. */
+  /**
+   * The time from which a lock's timeout counts: when the records were sent, or {@code nowMs} while
+   * the response is pending. After {@link #cancel}, it is so early that the timeout has passed.
+   */
   long lockStartMs(long nowMs) {
     long atMs = sentAtMs;
     if (atMs == CANCELLED) {

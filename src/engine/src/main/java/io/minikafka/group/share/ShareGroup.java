@@ -31,15 +31,16 @@ final class ShareGroup extends Group {
   final RecordLocks locks;
   final RetryTimer retries = new RetryTimer(this);
 
-  /** Longest waiting first. Only members have any. */
+  /** The fetches that wait for records, oldest first. Only current members have parked fetches. */
   final SequencedSet<ParkedFetch> parked = new LinkedHashSet<>();
 
-  /** The partitions in which this turn may have made records available. */
+  /** The partitions in which the current event may have made records available. */
   final SequencedSet<PartitionId> changed = new LinkedHashSet<>();
 
   /**
    * The members that have not requested their assignment since the log was replayed. Topics may
-   * have changed before that without a new epoch, so every response repeats it.
+   * have changed before the replay without a new epoch, so every heartbeat response to these
+   * members includes the assignment.
    */
   final Set<String> replayed = new HashSet<>();
 
@@ -82,7 +83,9 @@ final class ShareGroup extends Group {
     table.deadlines.watch(this);
   }
 
-  /** The members keep their locks, because a last acknowledgement may follow. */
+  /**
+   * Removes members. They keep their locks, because their last acknowledgements may still arrive.
+   */
   void remove(EventContext context, List<String> ids, String reason) {
     if (!ids.isEmpty()) {
       ids.forEach(id -> context.delete(key(id)));
@@ -126,7 +129,8 @@ final class ShareGroup extends Group {
     members.keySet().forEach(id -> renew(id, context.nowMs));
     replayed.addAll(members.keySet());
     new StartOffsets(context, this).startAddedPartitions();
-    // A last attempt that the restart ended gets its dead letter even if no worker returns.
+    // The restart may have ended a record's last attempt. Fail that record now, so that it gets its
+    // dead letter even if no worker returns.
     if (!table.config(name).deadLetterTopic().isEmpty()) {
       new DeliveryRules(context, this).applyConfig();
     }
@@ -153,7 +157,10 @@ final class ShareGroup extends Group {
         .ifPresent(reason -> nextEpoch(context, reason));
   }
 
-  /** Without their locks, members can no longer acknowledge what they got before the reset. */
+  /**
+   * Drops the locks in these partitions, so that members cannot acknowledge records that they
+   * acquired before the offset reset.
+   */
   @Override
   protected void fence(EventContext context, Set<PartitionId> partitions, String reason) {
     context.begin(this);

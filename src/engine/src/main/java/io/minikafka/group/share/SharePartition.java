@@ -20,18 +20,40 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A working copy of one partition's delivery counts and locks. The caller stores the result or
- * discards it, which makes each change atomic.
+ * The delivery state of one partition in a share group. Workers finish records in any order, so one
+ * offset cannot describe the group's progress. The state is therefore a start offset, below which
+ * all records are finished, and the delivery counts and locks of the ranges after it.
  *
- * <p>A delivery is counted when the record is acquired. Locks are not stored, so releasing one, or
- * losing it in a crash, needs no write. A record that waits for a retry or for its dead letter is
- * not available, and does not count as in flight.
+ * <p>For example, a group without a retry delay starts at offset 100. Worker A acquires 100-104,
+ * and worker B acquires 105-109. B accepts its records, while A accepts 100-101 and releases 102.
+ * The start offset is now 102:
+ *
+ * <pre>{@code
+ * Offsets  Deliveries  State
+ * 102      1           available
+ * 103-104  1           locked by A
+ * 105-109              finished
+ * 110-     0           available
+ * }</pre>
+ *
+ * <p>A delivery is counted when the record is acquired. Locks are not stored, so ending a lock, by
+ * a release or a crash, does not in itself need a write. A record that waits for a retry or for its
+ * dead letter is not available, and does not count as in flight.
+ *
+ * <p>An instance is a working copy. The caller stores the result or discards it, which makes each
+ * change atomic.
  */
 final class SharePartition {
-  /** One read covers all that a fetch acquires, so it passes over at most this many offsets. */
+  /**
+   * A fetch reads all its ranges in a partition with one read, which includes the offsets between
+   * them. {@link #acquire} therefore stops once it has skipped more than this many.
+   */
   private static final int MAX_SKIPPED_OFFSETS = 1000;
 
-  /** Release times are rounded up to this fraction of the delay, so that neighbours merge. */
+  /**
+   * Release times are rounded up to a multiple of the retry delay divided by this number, so that
+   * adjacent records get the same time and merge into one range.
+   */
   private static final int DELAY_STEPS = 8;
 
   private record State(int count, @Nullable Lock lock, Failure failure, long releasedAtMs) {
@@ -42,7 +64,7 @@ final class SharePartition {
       this(count, lock, Failure.NONE, 0);
     }
 
-    /** Whether it is available now or after its retry delay. */
+    /** Whether the record is available now, or will be after its retry delay. */
     boolean isQueued() {
       return lock == null && count != FINISHED && failure == Failure.NONE;
     }
@@ -70,7 +92,10 @@ final class SharePartition {
     }
   }
 
-  /** Each state lasts until the next key. The first key is the start offset. */
+  /**
+   * The states by offset. Each applies from its key up to the next key. The first key is the start
+   * offset.
+   */
   private final NavigableMap<Long, State> states = new TreeMap<>();
 
   private final List<OffsetRange> exhausted = new ArrayList<>();
@@ -95,7 +120,7 @@ final class SharePartition {
       states.put(range.end(), State.NEW);
     }
     for (LockedRange range : locks) {
-      // A truncation of the log removes counts, and the locks go with them.
+      // A truncation of the log removes delivery counts. Drop the locks on those offsets too.
       update(
           range.first(),
           range.end(),
@@ -103,7 +128,7 @@ final class SharePartition {
     }
   }
 
-  /** 0 if the range has no retry delay left. */
+  /** The remaining retry delay of the range, or 0 if it has none. */
   long delayLeftMs(DeliveredRange range) {
     if (!range.awaitsRetry()) {
       return 0;
@@ -145,7 +170,7 @@ final class SharePartition {
     return Optional.empty();
   }
 
-  /** Records that were never sent get their attempt back. */
+  /** Releases the matching locks. If the records were never sent, their delivery does not count. */
   void release(Predicate<Lock> which) {
     states.replaceAll(
         (_, old) -> {
@@ -156,7 +181,7 @@ final class SharePartition {
         });
   }
 
-  /** Takes back a delivery that did not happen. */
+  /** Unlocks the worker's records that the response left out. Their delivery does not count. */
   void unsend(OffsetRange range, Worker worker) {
     update(
         range.first(),
@@ -172,12 +197,18 @@ final class SharePartition {
         old -> old.isQueued() || old.isLockedBy(worker) ? State.DONE : old);
   }
 
-  /** Fails the deleted records, except those that a worker may still accept. */
+  /**
+   * Fails the records below the log start, except locked ones, which their workers may still
+   * accept.
+   */
   void failBelow(long logStart) {
     update(0, logStart, old -> old.isQueued() ? old.failed(Failure.DELETED) : old);
   }
 
-  /** Fails the records that are out of attempts, and drops the failed ones that get no letter. */
+  /**
+   * Fails the records that have reached the delivery limit, and drops the failed records that get
+   * no dead letter.
+   */
   void applyFailures() {
     for (Run run : runs()) {
       boolean isExhausted = run.state.isQueued() && run.state.count >= deliveryLimit;
@@ -186,7 +217,8 @@ final class SharePartition {
         exhausted.add(new OffsetRange(run.first, run.end));
         update(run.first, run.end, _ -> state);
       }
-      // A deleted backlog can have millions of offsets, and nothing is left to copy.
+      // Records that were deleted before their first delivery get no dead letter. Such a backlog
+      // can have millions of offsets, and nothing is left to copy.
       if (state.failure != Failure.NONE
           && (state.count == 0 || config.deadLetterTopic().isEmpty())) {
         dropped.add(new Run(run.first, run.end, state).toRange());
@@ -221,7 +253,8 @@ final class SharePartition {
   List<DeliveredRange> acquire(Lock lock, long logEnd, int maxRecords, boolean takesNew) {
     List<DeliveredRange> acquired = new ArrayList<>();
     int maxLocks = config.shareMaxRecordLocks();
-    // More retries than the limit can become due together.
+    // The lock limit also applies to retries, because more of them than it allows can become due
+    // together.
     long wanted = Math.clamp(maxLocks - count(state -> state.lock != null), 0, maxRecords);
     long free = takesNew ? maxLocks - count(State::isInFlight) : 0;
     long skipped = 0;
@@ -248,7 +281,10 @@ final class SharePartition {
   }
 
   /**
-   * Extends the worker's lock before the range to its start, as far as that was never delivered.
+   * Extends the worker's lock on the offset just before {@code range} into that range. The
+   * extension stops at the first record that was delivered before, or at the lock limit.
+   *
+   * @return the newly locked offsets, if any
    */
   Optional<OffsetRange> acquireNew(OffsetRange range, Worker worker) {
     Map.Entry<Long, State> before = states.lowerEntry(range.first());
@@ -266,7 +302,10 @@ final class SharePartition {
     return Optional.empty();
   }
 
-  /** Whether such records are delivered apart from others, in case one of them kills its worker. */
+  /**
+   * Whether records with this delivery count are suspected of crashing their workers. Such records
+   * are delivered apart from others.
+   */
   boolean isSuspect(int count) {
     return count >= firstSuspectCount();
   }
@@ -275,7 +314,10 @@ final class SharePartition {
     return Math.max(2, Math.ceilDiv(deliveryLimit, 2));
   }
 
-  /** As in Kafka, suspect ranges are halved for each attempt, and the last is of one record. */
+  /**
+   * How many records of a suspect range to deliver together. As in Kafka, the number is halved for
+   * each further attempt, and the last attempt delivers a single record.
+   */
   private long isolated(int count, long length) {
     return count == deliveryLimit - 1
         ? 1
@@ -335,12 +377,15 @@ final class SharePartition {
     return dropped;
   }
 
-  /** The offsets that ran out of attempts in this copy. */
+  /** The offsets that reached the delivery limit in this working copy. */
   List<OffsetRange> exhausted() {
     return exhausted;
   }
 
-  /** Neighbours differ in their state. The last run is new and has no end. */
+  /**
+   * The longest ranges of offsets with equal states, in order. The last range was never delivered,
+   * and has no end.
+   */
   private List<Run> runs() {
     List<Run> runs = new ArrayList<>();
     long first = states.firstKey();
@@ -360,7 +405,9 @@ final class SharePartition {
     slice(first, end).replaceAll((_, old) -> change.apply(old));
   }
 
-  /** A view of the states of exactly these offsets, without those below the first key. */
+  /**
+   * A live view of the states of exactly these offsets. It omits the offsets below the first key.
+   */
   private Map<Long, State> slice(long first, long end) {
     split(first);
     split(end);

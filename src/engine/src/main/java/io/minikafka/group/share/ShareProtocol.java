@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Kafka's share group protocol (KIP-932). Each member has its own record. */
+/** Kafka's share group protocol (KIP-932). Each member has its own record in the offsets log. */
 public enum ShareProtocol implements GroupProtocol {
   INSTANCE;
 

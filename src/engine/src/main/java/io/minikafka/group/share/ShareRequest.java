@@ -35,7 +35,8 @@ public sealed interface ShareRequest extends KafkaRequest {
    * Applies acknowledgements, then acquires records or waits for some.
    *
    * @param acknowledgements ascending within each partition
-   * @param closes the worker's remaining locks are released, and nothing is acquired
+   * @param closes whether the session ends. The worker's remaining locks are then released, and
+   *     nothing is acquired.
    */
   record Fetch(
       Worker worker,
@@ -49,7 +50,8 @@ public sealed interface ShareRequest extends KafkaRequest {
    *
    * @param partitions in the order of preference
    * @param startOffsets the result of a {@link ShareResponse.TimeLookup}
-   * @param logs empty for a partition that does not exist; it must not block
+   * @param logs looks up a partition's offsets, and must not block. It returns empty if the
+   *     partition does not exist or cannot be read yet.
    */
   record Demand(
       List<PartitionId> partitions,
@@ -68,28 +70,31 @@ public sealed interface ShareRequest extends KafkaRequest {
   /**
    * One partition of {@link Adjust}.
    *
-   * @param absent offsets without a record for the group; they may exceed the acquired ones
+   * @param absent offsets that have no record for the group; they may extend beyond the acquired
+   *     ones
    * @param unsent acquired offsets that the response leaves out; this delivery does not count
-   * @param restOfBatch offsets after the acquired ones that the worker wants too
+   * @param restOfBatch the offsets between the last acquired one and the end of its batch, if the
+   *     worker wants them too
    */
   record Adjustment(
       List<OffsetRange> absent, List<OffsetRange> unsent, Optional<OffsetRange> restOfBatch) {}
 
-  /** The dead letters of these records are durable. */
+  /** Reports that the dead letters of these records are durable. */
   record DeadLettersWritten(PartitionId partition, List<OffsetRange> ranges)
       implements ShareRequest {}
 
   /**
-   * Sends dead letters back.
+   * Sends dead letters back to the group.
    *
    * @param letters a partition of the dead-letter topic
-   * @param done its offsets that have nothing left to send back after this request
-   * @param records the offsets that the group receives again
+   * @param done the offsets in {@code letters} that have nothing left to send back after this
+   *     request
+   * @param records the offsets of the original records, which the group receives again
    */
   record Redrive(PartitionId letters, List<OffsetRange> done, Map<PartitionId, List<Long>> records)
       implements ShareRequest {}
 
-  /** Records have become visible in these partitions. */
+  /** Reports that new records have become visible in these partitions. */
   record Appended(List<PartitionId> partitions) implements ShareRequest {}
 
   /** Completes the worker's parked fetch, if it has one. */

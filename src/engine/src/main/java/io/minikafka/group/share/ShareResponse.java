@@ -14,7 +14,8 @@ public sealed interface ShareResponse extends GroupResult.ProtocolResult {
   /**
    * A heartbeat or the creation of a group succeeded.
    *
-   * @param topics those whose partitions are all assigned; absent if the member already knows them
+   * @param topics the member's assignment, which is every partition of these topics; absent if the
+   *     member already knows it
    */
   record Accepted(int epoch, int intervalMs, Optional<List<String>> topics)
       implements ShareResponse {}
@@ -24,7 +25,8 @@ public sealed interface ShareResponse extends GroupResult.ProtocolResult {
   /**
    * The response to a fetch.
    *
-   * @param rejected why none of a partition's acknowledgements were applied
+   * @param rejected the partitions in which none of the acknowledgements were applied, each with
+   *     the reason
    */
   record Fetched(Map<PartitionId, String> rejected, Outcome outcome, GroupConfig config)
       implements ShareResponse {}
@@ -32,18 +34,26 @@ public sealed interface ShareResponse extends GroupResult.ProtocolResult {
   /** The offsets that were acquired to complete a batch. */
   record Adjusted(Map<PartitionId, OffsetRange> acquired) implements ShareResponse {}
 
-  /** What became of the {@link ShareRequest.Demand} of a fetch. */
+  /** The result of a fetch's {@link ShareRequest.Demand}. */
   sealed interface Outcome {}
 
-  /** The locked ranges, ascending, with this delivery counted. Empty if the wait has ended. */
+  /**
+   * The locked ranges in ascending order. Their counts include this delivery. The map is empty if
+   * the fetch acquired nothing and waits no longer.
+   */
   record Acquired(Map<PartitionId, List<DeliveredRange>> ranges) implements Outcome {
     static final Acquired NOTHING = new Acquired(Map.of());
   }
 
-  /** These partitions start at a time. The caller looks up its offsets and fetches again. */
+  /**
+   * The group starts in these partitions at a timestamp. The caller looks up the offsets for that
+   * timestamp, and fetches again with them.
+   */
   record TimeLookup(List<PartitionId> partitions, long timestamp) implements Outcome {}
 
-  /** Only members acquire records. The sender will learn from its heartbeat that it must join. */
+  /**
+   * Nothing was acquired, because the sender is not a member. Its next heartbeat tells it to join.
+   */
   record NotMember() implements Outcome {}
 
   /** Nothing was acquired, because the groups have no memory left. */

@@ -33,8 +33,9 @@ final class StartOffsets {
   }
 
   /**
-   * Starts added partitions without waiting for a fetch, so that lag and resets include them. Those
-   * that do not fit in memory are left to {@link #startFor}.
+   * Stores the start offsets of added partitions without waiting for a fetch, so that the group's
+   * lag and offset resets include them. Partitions that do not fit in memory are left to {@link
+   * #startFor}.
    */
   void startAddedPartitions() {
     for (TopicView topic : topics(group.offsets.topicIds().stream())) {
@@ -42,7 +43,12 @@ final class StartOffsets {
     }
   }
 
-  /** Starts the topics of a fetch, and returns what is in the way. */
+  /**
+   * Stores the missing start offsets in the topics of a fetch.
+   *
+   * @return {@link TimeLookup} or {@link LimitReached} if some could not be stored, and otherwise
+   *     {@link Acquired#NOTHING}
+   */
   Outcome startFor(Demand demand) {
     Outcome outcome = Acquired.NOTHING;
     Stream<PartitionId> unstarted =
@@ -76,7 +82,7 @@ final class StartOffsets {
     };
   }
 
-  /** Starts all of the partitions or none. */
+  /** Stores the start offsets of all these partitions, or of none if they do not fit in memory. */
   private Outcome commit(List<PartitionId> partitions, ToLongFunction<PartitionId> start) {
     long growth = partitions.stream().mapToLong(id -> group.offsets.growth(id, "")).sum();
     var full = context.capacity.checkMemory(group.name, growth);
