@@ -17,14 +17,19 @@ import java.util.function.LongSupplier;
 /**
  * Reads a ledger's objects. Calls run one at a time.
  *
- * <p>The end of an open ledger advances in two ways: to the end of the object that begins there, or
- * to a position that is known to be confirmed. So it never passes a gap that a seal can fill. An
- * object that is absent below the end is lost, and reading it fails with its key.
+ * <p>The metadata of an open ledger has no end, so the reader must find it. The writer's uploads
+ * overlap, so a stored object can follow a free key, where a seal may still end the ledger. To
+ * never pass such a gap, the reader advances its end in only two ways: over the object that begins
+ * exactly at the end, or to a position that is known to be confirmed.
+ *
+ * <p>An object that is missing below the end is therefore lost. Reading it fails with an error that
+ * names its key.
  */
 final class BucketLedgerReader implements LedgerReader {
   /**
-   * A listing costs as much as twelve GETs, but finds any number of objects at once. This does not
-   * limit the end: a writer may have more objects in flight.
+   * How many objects the reader probes with one GET each, before it lists the ledger instead. A
+   * listing costs as much as twelve GETs, but finds any number of objects at once. This number does
+   * not limit how far the end advances, because a writer may have more objects in flight.
    */
   private static final int MAX_PROBES = 8;
 
@@ -33,13 +38,19 @@ final class BucketLedgerReader implements LedgerReader {
   private final long id;
   private final ObjectDownloads downloads;
 
-  /** The sizes of the objects below the end, by their first entries. It may lack some. */
+  /**
+   * The sizes of the objects below the end, by their first entries. Some objects may be missing
+   * from it.
+   */
   private final NavigableMap<Long, Integer> index = new TreeMap<>();
 
   private long entries;
   private boolean closed;
 
-  /** At first, and after a call of {@link #end} has found many objects. */
+  /**
+   * Whether {@link #end} starts with a listing instead of probes. It does so on its first call, and
+   * after a call that found at least {@link #MAX_PROBES} objects.
+   */
   private boolean isBehind = true;
 
   BucketLedgerReader(ObjectStore store, Watermark watermark, long id, LedgerMetadata metadata) {
@@ -67,7 +78,8 @@ final class BucketLedgerReader implements LedgerReader {
       long confirmed = watermark.entries(id);
       if (isBehind || !probe(confirmed, /* isReadSoon= */ true)) {
         followListing(confirmed);
-        // A busy writer would outrun the probes, and no download starts meanwhile.
+        // Probe for newer objects only if the listing found few. A busy writer would outrun the
+        // probes, and no download starts while they run.
         if (index.size() < manyObjects) {
           probe(confirmed, /* isReadSoon= */ false);
         }
@@ -81,7 +93,10 @@ final class BucketLedgerReader implements LedgerReader {
     return new End(entries, closed);
   }
 
-  /** Follows the chain of objects, and returns whether it has found where it ends. */
+  /**
+   * Follows the chain with one GET for each object, and returns whether it found the end of the
+   * chain.
+   */
   private boolean probe(long confirmed, boolean isReadSoon) throws IOException {
     for (int i = 0; i < MAX_PROBES; i++) {
       Optional<EntryObject> next;
@@ -116,7 +131,10 @@ final class BucketLedgerReader implements LedgerReader {
     }
   }
 
-  /** Takes the object at the end, and returns whether it has continued the chain. */
+  /**
+   * Advances the end over the object that begins there. Returns false if there is none, or if it is
+   * a seal.
+   */
   private boolean advance(Optional<EntryObject> next) {
     if (next.isEmpty() || next.get().isSeal()) {
       return false;
@@ -126,7 +144,7 @@ final class BucketLedgerReader implements LedgerReader {
     return true;
   }
 
-  /** The metadata for a seal at the present end. */
+  /** The ledger's metadata once it is sealed at the current end. */
   synchronized LedgerMetadata sealed() {
     return new LedgerMetadata(State.SEALED, entries, new TreeMap<>(index));
   }
@@ -166,7 +184,11 @@ final class BucketLedgerReader implements LedgerReader {
     return found;
   }
 
-  /** Returns nothing if it has only learned of an object that the index lacked. */
+  /**
+   * Returns the entries from {@code from} up to {@code until} or the end of their object. If the
+   * index lacks that object, this adds the next object of the chain to the index and returns an
+   * empty list, so that the caller tries again.
+   */
   private List<EntryCopies> inspectObject(long from, long until) throws IOException {
     long first = Objects.requireNonNull(index.floorKey(from));
     String key = ObjectKeys.entries(id, first);
@@ -194,7 +216,7 @@ final class BucketLedgerReader implements LedgerReader {
     return found;
   }
 
-  /** Downloads in flight end by themselves. */
+  /** Does nothing, because downloads in flight finish by themselves. */
   @Override
   public void close() {}
 }

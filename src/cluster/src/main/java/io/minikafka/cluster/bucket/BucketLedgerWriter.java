@@ -13,9 +13,12 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects entries, and uploads them as one object when it is full or flushed. Uploads overlap, but
- * are confirmed in order: an object after a gap is not a part of the ledger, because the gap may
- * still be sealed. It holds the caller's arrays and no copies, so the caller limits its memory.
+ * Collects entries, and uploads them as one object when that object is full or the caller flushes.
+ * Uploads overlap, but are confirmed in order. An object after a gap is not yet part of the ledger,
+ * because another broker may still put a seal in the gap; see {@link BucketLedgers}.
+ *
+ * <p>The writer keeps the caller's arrays instead of copying them, so the caller's limit on bytes
+ * in flight also limits the writer's memory.
  */
 final class BucketLedgerWriter implements LedgerWriter {
   private static final int OBJECTS_PER_FENCING_CHECK = 32;
@@ -122,7 +125,10 @@ final class BucketLedgerWriter implements LedgerWriter {
     };
   }
 
-  /** A busy writer would win every race against a seal. Safety does not depend on this check. */
+  /**
+   * Fails the writer if another broker is fencing the ledger. A busy writer could otherwise take
+   * every key before the seal gets there. Safety does not depend on this check.
+   */
   private void stopIfAsked() {
     try {
       if (LedgerMetadata.read(store, id).metadata().state() == State.FENCING) {
@@ -174,8 +180,10 @@ final class BucketLedgerWriter implements LedgerWriter {
   }
 
   /**
-   * The metadata needs no condition: every entry is confirmed, so a seal can only be at the same
-   * end. If the ledger was deleted meanwhile, it is listed again, and its last objects are found.
+   * Waits until every entry is confirmed, and then stores the ledger's end in its metadata. That
+   * PUT needs no condition: with every entry confirmed, a seal can only be at the same end. If the
+   * ledger was deleted meanwhile, the PUT makes it appear in listings again, so the next deletion
+   * finds the objects that were stored last.
    */
   @Override
   public void close() throws IOException {

@@ -16,22 +16,46 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Ledgers as chains of objects. Each object's key is the number of its first entry, and it is
- * created only if that key is free. Fencing needs no clock:
+ * Stores each ledger as a chain of objects. An object's key is the number of its first entry, so
+ * each object determines the key of the next. An object is created with a conditional PUT, which
+ * succeeds only if its key is free.
+ *
+ * <p>A new leader must fence the old leader's writer, which may only be paused and can resume at
+ * any time. Fencing needs no clock. The new leader takes the key that the writer needs next, by
+ * storing a <em>seal</em> there, which is an object without entries:
  *
  * <ol>
  *   <li>Follow the chain to its first free key.
- *   <li>Create a seal there. If the writer was faster, ask it to stop, and continue with step 1.
- *   <li>Store the end and the index in the ledger's metadata, unless that has changed.
+ *   <li>Create the seal at that key. If the writer took the key first, ask it to stop by setting
+ *       the ledger's state to FENCING, and go back to step 1.
+ *   <li>Store the end and the index in the ledger's metadata, on condition that the metadata has
+ *       not changed since it was read. If it has, start again.
  * </ol>
  *
- * <p>The writer confirms in order, so it can confirm nothing from the seal on. It may be paused for
- * any time, so <b>a seal outlives its ledger</b>. After a deletion it can fill the keys before the
- * seal again, but only with entries that the ledger had. A paused broker can put a second seal on
- * such a key, and then fails at step 3.
+ * <p>The writer's PUT to the seal's key fails. The writer confirms objects in order, so it can
+ * never confirm that object or a later one. Every confirmed entry therefore lies before the seal.
+ * For example:
  *
- * <p>IDs are random and never reused, so a late DELETE affects only a deleted ledger. A late PUT of
- * metadata can make such a ledger appear in {@link #list} again, and it is then deleted again.
+ * <pre>{@code
+ * Key  Object         Outcome
+ *   0  entries 0-9    in the ledger
+ *  10  entries 10-14  in the ledger, even if the writer has not seen the response yet
+ *  15  the seal       the writer's PUT of entries 15-19 fails
+ *  20  entries 20-29  stored by an overlapping PUT, but never confirmed or read as entries
+ * }</pre>
+ *
+ * <p>The writer may stay paused until after the ledger is deleted, so <b>a seal outlives its
+ * ledger</b>. The deletion frees the keys before the seal, which is safe:
+ *
+ * <ul>
+ *   <li>The writer can fill those keys again, but only with entries that the ledger had.
+ *   <li>A broker that was paused while fencing can create a second seal at such a key. It then
+ *       fails at step 3, because the deletion changed the metadata.
+ * </ul>
+ *
+ * <p>Ledger IDs are random and never reused, so a delayed DELETE affects only a deleted ledger. A
+ * delayed PUT of metadata can make a deleted ledger appear in {@link #list} again, and the leader
+ * then deletes it again.
  */
 final class BucketLedgers implements Ledgers {
   private static final System.Logger LOG = System.getLogger(BucketLedgers.class.getName());
@@ -61,7 +85,8 @@ final class BucketLedgers implements Ledgers {
   @Override
   public LedgerWriter create() throws IOException {
     long id = random.nextLong(ID_LIMIT);
-    // With a condition, so that a late attempt cannot reopen the ledger.
+    // The PUT is conditional, so that a delayed attempt cannot reopen the ledger after it was
+    // closed.
     if (store
         .putIf(ObjectKeys.metadata(id), null, List.of(LedgerMetadata.OPEN.encode(id)))
         .isEmpty()) {
@@ -105,13 +130,19 @@ final class BucketLedgers implements Ledgers {
     return reader;
   }
 
-  /** Every broker writes the same bytes, so this also succeeds if another has sealed there. */
+  /**
+   * Creates the seal, and returns false if the writer took the key first. Every broker writes the
+   * same bytes, so this also succeeds if another broker has sealed at that key.
+   */
   private boolean seal(long id, long entries) throws IOException {
     String key = ObjectKeys.entries(id, entries);
     return store.putIf(key, null, EntryObject.encode(key, entries, entries, List.of())).isPresent();
   }
 
-  /** Readers have the end from the metadata, but the old writer may still be paused. */
+  /**
+   * Writes the seal again if it is corrupt or missing. Readers do not need it, because they take
+   * the end from the metadata, but it must still fence an old writer that is paused.
+   */
   private void restoreSeal(long id, long entries) throws IOException {
     String key = ObjectKeys.entries(id, entries);
     byte[] seal = EntryObject.encode(key, entries, entries, List.of()).getFirst();
@@ -130,8 +161,8 @@ final class BucketLedgers implements Ledgers {
   }
 
   /**
-   * The metadata changes first, so that readers do not report the objects as lost. It is deleted
-   * last, so that the next leader finds an interrupted deletion.
+   * Marks the metadata as deleted first, so that readers do not report the objects as lost. Deletes
+   * the metadata last, so that the next leader finds an interrupted deletion. Seals are kept.
    */
   @Override
   public void delete(long id) throws IOException {

@@ -11,8 +11,9 @@ import org.apache.bookkeeper.versioning.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root record as an {@link Envelope} with {@code u64 version, u64 nonce, record}. No two writes
- * have the same bytes, so an old ETag never matches again, and a writer recognizes its own.
+ * Stores the root record as an {@link Envelope} with {@code u64 version, u64 nonce, record}. The
+ * random nonce gives every write different bytes. An old ETag therefore never matches again, and a
+ * broker that reads the object back can recognize its own write.
  */
 final class BucketRootStore implements RootStore {
   private record Seen(long version, @Nullable String etag) {}
@@ -36,7 +37,8 @@ final class BucketRootStore implements RootStore {
       if (expected == ABSENT && store.list(ObjectKeys.LEDGERS).isEmpty()) {
         return Optional.empty();
       }
-      // The record is created before any ledger, but possibly after the first read.
+      // The record must exist, because it is created before any ledger. It may have been created
+      // just after the first read, so read it again before reporting it as lost.
       found = store.read(ObjectKeys.ROOT);
     }
     Tagged object = found.orElseThrow(() -> store.missing(ObjectKeys.ROOT));

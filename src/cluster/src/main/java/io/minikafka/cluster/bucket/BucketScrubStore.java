@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scrub's state in one object, because the leader polls it and a listing costs more than a GET.
- * It is an {@link Envelope} with {@code u64 version}, the four numbers of the progress, and {@code
- * u64 ledger, u32 length, text} for each mark.
+ * Stores the scrub's state in a single object, because the leader polls it and a listing costs more
+ * than a GET. The object is an {@link Envelope} with {@code u64 version}, the four numbers of the
+ * progress, and {@code u64 ledger, u32 length, text} for each ledger that is marked as corrupt.
  */
 final class BucketScrubStore implements ScrubStore {
   private static final System.Logger LOG = System.getLogger(BucketScrubStore.class.getName());
@@ -87,7 +87,7 @@ final class BucketScrubStore implements ScrubStore {
     try {
       in = Envelope.decode(store, ObjectKeys.SCRUB, object.get().content());
     } catch (CorruptEntryException e) {
-      // The new pass finds the marked ledgers again.
+      // The state can be discarded, because a new pass finds the corrupt ledgers again.
       LOG.log(Level.WARNING, "Restarting the scrub, because " + e.getMessage());
       store.bucket().delete(ObjectKeys.SCRUB);
       return state;

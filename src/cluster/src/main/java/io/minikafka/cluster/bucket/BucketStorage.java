@@ -15,11 +15,14 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** One broker's connection to a cluster's storage in a bucket. Any thread. */
+/** One broker's connection to a cluster's storage in a bucket. Thread-safe. */
 public final class BucketStorage implements AutoCloseable {
   private static final long RETRY_MS = 30;
 
-  /** Under light traffic each entry is an object, which takes a request to replay. */
+  /**
+   * See {@link StorageProfile#maxLogEntries}. Under light traffic each entry is an object of its
+   * own, so a replay needs one request for each.
+   */
   private static final int MAX_LOG_ENTRIES = 3_000;
 
   private static final int MAX_ROOT_BYTES = 60 << 10;
@@ -30,10 +33,10 @@ public final class BucketStorage implements AutoCloseable {
   private final RootStore rootStore;
 
   /**
-   * Sends no request.
+   * Creates the connection without sending a request.
    *
    * @param writeIntervalMs the average time between the shared log's PUTs, unless they are large
-   * @param requests gives each task a thread at once; writers and readers limit their own tasks
+   * @param requests must give each task a thread at once; writers and readers limit their own tasks
    */
   public BucketStorage(
       ConditionalBucket bucket,
@@ -66,7 +69,7 @@ public final class BucketStorage implements AutoCloseable {
   /**
    * Whether the root record is missing or corrupt, so that no broker could take over.
    *
-   * @param directory the start of the storage's keys in this client
+   * @param directory the prefix of this storage's keys in {@code client}
    */
   public boolean hasLostRoot(ConditionalBucket client, String directory) throws IOException {
     byte[] root =
@@ -82,7 +85,7 @@ public final class BucketStorage implements AutoCloseable {
     }
   }
 
-  /** Stores and deletes an object as large as any of the log. */
+  /** Tests write access by storing and deleting an object of the size of a full log object. */
   public void testWrite() throws IOException {
     store.bucket().put(ObjectKeys.WRITE_TEST, new byte[EntryObject.MAX_DATA_BYTES]);
     store.bucket().delete(ObjectKeys.WRITE_TEST);
@@ -96,12 +99,18 @@ public final class BucketStorage implements AutoCloseable {
     return rootStore;
   }
 
-  /** What this broker knows to be stored, as up to 250 ASCII characters. Never blocks. */
+  /**
+   * Encodes this broker's {@link Watermark}, which says what the bucket is known to have stored, as
+   * up to 250 ASCII characters. Never blocks.
+   */
   public String watermark() {
     return watermark.encode();
   }
 
-  /** Takes any broker's {@link #watermark}. What it covers is reported as lost if it is absent. */
+  /**
+   * Merges in the {@link #watermark} of any broker. Data that it covers is reported as lost if the
+   * bucket lacks it.
+   */
   public void expect(String stored) {
     watermark.merge(stored);
   }

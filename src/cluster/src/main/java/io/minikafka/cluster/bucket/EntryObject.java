@@ -46,7 +46,7 @@ final class EntryObject {
     }
   }
 
-  /** The header, followed by the entries themselves. */
+  /** Returns the parts of an object: the header, followed by the entries themselves. */
   static List<byte[]> encode(String key, long first, long confirmed, List<byte[]> entries) {
     List<byte[]> parts = new ArrayList<>(entries);
     parts.addFirst(
@@ -100,7 +100,8 @@ final class EntryObject {
     List<EntryCopies> entries = new ArrayList<>();
     for (int i = from; i < until; i++) {
       int end = positions[i + 1] - start;
-      // A part of an entry could pass for a shorter one.
+      // If the object ends before the entry does, return no bytes. A part of an entry could be
+      // mistaken for a complete, shorter entry.
       byte[] entry =
           end > range.length ? new byte[0] : Arrays.copyOfRange(range, positions[i] - start, end);
       entries.add(

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * The start of every object: {@code "MKCB", u16 version, u32 length, fields, u32 checksum}. The
- * checksum also covers the key, so an object under another key is corrupt.
+ * The header that starts every object: {@code "MKCB", u16 version, u32 length, fields, u32
+ * checksum}. The checksum also covers the key, so an object that was copied to another key counts
+ * as corrupt.
  */
 final class Envelope {
   static final int OVERHEAD_BYTES = 14;

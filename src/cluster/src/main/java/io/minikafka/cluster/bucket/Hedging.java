@@ -3,7 +3,10 @@ package io.minikafka.cluster.bucket;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Runs an idempotent write, and may run it again while it is still in flight. Any thread. */
+/**
+ * Runs an idempotent write, and may <em>hedge</em> it: start another attempt while the first is
+ * still in flight. Thread-safe.
+ */
 interface Hedging {
   /** Runs each write once, on the caller's thread. */
   Hedging NONE =
@@ -22,7 +25,7 @@ interface Hedging {
   /** Returns the result of any one attempt. The others may take effect at any later time. */
   <T> T run(int bytes, Attempt<T> attempt) throws IOException;
 
-  /** Empty if the writes are not timed. */
+  /** The estimates from the writes so far, or empty if this implementation does not time them. */
   default Optional<PutTimes> times() {
     return Optional.empty();
   }

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The object that makes a ledger exist: an {@link Envelope} with {@code u8 state, u64 entries}, and
- * {@code u64 first entry, u32 size} for each object. An open ledger has only its state.
+ * The object {@code ledgers/ID}, without which a ledger does not exist. It is an {@link Envelope}
+ * with {@code u8 state, u64 entries}, and {@code u64 first entry, u32 size} for each object. The
+ * number of entries and the index are filled in only when the ledger is closed or sealed.
  *
  * @param index the sizes of the ledger's objects, by their first entries
  */
@@ -21,12 +22,13 @@ record LedgerMetadata(State state, long entries, Map<Long, Integer> index) {
 
   enum State {
     OPEN(0),
-    /** By its writer, which needs no seal to stop. */
+    /** The writer closed the ledger. It has stopped by itself, so no seal is needed. */
     CLOSED(1),
+    /** A broker fenced the writer with a seal. */
     SEALED(2),
-    /** Some of its objects may be left. */
+    /** The deletion has begun, but some of the ledger's objects may remain. */
     DELETED(3),
-    /** Still open, but a broker that wants to seal it asks the writer to stop. */
+    /** The ledger is still open, but a broker that wants to seal it asks the writer to stop. */
     FENCING(4);
 
     private final byte code;
@@ -49,7 +51,9 @@ record LedgerMetadata(State state, long entries, Map<Long, Integer> index) {
   }
 
   /**
-   * @throws NoSuchLedgerException also if its deletion has begun
+   * Reads a ledger's metadata.
+   *
+   * @throws NoSuchLedgerException if the metadata is missing, or the ledger's deletion has begun
    */
   static Stored read(ObjectStore store, long ledger) throws IOException {
     String key = ObjectKeys.metadata(ledger);

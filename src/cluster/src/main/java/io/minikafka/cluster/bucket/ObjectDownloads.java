@@ -15,10 +15,11 @@ import java.util.function.LongSupplier;
 
 /**
  * The objects of one ledger that a reader holds or is downloading, by their first entries. A replay
- * takes whole objects. Other readers take only the header of a large one. One thread at a time.
+ * downloads whole objects. Other readers download only the header of a large object here, and then
+ * just the entries that they need. Not thread-safe.
  */
 final class ObjectDownloads {
-  /** What any reader may hold. A replay may have more. */
+  /** The bytes that any reader may hold. A replay may be allowed more. */
   private static final int MIN_BYTES = 4 * EntryObject.MAX_BYTES;
 
   private static final int MAX_OBJECTS = 32;
@@ -26,7 +27,10 @@ final class ObjectDownloads {
 
   /** Objects whose headers were requested together. */
   interface Headers {
-    /** Waits for one of them. Empty if it does not exist or was not requested. */
+    /**
+     * Waits for the header of the object that starts at entry {@code first}. Returns empty if the
+     * object does not exist or was not requested.
+     */
     Optional<EntryObject> get(long first) throws IOException;
   }
 
@@ -43,13 +47,19 @@ final class ObjectDownloads {
     this.ledger = ledger;
   }
 
-  /** Only a standby replays, so it has the memory that a leader has for its queued writes. */
+  /**
+   * Starts to download whole objects ahead of the reads. Only a standby replays, so it can use the
+   * memory that a leader needs for its queued writes.
+   */
   void beginReplay(LongSupplier maxBytes) {
     replayBytes = maxBytes;
     replaying = true;
   }
 
-  /** Looks for an object that may not exist yet. A replay keeps it, which saves a request. */
+  /**
+   * Looks for an object that may not exist yet. If a replay will read the object soon and has
+   * memory for it, this downloads and keeps all of it, which saves a request.
+   */
   Optional<EntryObject> probe(long first, boolean isReadSoon) throws IOException {
     boolean keep = replaying && isReadSoon && fits(EntryObject.MAX_BYTES);
     Optional<EntryObject> found =
@@ -63,7 +73,7 @@ final class ObjectDownloads {
     return found;
   }
 
-  /** Requests the headers of the first of these objects at once. */
+  /** Requests the headers of the first {@link #MAX_OBJECTS} of these objects in parallel. */
   Headers probeAll(Collection<Long> firsts) {
     Map<Long, CompletableFuture<Optional<EntryObject>>> headers = new HashMap<>();
     firsts.stream()
@@ -85,10 +95,10 @@ final class ObjectDownloads {
   }
 
   /**
-   * Returns the first of some objects, and starts to download those that will be read next.
+   * Returns the first object in {@code sizes}, and starts to download those that will be read next.
    *
-   * @param sizes the ledger's index from that object on
-   * @param untilEntry where the present read ends
+   * @param sizes the ledger's index from the wanted object on
+   * @param untilEntry where the current read ends
    */
   EntryObject get(NavigableMap<Long, Integer> sizes, long untilEntry) throws IOException {
     long first = sizes.firstKey();
@@ -103,18 +113,21 @@ final class ObjectDownloads {
     try {
       return await(wanted.object);
     } catch (IOException | CompletionException e) {
-      // After an outage, the other downloads have failed too.
+      // In an outage the other downloads fail too. Forget them, so that the next read retries.
       downloads.values().removeIf(download -> download.object.isCompletedExceptionally());
       throw e;
     }
   }
 
-  /** The next read downloads the object again, and so finds it if it was restored. */
+  /** Forgets an object, so that the next read downloads it again and notices if it was restored. */
   void discard(long first) {
     downloads.remove(first);
   }
 
-  /** Many readers of archives stay open, so they keep only headers. */
+  /**
+   * Drops everything but headers, except during a replay. Many readers of archives stay open at
+   * once, so each must hold little memory.
+   */
   void endRead() {
     if (!replaying) {
       downloads.values().removeIf(download -> download.bytes > EntryObject.MAX_HEADER_BYTES);
@@ -127,7 +140,10 @@ final class ObjectDownloads {
             <= Math.max(MIN_BYTES, replayBytes.getAsLong());
   }
 
-  /** At least a header, because the size may be that of a truncated object that was restored. */
+  /**
+   * How much to download of an object with this size in the index. It is always enough for a
+   * header, because the index may have the size of a truncated object that has since been restored.
+   */
   private int bytesToRead(int size) {
     return Math.max(
         EntryObject.MAX_HEADER_BYTES, replaying || size <= SMALL_OBJECT_BYTES ? size : 0);

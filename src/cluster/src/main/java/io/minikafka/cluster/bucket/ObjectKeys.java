@@ -10,7 +10,10 @@ final class ObjectKeys {
   static final String SCRUB = "scrub";
   static final String LEDGERS = "ledgers/";
 
-  /** Beside the log's objects, so that the same policy applies to it. */
+  /**
+   * The key of the write test. It lies beside the log's objects, so that the same access policy
+   * applies to it.
+   */
   static final String WRITE_TEST = "entries/test";
 
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
@@ -21,7 +24,10 @@ final class ObjectKeys {
     return LEDGERS + ledger;
   }
 
-  /** Apart from {@link #LEDGERS}, so that the seals of deleted ledgers appear in no listing. */
+  /**
+   * The prefix of a ledger's objects. It is outside {@link #LEDGERS}, so that the seals of deleted
+   * ledgers do not appear when ledgers are listed.
+   */
   static String entries(long ledger) {
     return "entries/" + ledger + "/";
   }

@@ -22,17 +22,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bucket, with writes that are repeated until their outcome is known. A failed write would end
- * the leader, and no other broker could do better during an outage. Reads fail as usual. Any
- * thread.
+ * Wraps the bucket, and retries each write until its outcome is known. A failed write would end
+ * this broker's leadership, although no other broker could do better during an outage. Reads fail
+ * as they do in the bucket itself. Thread-safe.
  */
 final class ObjectStore {
   private static final System.Logger LOG = System.getLogger(ObjectStore.class.getName());
 
-  /** An index of over a million objects; a ledger has a few thousand. */
+  /** Enough for an index of over a million objects. A ledger has a few thousand. */
   private static final int MAX_METADATA_BYTES = 16 << 20;
 
-  /** S3 fails a few requests in normal operation. */
+  /**
+   * How many failures of a write pass without a warning. S3 fails a few requests in normal
+   * operation.
+   */
   private static final int QUIET_ATTEMPTS = 3;
 
   private static final int MAX_DOUBLINGS = 5;
@@ -82,7 +85,10 @@ final class ObjectStore {
     return bucket.read(key, MAX_METADATA_BYTES);
   }
 
-  /** Fewer bytes if the object ends earlier, and empty if it is missing. */
+  /**
+   * Reads a range of an object. Returns fewer bytes if the object ends earlier, and empty if it is
+   * missing.
+   */
   Optional<byte[]> read(String key, int position, int length) throws IOException {
     ByteBuffer range = ByteBuffer.allocate(length);
     try {
@@ -96,7 +102,10 @@ final class ObjectStore {
     }
   }
 
-  /** The sizes of the objects whose keys are the prefix and a number, by that number. */
+  /**
+   * Lists the objects whose keys consist of the prefix and a number. Returns their sizes by that
+   * number.
+   */
   NavigableMap<Long, Integer> list(String prefix) throws IOException {
     NavigableMap<Long, Integer> sizes = new TreeMap<>();
     String token = null;
@@ -122,11 +131,15 @@ final class ObjectStore {
   }
 
   /**
-   * Writes an object if it has the ETag, or with null, if it does not exist. The repetition of a
-   * stalled attempt does not wait for the key's turn, because all clients would wait with it.
+   * Writes an object on condition that it has {@code etag} or, if that is null, that it does not
+   * exist. After a rejection or a failure, this reads the object back to learn whether one of its
+   * own attempts succeeded.
    *
-   * @param parts the content, which its first part must identify
-   * @return the new ETag; empty if the key holds something else, so that no attempt can succeed
+   * <p>A hedged attempt does not wait in {@link ConditionalBucket#awaitTurn}, because all clients
+   * would wait with it.
+   *
+   * @param parts the content. Only the first part is read back, so it must identify the content.
+   * @return the new ETag, or empty if the key holds something else, so that no attempt can succeed
    */
   Optional<String> putIf(String key, @Nullable String etag, List<byte[]> parts) throws IOException {
     int length = parts.stream().mapToInt(part -> part.length).sum();
@@ -147,7 +160,8 @@ final class ObjectStore {
               BucketException.Kind.UNAVAILABLE,
               "PUT %s: rejected although its condition holds".formatted(name(key)));
     } catch (BucketException e) {
-      // A server may reject a large PUT by closing the connection, so this reads back too.
+      // A server may reject a large PUT by closing the connection, so read back after a failure
+      // too.
       failure = e;
     }
     Optional<Tagged> found = bucket.read(key, parts.getFirst().length);
@@ -175,10 +189,13 @@ final class ObjectStore {
     return target.position() - start;
   }
 
-  /** Also after a refusal, because keys can be renewed and a policy corrected. */
+  /**
+   * Retries the write until the bucket completes it or this store is closed. It retries even if
+   * access is denied, because credentials can be renewed and a policy can be corrected.
+   */
   private <T> T repeat(String key, int bytes, Hedging.Attempt<T> attempt) throws IOException {
     for (int failures = 0; ; failures++) {
-      // Outside the hedging, which would take this wait for a slow request.
+      // Wait outside the hedging, which would mistake this wait for a slow request.
       var _ = bucket.awaitTurn(key);
       try {
         T result = hedging.run(bytes, attempt);
@@ -206,7 +223,7 @@ final class ObjectStore {
     }
   }
 
-  /** From now on, a write that fails is not repeated. */
+  /** From now on, a write that fails is not retried. */
   void close() {
     closed.countDown();
   }

@@ -5,13 +5,14 @@ import io.minikafka.time.TransferRate;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the PUTs that each ledger has in flight. Beyond the smallest broker's, it allows what the
- * bucket has stored recently, so that a burst on a slow link does not delay the lease. Any thread.
+ * Limits the PUTs that each ledger has in flight. A ledger may always have as many as the smallest
+ * broker allows. Beyond that, it may have only as many bytes in flight as the bucket has stored
+ * recently, so that a burst on a slow link does not delay the renewal of the lease. Thread-safe.
  */
 final class ObjectWindow {
   private static final int MIN_OBJECTS = TransferLimits.SMALLEST.objectsInFlight();
 
-  /** Objects that are nearly full still count as four. */
+  /** The data of three full objects, so that four exceed it even if they are not quite full. */
   private static final long MIN_BYTES = (MIN_OBJECTS - 1L) * EntryObject.MAX_DATA_BYTES;
 
   private final int maxObjects;

@@ -4,9 +4,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
- * Estimates the latency and the transfer rate of a PUT from those that have completed. The buffers
- * of sockets and proxies can take a whole object at once, so a PUT in flight shows neither. Any
- * thread.
+ * Estimates the latency and the transfer rate of a PUT from those that have completed. The progress
+ * of a PUT in flight shows neither, because the buffers of sockets and proxies can take a whole
+ * object at once. Thread-safe.
  */
 final class PutTimes {
   /** The time of a PUT up to this size counts as latency. */
@@ -15,12 +15,18 @@ final class PutTimes {
   /** The slowest supported link, which is assumed until a large PUT has completed. */
   private static final double SLOWEST_NANOS_PER_BYTE = 1e9 / (64 << 10);
 
-  /** Several times a normal PUT, so that few requests are paid for twice. */
+  /**
+   * The shortest time after which a PUT counts as stalled. It is several times the duration of a
+   * normal PUT, so that few requests are hedged and billed twice.
+   */
   private static final long MIN_LATE_NANOS = MILLISECONDS.toNanos(400);
 
   private static final int LATE_FACTOR = 3;
 
-  /** The uploads of ledgers and of a recovery point can begin to share the link at any time. */
+  /**
+   * How many uploads {@link #lateNanos} allows for. Uploads of ledgers and of a recovery point can
+   * begin to share the link at any time.
+   */
   private static final int SHARING_UPLOADS = 8;
 
   private static final long BACKLOG_NANOS = SECONDS.toNanos(1);
@@ -48,7 +54,7 @@ final class PutTimes {
         + (long) (Math.max(0, bytes - SMALL_BYTES) * shared);
   }
 
-  /** What one connection stores in a second and two round trips. */
+  /** The bytes that one connection stores in a second plus two round trips. */
   synchronized long backlogBytes() {
     return Math.max(MIN_BACKLOG_BYTES, (long) (backlogNanos() / nanosPerByte));
   }

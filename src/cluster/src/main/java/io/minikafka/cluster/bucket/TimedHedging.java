@@ -16,12 +16,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Sends a write again when it has stalled. The log is confirmed in order, so one request without a
+ * Hedges a write when it has stalled. The log is confirmed in order, so one request without a
  * response would otherwise stall all clients until its timeout.
  *
- * <p>On a slow link, a repetition would only delay the other uploads. So the {@linkplain
- * PutTimes#lateNanos wait} counts from the write's last byte, the first attempt continues, and all
- * writes together have at most one repetition in flight.
+ * <p>On a slow link, a hedged attempt would only delay the other uploads. Three rules limit that
+ * harm:
+ *
+ * <ul>
+ *   <li>The {@linkplain PutTimes#lateNanos wait} counts from the last byte that the write sent.
+ *   <li>The first attempt continues, so its progress is not lost.
+ *   <li>All writes together have at most one hedged attempt in flight.
+ * </ul>
  */
 final class TimedHedging implements Hedging {
   private static final int MAX_ATTEMPTS = 4;
@@ -33,7 +38,7 @@ final class TimedHedging implements Hedging {
   private final AtomicBoolean isRepeating = new AtomicBoolean();
 
   /**
-   * @param executor gives each task a thread at once
+   * @param executor must give each task a thread at once
    */
   TimedHedging(Executor executor, LongSupplier nanoClock) {
     this.executor = executor;

@@ -8,16 +8,19 @@ import java.util.regex.Pattern;
 /**
  * What the bucket is known to have stored: a version of the root record, and a number of entries
  * for each open ledger. Without it, a log that has lost its newest objects would look complete. The
- * text form is {@code VERSION,LEDGER:ENTRIES,...}. Any thread.
+ * text form is {@code VERSION,LEDGER:ENTRIES,...}. Thread-safe.
  */
 final class Watermark {
-  /** A leader writes two at a time. A standby does not see every ledger close. */
+  /**
+   * A leader writes only two ledgers at a time. A standby does not see every ledger close, so its
+   * entries would accumulate without this limit.
+   */
   private static final int MAX_LEDGERS = 6;
 
   private static final Pattern TEXT =
       Pattern.compile("-?\\d{1,18}(,\\d{1,18}:\\d{1,18}){0," + MAX_LEDGERS + "}");
 
-  /** Least recently reported first. */
+  /** The number of stored entries by ledger ID, with the least recently reported ledger first. */
   private final SequencedMap<Long, Long> entries = new LinkedHashMap<>();
 
   private long rootVersion = RootStore.ABSENT;
@@ -30,7 +33,7 @@ final class Watermark {
     rootVersion = Math.max(rootVersion, version);
   }
 
-  /** Always the end of an object, or 0. */
+  /** The number of entries known to be stored. It is always the end of an object, or 0. */
   synchronized long entries(long ledger) {
     return entries.getOrDefault(ledger, 0L);
   }
@@ -42,12 +45,12 @@ final class Watermark {
     }
   }
 
-  /** For a ledger that is deleted, or whose metadata has its end. */
+  /** Call this once the ledger is deleted, or its metadata records its end. */
   synchronized void forget(long ledger) {
     entries.remove(ledger);
   }
 
-  /** Ignores a text that it does not recognize. */
+  /** Raises this watermark to the one that {@code text} encodes. Unrecognized text is ignored. */
   synchronized void merge(String text) {
     if (TEXT.matcher(text).matches()) {
       String[] numbers = text.split("[,:]", -1);
