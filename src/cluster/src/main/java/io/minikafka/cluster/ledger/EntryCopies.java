@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * The state of every copy of one entry.
  *
- * @param bytes of an intact copy; without one, of a corrupt copy; empty if no node returned any
+ * @param bytes the content of an intact copy, or of a corrupt copy if none is intact; empty if no
+ *     node returned any
  * @param bad the nodes or objects whose copy is corrupt or missing
  * @param unchecked the nodes that did not respond, or are still being refilled from an intact copy
  */
@@ -13,7 +14,7 @@ import java.util.List;
 public record EntryCopies(
     byte[] bytes, int intactCopies, List<String> bad, List<String> unchecked) {
 
-  /** Whether no copy is intact, as opposed to none being available. */
+  /** Whether every copy was checked, and none is intact. */
   public boolean isLost() {
     return intactCopies == 0 && unchecked.isEmpty();
   }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Reads a ledger. Any thread, also concurrently. */
+/** Reads a ledger. Thread-safe: calls may be concurrent. */
 public interface LedgerReader extends AutoCloseable {
   /**
    * How far a ledger can be read.
@@ -16,8 +16,9 @@ public interface LedgerReader extends AutoCloseable {
 
   /**
    * The current end. It is exact and closed if the ledger was closed before this reader was opened.
-   * Otherwise it may lag: an entry becomes visible at the latest when an entry that was appended
-   * after its confirmation is confirmed, and a close becomes visible eventually.
+   *
+   * <p>Otherwise it may lag. If the writer appends entry B after entry A was confirmed, A becomes
+   * visible at the latest when B is confirmed. A close becomes visible eventually.
    */
   End end() throws IOException;
 
@@ -30,21 +31,24 @@ public interface LedgerReader extends AutoCloseable {
   List<byte[]> read(long first, int count) throws IOException;
 
   /**
-   * Announces the next {@link #read}, which may then start at once. Any other read discards it.
-   * Never blocks.
+   * Announces the next {@link #read}, so that the reader can start it at once. A read of any other
+   * range discards the result. Never blocks.
    */
   default void readAhead(long first, int count) {}
 
   /**
-   * Announces that the rest of the ledger will be read in order. One reader at a time may.
+   * Announces that the rest of the ledger will be read in order. Only one reader at a time may
+   * replay.
    *
-   * @param maxBytes the heap that it may now fill by reading ahead
+   * @param maxBytes supplies the current limit on the heap that this reader may fill by reading
+   *     ahead
    */
   default void beginReplay(LongSupplier maxBytes) {}
 
   /**
-   * Reads every copy of {@code count} confirmed entries. A bad copy or a node that is down is part
-   * of the result. The default is for storage with a single copy.
+   * Reads every copy of {@code count} confirmed entries. A bad copy or a node that is down is
+   * reported in the result, not as an exception. The default implementation is for storage with a
+   * single copy.
    */
   default List<EntryCopies> inspect(long first, int count) throws IOException {
     end();

@@ -9,29 +9,33 @@ public interface LedgerWriter extends Closeable {
   long id();
 
   /**
-   * Appends the next entry. Never blocks and never throws: event loops call it, and the caller
-   * limits the bytes in flight.
+   * Appends the next entry. This never blocks and never throws, because event loops call it. The
+   * caller limits the bytes in flight.
    *
    * <p>The future succeeds once this entry <b>and all earlier ones</b> are fsynced on every copy.
-   * It fails if the ledger was fenced or too few nodes respond; on a bucket it outwaits an outage.
-   * All later appends then fail too, and a failed entry may still be part of the ledger. The future
-   * may complete on any thread, and its callbacks, which do not block, may call this method.
+   * It fails if the ledger was fenced or too few nodes respond, and all later appends then fail
+   * too. An entry whose append failed may still be part of the ledger. On a bucket, an outage
+   * delays the future instead of failing it.
    *
-   * @param entry 1 to {@link Ledgers#MAX_ENTRY_BYTES} bytes, which the caller does not change again
+   * <p>The future may complete on any thread. Its callbacks must not block, but may call this
+   * method.
+   *
+   * @param entry 1 to {@link Ledgers#MAX_ENTRY_BYTES} bytes, which the caller must not change
+   *     afterwards
    */
   CompletableFuture<Void> append(byte[] entry);
 
   /**
    * Sends the entries that {@linkplain StorageProfile#isBatched batched} storage has collected.
-   * Call it before waiting for the last of them. Never blocks, and may be called during another
-   * call.
+   * Call this before waiting for the last of them to be confirmed. Never blocks, and may be called
+   * during another call.
    */
   default void flush() {}
 
   /**
-   * Whether one of this ledger's nodes has no space for {@code bytes} more, and a new ledger would
-   * be placed on nodes with more. Uses the last result of {@link Ledgers#space}. Never blocks, and
-   * may be called during another call.
+   * Whether one of this ledger's nodes lacks the space for {@code bytes} more, and a new ledger
+   * would be placed on nodes with more free space. Uses the last result of {@link Ledgers#space}.
+   * Never blocks, and may be called during another call.
    */
   default boolean shouldRoll(long bytes) {
     return false;

@@ -8,9 +8,9 @@ import java.util.Set;
  * The ledgers of one cluster. A ledger is a replicated sequence of entries, numbered from 0, with
  * one writer. Once it is closed or fenced, all readers see the same entries for ever.
  *
- * <p>Any thread. A plain {@link IOException} means that the storage is unavailable and that the
- * call may be repeated. Reads end within a bounded time. Writes may instead wait for the end of an
- * outage.
+ * <p>Implementations are thread-safe. A plain {@link IOException} means that the storage is
+ * unavailable and that the call may be retried. Reads return or fail within a limited time. Writes
+ * may instead wait until an outage ends.
  */
 public interface Ledgers {
   /** No entry is larger than this. */
@@ -30,9 +30,9 @@ public interface Ledgers {
   LedgerReader open(long id) throws IOException;
 
   /**
-   * Closes a ledger against its writer, and opens it. The closed ledger holds every entry that was
-   * or ever will be confirmed to the writer, and possibly the entries that directly follow them.
-   * Fencing a closed ledger only opens it.
+   * Closes a ledger so that its writer can add nothing more, and opens it for reading. The closed
+   * ledger holds every entry that was or ever will be confirmed to the writer, and possibly the
+   * entries that directly follow them. Fencing a closed ledger only opens it.
    *
    * @throws NoSuchLedgerException if it does not exist
    */
@@ -52,21 +52,28 @@ public interface Ledgers {
   }
 
   /**
-   * How many bytes may wait for a slow link without delaying other writes for long. Never blocks.
+   * How many bytes may be queued on a slow link without delaying other writes for long. Never
+   * blocks.
    */
   default long backlogBytes() {
     return Long.MAX_VALUE;
   }
 
-  /** How long a slow link may need to confirm the first of so many queued bytes. Never blocks. */
+  /**
+   * How long a slow link may need for its next confirmation when {@code bytes} are queued. Never
+   * blocks.
+   */
   default long transferNanos(long bytes) {
     return 0;
   }
 
-  /** What the scrub knows about these ledgers. */
+  /** The scrub's stored findings and progress for these ledgers. */
   ScrubStore scrubStore();
 
-  /** The space on the storage nodes. Called about once a second; may be a few seconds old. */
+  /**
+   * The space on the storage nodes. This is called about once a second, and the result may be a few
+   * seconds old.
+   */
   Space space() throws IOException;
 
   /** The last result of {@link #space} on this connection, if it keeps one. Never blocks. */
@@ -75,14 +82,14 @@ public interface Ledgers {
   }
 
   /**
-   * Storage space in bytes of entries, that is, counting all copies once.
+   * Storage space in bytes of entries. Each entry counts once, however many copies it has.
    *
    * @param freeBytes what can be appended while the loss of any one node can still be repaired
-   * @param totalBytes the same if the nodes were empty
-   * @param reserveBytes what work that frees space may append, even if nothing is free
+   * @param totalBytes what {@code freeBytes} would be if the nodes were empty
+   * @param reserveBytes what may be appended in order to free space, even if {@code freeBytes} is 0
    */
   record Space(long freeBytes, long totalBytes, long reserveBytes) {
-    /** Of storage that has no capacity to measure. */
+    /** The space of storage that has no measurable capacity, such as a bucket. */
     public static final Space UNLIMITED = new Space(Long.MAX_VALUE, Long.MAX_VALUE, 0);
   }
 }

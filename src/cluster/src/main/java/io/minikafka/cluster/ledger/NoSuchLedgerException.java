@@ -2,7 +2,9 @@ package io.minikafka.cluster.ledger;
 
 import java.io.IOException;
 
-/** A ledger certainly does not exist, as opposed to being unavailable. */
+/**
+ * The storage has established that a ledger does not exist. The ledger is not merely unavailable.
+ */
 public final class NoSuchLedgerException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -18,7 +20,7 @@ public final class NoSuchLedgerException extends IOException {
     this.evidence = evidence;
   }
 
-  /** What the storage reported, as a clause. */
+  /** What the storage reported, as a clause for use in a message. */
   public String evidence() {
     return evidence;
   }

@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * Stores a cluster's root record, a few hundred bytes that name its current ledgers.
  *
- * <p>Any thread. During a connection loss, a call should wait a few seconds for the connection
- * before it fails, because the caller retries without a pause.
+ * <p>Implementations are thread-safe. During a connection loss, a call should wait a few seconds
+ * for the connection before it fails, because the caller retries without a pause.
  */
 public interface RootStore {
   /** The version of a record that does not exist yet. */
@@ -17,7 +17,10 @@ public interface RootStore {
   @SuppressWarnings("ArrayRecordComponent")
   record Versioned(byte[] value, long version) {}
 
-  /** The record, including every write that completed before this call on any broker. */
+  /**
+   * Reads the record. The result reflects every write that completed on any broker before this
+   * call.
+   */
   Optional<Versioned> read() throws IOException;
 
   /**

@@ -4,15 +4,17 @@ import java.io.IOException;
 import java.util.SortedMap;
 
 /**
- * What the scrub has found and how far it is. It is kept outside the ledgers, so that standbys and
- * the next leader know it too. Any thread.
+ * Stores the findings and the progress of the scrub, which checks the ledgers' copies in the
+ * background. They are kept outside the ledgers, so that standbys and the next leader know them
+ * too. Thread-safe.
  */
 public interface ScrubStore {
   /**
-   * The position of the background pass, which takes the ledgers in the order of their IDs.
+   * The position of the background pass, which checks the ledgers in the order of their IDs.
    *
    * @param completedMs when the last pass ended, or 0
-   * @param lastLedger where this pass ends, however many ledgers are added; −1 between passes
+   * @param lastLedger the ID at which this pass ends, even if ledgers are added meanwhile; −1
+   *     between passes
    */
   record Progress(long completedMs, long ledger, long entry, long lastLedger) {
     public static Progress completedAt(long ms) {
@@ -23,7 +25,7 @@ public interface ScrubStore {
   /** The ledgers with a bad copy that are not repaired yet, and what is wrong with each. */
   SortedMap<Long, String> corruptLedgers() throws IOException;
 
-  /** Adds a ledger to {@link #corruptLedgers}, or changes its text. */
+  /** Adds a ledger to {@link #corruptLedgers}, or replaces the description of its problem. */
   void markCorrupt(long ledger, String problem) throws IOException;
 
   void clearCorrupt(long ledger) throws IOException;

@@ -3,20 +3,21 @@ package io.minikafka.cluster.ledger;
 import io.minikafka.time.TransferRate;
 
 /**
- * How to use a kind of storage efficiently.
+ * Describes how to use a kind of storage efficiently.
  *
  * @param batchBytes how much a writer collects for one request unless it is flushed; 0 if it sends
  *     each entry at once
  * @param flushIntervalNanos the average time between flushes of small batches
- * @param maxLogEntries a log with so many entries is slow to replay, however small they are
+ * @param maxLogEntries the number of entries at which a log becomes slow to replay, however small
+ *     they are
  */
 public record StorageProfile(int batchBytes, long flushIntervalNanos, int maxLogEntries) {
   /** For storage with fast requests that cost nothing. */
   public static final StorageProfile UNBATCHED = new StorageProfile(0, 0, 100_000);
 
   /**
-   * Whether requests are slow and billed. Readers of such storage see an entry without another one
-   * after it, so an idle log writes nothing.
+   * Whether writers collect entries into batches, because requests are slow and billed. Readers of
+   * such storage see an entry without waiting for a later one, so an idle log needs no writes.
    */
   public boolean isBatched() {
     return batchBytes > 0;
