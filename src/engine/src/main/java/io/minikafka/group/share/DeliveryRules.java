@@ -182,7 +182,7 @@ final class DeliveryRules {
       adjustment.unsent().forEach(range -> partition.unsend(range, worker));
       adjustment
           .restOfBatch()
-          .flatMap(rest -> partition.acquireNew(rest, worker))
+          .flatMap(rest -> partition.extendLock(rest, worker))
           .ifPresent(range -> acquired.put(id, range));
       save(id, partition);
       recheck(id);

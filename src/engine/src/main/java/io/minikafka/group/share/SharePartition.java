@@ -268,7 +268,7 @@ final class SharePartition {
         skipped += acquired.isEmpty() ? 0 : length;
       } else if (isSuspect(count)) {
         return acquired.isEmpty()
-            ? List.of(lock(run, Math.min(wanted, isolated(count, length)), lock))
+            ? List.of(lock(run, Math.min(wanted, suspectLength(count, length)), lock))
             : acquired;
       } else {
         long taken = Math.min(length, count == 0 ? Math.min(wanted, free) : wanted);
@@ -286,7 +286,7 @@ final class SharePartition {
    *
    * @return the newly locked offsets, if any
    */
-  Optional<OffsetRange> acquireNew(OffsetRange range, Worker worker) {
+  Optional<OffsetRange> extendLock(OffsetRange range, Worker worker) {
     Map.Entry<Long, State> before = states.lowerEntry(range.first());
     Lock lock = before == null ? null : before.getValue().lock;
     if (lock == null || !lock.worker().equals(worker)) {
@@ -318,7 +318,7 @@ final class SharePartition {
    * How many records of a suspect range to deliver together. As in Kafka, the number is halved for
    * each further attempt, and the last attempt delivers a single record.
    */
-  private long isolated(int count, long length) {
+  private long suspectLength(int count, long length) {
     return count == deliveryLimit - 1
         ? 1
         : Math.max(1, length >> (count - firstSuspectCount() + 1));
