@@ -120,7 +120,7 @@ final class BucketLedgerWriter implements LedgerWriter {
     return () -> {
       upload(batch, confirmed);
       if (checks) {
-        stopIfAsked();
+        failIfFencing();
       }
     };
   }
@@ -129,7 +129,7 @@ final class BucketLedgerWriter implements LedgerWriter {
    * Fails the writer if another broker is fencing the ledger. A busy writer could otherwise take
    * every key before the seal gets there. Safety does not depend on this check.
    */
-  private void stopIfAsked() {
+  private void failIfFencing() {
     try {
       if (LedgerMetadata.read(store, id).metadata().state() == State.FENCING) {
         fail(new IOException("another broker is fencing the ledger"));

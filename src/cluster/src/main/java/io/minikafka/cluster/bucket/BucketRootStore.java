@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.apache.bookkeeper.versioning.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -121,7 +121,7 @@ final class ObjectStore {
   }
 
   void put(String key, byte[] content) throws IOException {
-    repeat(
+    retry(
         key,
         content.length,
         onProgress -> {
@@ -143,7 +143,7 @@ final class ObjectStore {
    */
   Optional<String> putIf(String key, @Nullable String etag, List<byte[]> parts) throws IOException {
     int length = parts.stream().mapToInt(part -> part.length).sum();
-    return repeat(key, length, onProgress -> putAndReadBack(key, etag, parts, length, onProgress));
+    return retry(key, length, onProgress -> putAndReadBack(key, etag, parts, length, onProgress));
   }
 
   private Optional<String> putAndReadBack(
@@ -193,7 +193,7 @@ final class ObjectStore {
    * Retries the write until the bucket completes it or this store is closed. It retries even if
    * access is denied, because credentials can be renewed and a policy can be corrected.
    */
-  private <T> T repeat(String key, int bytes, Hedging.Attempt<T> attempt) throws IOException {
+  private <T> T retry(String key, int bytes, Hedging.Attempt<T> attempt) throws IOException {
     for (int failures = 0; ; failures++) {
       // Wait outside the hedging, which would mistake this wait for a slow request.
       var _ = bucket.awaitTurn(key);

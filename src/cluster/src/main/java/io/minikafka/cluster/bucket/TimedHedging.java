@@ -35,7 +35,7 @@ final class TimedHedging implements Hedging {
   private final Executor executor;
   private final PutTimes times = new PutTimes();
   private final LongSupplier nanoClock;
-  private final AtomicBoolean isRepeating = new AtomicBoolean();
+  private final AtomicBoolean isHedging = new AtomicBoolean();
 
   /**
    * @param executor must give each task a thread at once
@@ -65,7 +65,7 @@ final class TimedHedging implements Hedging {
     private final Attempt<T> attempt;
     private final CompletionService<T> completions = new ExecutorCompletionService<>(executor);
     private final List<Future<T>> sent = new ArrayList<>();
-    private boolean mayRepeat;
+    private boolean mayHedge;
     private volatile long progressNanos;
 
     Write(int bytes, Attempt<T> attempt) {
@@ -80,7 +80,7 @@ final class TimedHedging implements Hedging {
       for (int running = 1; ; ) {
         Future<T> done = completions.poll(CHECK_NANOS, NANOSECONDS);
         if (done == null) {
-          if (shouldRepeat()) {
+          if (shouldHedge()) {
             boolean replaces = sent.size() > 1 && sent.getLast().cancel(true);
             running += replaces ? 0 : 1;
             send();
@@ -101,14 +101,14 @@ final class TimedHedging implements Hedging {
       }
     }
 
-    private boolean shouldRepeat() {
+    private boolean shouldHedge() {
       long silentNanos = nanoClock.getAsLong() - progressNanos;
       if (sent.size() == MAX_ATTEMPTS
           || silentNanos < times.lateNanos(bytes) << (sent.size() - 1)) {
         return false;
       }
-      mayRepeat = mayRepeat || isRepeating.compareAndSet(false, true);
-      return mayRepeat;
+      mayHedge = mayHedge || isHedging.compareAndSet(false, true);
+      return mayHedge;
     }
 
     private void send() {
@@ -124,8 +124,8 @@ final class TimedHedging implements Hedging {
     @Override
     public void close() {
       sent.forEach(other -> other.cancel(true));
-      if (mayRepeat) {
-        isRepeating.set(false);
+      if (mayHedge) {
+        isHedging.set(false);
       }
     }
   }
