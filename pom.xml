@@ -106,6 +106,7 @@
     <parsson.version>1.1.9</parsson.version>
     <guava.version>33.8.0-jre</guava.version>
     <commons-codec.version>1.23.0</commons-codec.version>
+    <commons-collections.version>4.6.0</commons-collections.version>
     <commons-configuration.version>2.15.1</commons-configuration.version>
     <!-- To upgrade Kafka:
          1. Set the same version in the POMs under src/system-tests/programs, and raise the codecs below if it has newer ones.
