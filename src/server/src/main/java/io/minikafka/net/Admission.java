@@ -15,14 +15,17 @@ import org.jspecify.annotations.Nullable;
  * Decides when a connection may receive its next frame, and reserves that frame's memory. A frame
  * waits while the connection has too much in flight, or no memory is free. Event loop only.
  */
-final class Admission implements FrameDecoder.Gate {
+final class Admission implements FrameGate {
+  private static final String BACKLOG_DROPPED =
+      "It disconnected while its requests waited, and they did not fit into memory, so they were"
+          + " dropped. A producer with acks=0 has lost those records; use acks=1 or acks=all.";
+
   private final NetSettings settings;
   private final NetMemory memory;
   private final Spooler spooler;
   private final Client client;
 
   private boolean held;
-  private long backlogBytes;
 
   /** The current frame's request for memory, whether it is granted or waits. */
   private @Nullable Reservation reservation;
@@ -39,7 +42,7 @@ final class Admission implements FrameDecoder.Gate {
 
     boolean mustAuthenticate();
 
-    /** See {@link FrameDecoder.Gate#maySpool}. */
+    /** See {@link FrameGate#maySpool}. */
     boolean maySpool(ByteBuffer frame);
 
     /**
@@ -56,7 +59,10 @@ final class Admission implements FrameDecoder.Gate {
 
     void close(CloseReason reason);
 
-    /** See {@link FrameDecoder.Gate#framing}. */
+    /** Also logs a warning with this advice. */
+    void close(CloseReason reason, String advice);
+
+    /** See {@link FrameGate#framing}. */
     @Nullable Framing framing(int firstFour, int fifth);
 
     /** See {@link WireProtocol#oversizedFrameFilter}. */
@@ -81,7 +87,6 @@ final class Admission implements FrameDecoder.Gate {
 
   /** Updates the memory accounting after the connection has closed. */
   void end() {
-    releaseBacklog();
     if (held) {
       memory.connectionPaused(false);
     }
@@ -198,18 +203,19 @@ final class Admission implements FrameDecoder.Gate {
 
   @Override
   public boolean reserveBacklog(int bytes) {
-    if (client.mustAuthenticate() || !memory.tryReserveBacklog(bytes)) {
+    if (client.mustAuthenticate()) {
       client.close(CloseReason.REQUEST_LIMIT);
-      return false;
+    } else if (memory.tryReserveBacklog(bytes)) {
+      return true;
+    } else {
+      client.close(CloseReason.REQUEST_LIMIT, BACKLOG_DROPPED);
     }
-    backlogBytes += bytes;
-    return true;
+    return false;
   }
 
   @Override
-  public void releaseBacklog() {
-    memory.releaseBacklog(backlogBytes);
-    backlogBytes = 0;
+  public void releaseBacklog(int bytes) {
+    memory.releaseBacklog(bytes);
   }
 
   @Override

@@ -640,7 +640,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     var state =
         new ConnectionTimeouts.ConnectionState(
             busy, mustAuthenticate(), requests, hasUnreadInput(), unsent, sent, held, contended);
-    timeouts.check(intervalMs, state).ifPresent(this::closeSlowClient);
+    timeouts.check(intervalMs, state).ifPresent(close -> close(close.reason(), close.advice()));
     checkSlot();
   }
 
@@ -652,13 +652,14 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  private void closeSlowClient(ConnectionTimeouts.Close close) {
-    if (!closed && !close.advice().isEmpty()) {
+  @Override
+  public void close(CloseReason reason, String advice) {
+    if (!closed && !advice.isEmpty()) {
       String name = Printable.of(session.caller().clientName());
       String client = name.isEmpty() ? peer : "'%s' at %s".formatted(name, peer);
-      port.server.wrongProtocol.log(close.reason(), client, close.advice());
+      port.server.wrongProtocol.log(reason, client, advice);
     }
-    close(close.reason());
+    close(reason);
   }
 
   @Override

@@ -3,17 +3,13 @@ package io.minikafka.net;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.record.BatchMarker;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,19 +25,18 @@ import org.jspecify.annotations.Nullable;
  * frame's bytes and may split it into smaller requests, called parts.
  *
  * <p><b>Back-pressure.</b> Once a frame's first bytes have arrived, the decoder asks the {@link
- * Gate} for the memory of the whole frame. While the gate refuses, the decoder stops reading the
- * socket and <em>holds</em> the undecoded input. That is normally the data of one socket read,
- * which {@link FrameReads} keeps small when memory is short.
+ * FrameGate} for the memory of the whole frame. While the gate refuses, the decoder stops reading
+ * the socket and <em>holds</em> the undecoded input ({@link HeldInput}). {@link FrameReads} keeps
+ * that input small when memory is short.
  *
  * <p><b>Slow frames.</b> {@link #spool} moves an incomplete frame to disk, and releases its memory.
  * The rest of the frame follows it there. The complete frame then asks for memory again, and is
  * read back. If the disk refuses a write, the frame returns early and continues in memory. The
  * decoder holds its input during each disk operation.
  *
- * <p><b>Disconnects.</b> When the client disconnects, Netty's epoll transport delivers all
- * remaining input, even if reading is paused. If the protocol has one-way requests, which get no
- * response, that backlog is decoded before the connection closes. With other protocols, the backlog
- * is dropped, except for requests to leave a group ({@link PendingDepartures}).
+ * <p><b>Disconnects.</b> If the protocol has one-way requests, which get no response, the held
+ * input is decoded before the connection closes. With other protocols, it is dropped, except for
+ * requests to leave a group ({@link PendingDepartures}).
  *
  * <p>Event loop only. The handler that receives a frame owns its buffer.
  */
@@ -61,16 +56,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
    */
   static final int HEAD_BYTES = 1000;
 
-  /**
-   * The limit for input held from several socket reads. No other memory limit covers that input.
-   */
-  private static final int MOST_HELD_BYTES = 128 << 10;
-
   private final int maxFrameBytes;
-  private final Gate gate;
-
-  /** The held input, which is not yet decoded. */
-  private final Deque<ByteBuf> unread = new ArrayDeque<>();
+  private final FrameGate gate;
+  private final HeldInput unread;
 
   private @Nullable ChannelHandlerContext context;
 
@@ -84,7 +72,6 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private boolean decoding;
   private boolean ended;
   private boolean endOfInput;
-  private boolean hasBacklog;
 
   /** How many bytes of the length field have arrived. */
   private int lengthBytes;
@@ -112,76 +99,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private long framesBegun;
   private long receivedBytes;
 
-  /** Admits frames and provides their memory. */
-  interface Gate {
-    /**
-     * Returns the framing of a connection that starts with these bytes. Null means that the gate
-     * has closed the connection or needs the fifth byte.
-     *
-     * @param firstFour big-endian
-     * @param fifth -1 if it has not arrived
-     */
-    @Nullable Framing framing(int firstFour, int fifth);
-
-    /** Closes the connection and returns true if its client may not send such a long frame. */
-    default boolean refuses(int frameBytes) {
-      return false;
-    }
-
-    /**
-     * Reserves a frame's memory. If false, the decoder must wait for {@link #resume}.
-     *
-     * @param complete whether all of the frame has arrived
-     */
-    boolean admit(int frameBytes, boolean complete);
-
-    /** An empty buffer with that capacity, for memory that was granted. */
-    ByteBuf allocate(ByteBufAllocator forSmall, int bytes);
-
-    /** Releases the buffer and the memory of a frame that was not delivered, or ends its wait. */
-    void release(@Nullable ByteBuf frame);
-
-    /** Whether a frame that starts with these bytes may be written to disk. */
-    boolean maySpool(ByteBuffer frame);
-
-    /** See {@link SpooledFrame#SpooledFrame}. */
-    SpooledFrame newSpooledFrame(int bufferBytes, int totalBytes);
-
-    /** Closes the connection, because a spooled frame cannot be read back. */
-    void spoolFailed();
-
-    /** Whether the stored parts of incomplete requests take much of the heap for requests. */
-    boolean isMuchHeapRetained();
-
-    /** Whether memory is short, so that reads should be small. */
-    boolean isMemoryShort();
-
-    /** Whether other frames wait for memory, so that new input will probably be held. */
-    boolean othersWait();
-
-    /** Reserves memory for input that is read after a disconnect. */
-    default boolean reserveBacklog(int bytes) {
-      return false;
-    }
-
-    /** Releases that memory, because the input is decoded or spooled. */
-    default void releaseBacklog() {}
-
-    /** Called when the client has disconnected, and no more of its input will be decoded. */
-    void clientGone();
-
-    /** See {@link WireProtocol#oversizedFrameFilter}. */
-    default FrameFilter oversizedFrameFilter() {
-      return _ -> new FrameFilter.Reject();
-    }
-
-    /** Called when a frame declares an invalid length. Decoding ends. */
-    void badLength(int frameBytes);
-  }
-
-  FrameDecoder(int maxFrameBytes, Gate gate) {
+  FrameDecoder(int maxFrameBytes, FrameGate gate) {
     this.maxFrameBytes = maxFrameBytes;
     this.gate = gate;
+    this.unread = new HeldInput(gate);
   }
 
   /** Identifies the current frame or part. Returns 0 between frames. */
@@ -224,12 +145,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     return held;
   }
 
-  /** See {@link Gate#isMemoryShort}. */
+  /** See {@link FrameGate#isMemoryShort}. */
   boolean isMemoryShort() {
     return gate.isMemoryShort();
   }
 
-  /** See {@link Gate#othersWait}. */
+  /** See {@link FrameGate#othersWait}. */
   boolean othersWait() {
     return gate.othersWait();
   }
@@ -324,8 +245,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     if (unread.isEmpty() || decoding || framing == null) {
       return;
     }
-    ByteBuf in =
-        Unpooled.wrappedBuffer(unread.stream().map(ByteBuf::retainedSlice).toArray(ByteBuf[]::new));
+    ByteBuf in = unread.retainedView();
     try {
       // Skip the rest of a partly decoded frame, which is too large to be a request to leave a
       // group.
@@ -360,8 +280,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   private void release() {
-    unread.forEach(ByteBuf::release);
-    unread.clear();
+    unread.release();
     head = null;
     closeSpooled();
     gate.release(frame);
@@ -399,12 +318,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
     held = false;
     do {
-      ByteBuf next = unread.isEmpty() ? Unpooled.EMPTY_BUFFER : unread.remove();
-      decodeOrKeep(context, next);
+      decodeOrKeep(context, unread.take());
     } while (!held && !ended && !unread.isEmpty());
-    if (hasBacklog && unread.isEmpty()) {
-      gate.releaseBacklog();
-    }
     context.fireChannelReadComplete();
     if (!held && endOfInput) {
       gate.clientGone();
@@ -425,32 +340,16 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       bytes.release();
       frame.writerIndex(frame.writerIndex() + read);
       endIfWhole(socket, frame);
-    } else if (held) {
-      unread.add(bytes);
-      if (!mayHold(bytes.capacity())) {
-        gate.clientGone();
-        end();
-      }
-    } else {
+    } else if (!held) {
       decodeOrKeep(socket, bytes);
+    } else if (!unread.add(bytes, hasOneWayRequests())) {
+      gate.clientGone();
+      end();
     }
-  }
-
-  /** Whether the decoder may keep the read buffer just added, whose size is {@code bytes}. */
-  private boolean mayHold(int bytes) {
-    if (unread.size() == 1 || (!hasBacklog && heldBytes() <= MOST_HELD_BYTES)) {
-      return true;
-    }
-    hasBacklog = true;
-    return hasOneWayRequests() && gate.reserveBacklog(bytes);
   }
 
   private boolean hasOneWayRequests() {
     return framing != null && framing.oneWay();
-  }
-
-  private long heldBytes() {
-    return unread.stream().mapToLong(ByteBuf::capacity).sum();
   }
 
   private void decodeOrKeep(ChannelHandlerContext socket, ByteBuf input) {
@@ -468,7 +367,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       }
     }
     if (keep) {
-      unread.addFirst(in);
+      unread.putBack(in);
     }
   }
 

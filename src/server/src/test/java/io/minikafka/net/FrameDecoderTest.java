@@ -276,7 +276,7 @@ class FrameDecoderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1000000, 4", "0, 0"})
+  @CsvSource({"1000000, 4", "150000, 0", "0, 0"})
   void backlogOfADisconnectedClientIsDecodedIfItFits(long backlogBytes, int expectedFrames) {
     gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, true);
     gate.backlogLeft = backlogBytes;
@@ -295,6 +295,27 @@ class FrameDecoderTest {
     }
     assertEquals(0, next().length);
     assertTrue(gate.gone > 0);
-    assertFalse(gate.holdsBacklog);
+    assertEquals(backlogBytes, gate.backlogLeft);
+  }
+
+  @Test
+  void backlogIsReleasedAsItIsDecoded() {
+    gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, true);
+    gate.backlogLeft = 1_000_000;
+    gate.open = false;
+    for (int i = 0; i < 4; i++) {
+      feed(frame(new byte[100_000]));
+    }
+    for (int i = 0; i < 2; i++) {
+      long left = gate.backlogLeft;
+      gate.letInOne();
+      decoder.resume();
+      assertEquals(100_000, next().length);
+      assertTrue(gate.backlogLeft >= left + 100_000);
+    }
+
+    decoder.end();
+
+    assertEquals(1_000_000, gate.backlogLeft);
   }
 }

@@ -13,7 +13,7 @@ import java.util.Queue;
 import java.util.function.Supplier;
 
 /** A decoder's gate that the test opens and closes. Disk operations wait for {@link #runSpool}. */
-final class HandGate implements FrameDecoder.Gate {
+final class HandGate implements FrameGate {
   final List<Integer> asked = new ArrayList<>();
   final List<Integer> bad = new ArrayList<>();
   final TestSpool spool = TestSpool.inMemory();
@@ -28,9 +28,8 @@ final class HandGate implements FrameDecoder.Gate {
   int releasedFrames;
   int spoolFailures;
   long backlogLeft;
-  boolean holdsBacklog;
   Framing framing = NativeProtocol.FRAMING;
-  Supplier<FrameFilter> filter = FrameDecoder.Gate.super::oversizedFrameFilter;
+  Supplier<FrameFilter> filter = FrameGate.super::oversizedFrameFilter;
   private boolean one;
 
   void letInOne() {
@@ -57,14 +56,14 @@ final class HandGate implements FrameDecoder.Gate {
 
   @Override
   public boolean reserveBacklog(int bytes) {
-    backlogLeft -= bytes;
-    holdsBacklog = backlogLeft >= 0;
-    return holdsBacklog;
+    boolean fits = bytes <= backlogLeft;
+    backlogLeft -= fits ? bytes : 0;
+    return fits;
   }
 
   @Override
-  public void releaseBacklog() {
-    holdsBacklog = false;
+  public void releaseBacklog(int bytes) {
+    backlogLeft += bytes;
   }
 
   @Override

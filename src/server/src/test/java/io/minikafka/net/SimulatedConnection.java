@@ -49,11 +49,11 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
     channel = new EmbeddedChannel(decoder, this);
   }
 
-  private static FrameDecoder.Gate withoutStorage(Admission real) {
-    return (FrameDecoder.Gate)
+  private static FrameGate withoutStorage(Admission real) {
+    return (FrameGate)
         Proxy.newProxyInstance(
             Admission.class.getClassLoader(),
-            new Class<?>[] {FrameDecoder.Gate.class},
+            new Class<?>[] {FrameGate.class},
             (_, method, args) ->
                 method.getName().equals("allocate")
                     ? new CountingBuffer((int) args[1])
@@ -164,6 +164,11 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
   @Override
   public void close(CloseReason reason) {
     throw new AssertionError(reason);
+  }
+
+  @Override
+  public void close(CloseReason reason, String advice) {
+    close(reason);
   }
 
   /** Splits the frame into parts of the largest size. */
