@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -115,8 +116,10 @@ final class CompareWithKafka implements Callable<Integer> {
   @Option(names = "--services-ms", description = "Time of a services round.")
   long servicesMs = 30_000;
 
-  @Option(names = "--services-warm-up-ms", description = "Warm-up per broker, at the same rate.")
-  long servicesWarmUpMs = 75_000;
+  @Option(
+      names = "--services-warm-up-ms",
+      description = "Warm-up of all brokers, at the same rate.")
+  long servicesWarmUpMs = 240_000;
 
   @Option(names = "--small-ms", description = "Time of a round of small and of series.")
   long smallMs = 6_000;
@@ -153,7 +156,8 @@ final class CompareWithKafka implements Callable<Integer> {
     Files.createDirectories(out);
     try {
       if (rows.contains(Rows.SERVICES)) {
-        List<Turn> turns = warmUp(EverydayTraffic::services, servicesWarmUpMs, servicesMs);
+        warmUpServices();
+        List<Turn> turns = warmUp(EverydayTraffic::services, 0, servicesMs);
         int seconds = (int) Math.ceilDiv(servicesMs, 1000);
         turns.add(new Turn("disk", () -> GroupCommitBaseline.measure(out, seconds)));
         alternate(turns, row(EverydayTraffic.SERVICES * EverydayTraffic.PARTITIONS));
@@ -251,6 +255,23 @@ final class CompareWithKafka implements Callable<Integer> {
     running.clear();
     if (cgroup.isPresent()) {
       cgroup.get().close();
+    }
+  }
+
+  /** At this low rate, the JIT compiler needs minutes, so the brokers warm up together. */
+  private void warmUpServices() throws Exception {
+    if (servicesWarmUpMs <= 0) {
+      return;
+    }
+    List<Callable<Map<Figure, Double>>> rounds = new ArrayList<>();
+    for (Side side : start(Broker.LIMITED, Broker.KAFKA_FSYNC)) {
+      rounds.add(
+          () -> new EverydayTraffic(side, python).services(Duration.ofMillis(servicesWarmUpMs)));
+    }
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var round : threads.invokeAll(rounds)) {
+        round.get();
+      }
     }
   }
 
