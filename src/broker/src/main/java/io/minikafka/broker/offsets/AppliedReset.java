@@ -3,16 +3,16 @@ package io.minikafka.broker.offsets;
 import java.util.List;
 
 /**
- * A plan that was carried out.
+ * The result of applying an {@link OffsetPlan}.
  *
- * @param generation of the group after it
+ * @param generation the group's generation after the reset
  */
 public record AppliedReset(String group, long generation, List<PartitionReset> partitions) {
   public AppliedReset {
     partitions = List.copyOf(partitions);
   }
 
-  /** How many partitions have another offset now. */
+  /** The number of partitions that the reset changed. */
   public int changed() {
     return (int) partitions.stream().filter(PartitionReset::isChange).count();
   }

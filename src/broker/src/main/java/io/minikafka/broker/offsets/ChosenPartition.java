@@ -22,9 +22,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A partition that offsets of a group are about.
+ * An existing partition whose committed offset a request resets or deletes. The static methods
+ * resolve a request's partitions, and return them sorted by topic name and partition number.
  *
- * @param wanted the offset that was named for it, if one was
+ * @param wanted the offset that the request gave for this partition, if any
  */
 record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
   private static final Comparator<ChosenPartition> ORDER =
@@ -35,12 +36,11 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
     return partition.id();
   }
 
-  /** As people call it. */
   TopicPartition name() {
     return new TopicPartition(topic.name(), id().partition());
   }
 
-  /** What was named, by topic and number; refused with the place in the request if it is wrong. */
+  /** Resolves the partitions that a request selects. A refusal names the wrong request fields. */
   static Result<List<ChosenPartition>> named(Topics topics, List<PartitionSelection> selections) {
     Gathering gathering = new Gathering(topics);
     for (int i = 0; i < selections.size(); i++) {
@@ -66,7 +66,7 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
     return gathering.result();
   }
 
-  /** The same for offsets. */
+  /** Like {@link #named}, for a request that gives an offset for each partition. */
   static Result<List<ChosenPartition>> at(Topics topics, List<PartitionOffset> offsets) {
     Gathering gathering = new Gathering(topics);
     for (int i = 0; i < offsets.size(); i++) {
@@ -85,7 +85,7 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
     return gathering.result();
   }
 
-  /** Partitions that are committed and those of topics that somebody has subscribed to. */
+  /** Resolves the partitions that have a commit, and all partitions of the subscribed topics. */
   static Result<List<ChosenPartition>> used(
       Topics topics, Collection<PartitionId> committed, Collection<String> subscribed) {
     Gathering gathering = new Gathering(topics);
@@ -104,9 +104,9 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
     return gathering.result();
   }
 
-  /** Takes partitions in, and what is wrong with the request. */
+  /** Collects a request's partitions and its field errors. */
   private static final class Gathering {
-    /** More are not told. */
+    /** The most errors of each kind that a refusal reports. */
     private static final int MAX_ERRORS = 5;
 
     private final Topics topics;

@@ -1,10 +1,10 @@
 package io.minikafka.broker.offsets;
 
 /**
- * A committed offset under the name of its topic.
+ * A committed offset, with the name of its topic instead of the id.
  *
- * @param partition 0-based number
- * @param offset the next to read
- * @param metadata the client's own words
+ * @param partition the 0-based partition number
+ * @param offset the next offset to read
+ * @param metadata the free text that the client committed with the offset
  */
 public record CommittedPartition(String topic, int partition, long offset, String metadata) {}

@@ -10,13 +10,13 @@ import java.util.List;
 final class GroupAudit {
   private static final System.Logger LOG = System.getLogger(GroupAudit.class.getName());
 
-  /** A line names no more partitions. */
+  /** The most partitions that one log line names. */
   private static final int NAMED_PARTITIONS = 10;
 
   private GroupAudit() {}
 
   /**
-   * One line: who did what to a group from where, and to which partitions.
+   * Logs one line with the change, the caller's principal and host, and the affected partitions.
    *
    * @param what for example {@code "offsets of group 'g' were set"}
    */

@@ -18,10 +18,10 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
- * Deletes groups, or commits of them; only while nobody is in the group.
+ * Deletes a group, or some of its committed offsets. The group must have no members.
  *
- * <p>Any thread, event loops too: what is asked waits for its turn with the coordinator. With
- * {@code validateOnly} the answer is the one the change would have had, and nothing changes.
+ * <p>Any thread may call it, including event loops, because requests are queued for the
+ * coordinator. With {@code validateOnly}, the response is the same but nothing changes.
  */
 public final class GroupDeletion {
   private final Topics topics;
@@ -35,9 +35,9 @@ public final class GroupDeletion {
   }
 
   /**
-   * Deletes a group with all that it has committed.
+   * Deletes a group and all its committed offsets.
    *
-   * @return what was committed
+   * @return the deleted offsets
    */
   public CompletableFuture<Result<List<CommittedPartition>>> group(
       Caller caller, String group, boolean validateOnly) {
@@ -51,10 +51,10 @@ public final class GroupDeletion {
   }
 
   /**
-   * Deletes committed offsets.
+   * Deletes a group's committed offsets in some partitions.
    *
-   * @param partitions of which; at least one
-   * @return those that were committed
+   * @param partitions must not be empty
+   * @return the deleted offsets; partitions without a commit are left out
    */
   public CompletableFuture<Result<List<CommittedPartition>>> offsets(
       Caller caller, String group, List<PartitionSelection> partitions, boolean validateOnly) {

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * What a reset would do.
+ * Describes what a reset would do. {@link OffsetResets#apply} carries it out.
  *
- * @param token to apply it with
- * @param expiresAt until when it can be applied
- * @param generation of the group when it was made; 0 if there was none
- * @param members ids of the group's members then
- * @param partitions by topic and number; also those that stay as they are
- * @param changes what is to be set; expects what was committed then
- * @param topics names of the topics of the changes, also when they are gone
- * @param warnings what to know of the whole
+ * @param token identifies the plan in the request that applies it
+ * @param expiresAt the time from which the plan can no longer be applied
+ * @param generation the group's generation at planning time; 0 if the group did not exist
+ * @param members the ids of the group's members at planning time
+ * @param partitions all chosen partitions, including unchanged ones, sorted by topic and number
+ * @param changes the offsets to set, each with the commit that it expects to replace
+ * @param topics the topic names by id, which remain available after a topic is deleted
+ * @param warnings the warnings that concern the whole plan, not one partition
  */
 public record OffsetPlan(
     String token,
@@ -40,7 +40,7 @@ public record OffsetPlan(
     warnings = List.copyOf(warnings);
   }
 
-  /** A partition that is to be set, as people call it. */
+  /** Names a partition of {@link #changes}, even if its topic has been deleted. */
   TopicPartition name(PartitionId id) {
     return new TopicPartition(
         topics.getOrDefault(id.topicId(), id.topicId().toString()), id.partition());

@@ -34,19 +34,24 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Moves the committed offsets of groups: first a plan, which changes nothing, then the act.
+ * Resets the committed offsets of groups. A wrong reset skips or repeats records, so it takes two
+ * steps: {@link #plan} shows the effect and changes nothing, and {@link #apply} carries out exactly
+ * that plan.
  *
- * <p><b>Threads.</b> Any, event loops too: what looks at logs is done on the worker, what changes a
- * group waits for its turn with the coordinator. Answers come on any thread.
+ * <p>{@link ResetPlans} keeps the plans in memory for {@link ResetPlans#LIFE}, and limits their
+ * number and size. A plan can be applied once. Applying it fails with {@link
+ * BrokerError#UNKNOWN_PLAN} if the plan is no longer kept, and with {@link BrokerError#STATE_MOVED}
+ * if it is outdated: the group's generation or an affected commit has changed, a topic was deleted,
+ * or a new offset is now outside its log. A plan that was refused because the group is in use, or
+ * because the broker could not write, can be applied again.
  *
- * <p><b>Plans</b> are kept in memory for {@link ResetPlans#LIFE}, so many and so large as {@link
- * ResetPlans} says. Each is applied once, and only if the group, the commits and the logs are as
- * they were: what has moved is {@link BrokerError#STATE_MOVED}, and a plan that is not there is
- * {@link BrokerError#UNKNOWN_PLAN}. A plan that was refused because the group is in use, or because
- * the broker could not write, can be applied again.
+ * <p>For example, a plan moves a partition from offset 500 back to 100. If a consumer commits 520
+ * in the meantime, the plan is refused and the operator must plan again.
  *
- * <p><b>Trials.</b> With {@code validateOnly} the answer is the one the change would have had, and
- * nothing changes.
+ * <p>With {@code validateOnly}, the response is the same but nothing changes.
+ *
+ * <p>Any thread may call it, including event loops: the worker reads the logs, and changes are
+ * queued for the coordinator. The futures may complete on any thread.
  */
 public final class OffsetResets {
 
@@ -58,7 +63,7 @@ public final class OffsetResets {
   private final ResetPlans plans;
 
   /**
-   * @param tokens makes tokens of plans, each time another that nobody can guess
+   * @param tokens supplies a new, unguessable token for each plan
    */
   public OffsetResets(
       Topics topics,
@@ -77,15 +82,16 @@ public final class OffsetResets {
     this.plans = new ResetPlans(clock, tokens, planBytes);
   }
 
-  /** How the groups of a plan are. */
+  /** What the coordinator reports about the group to reset and the group to copy offsets from. */
   private record Seen(
       Optional<String> nameError, Optional<GroupPositions> at, Optional<GroupPositions> from) {}
 
   /**
-   * Works out what a reset would do.
+   * Computes what a reset would do, and keeps the plan for {@link #apply}.
    *
-   * @param group need not exist
-   * @param partitions which; empty for all that the group has committed or subscribed to
+   * @param group the group to reset, which need not exist
+   * @param partitions the partitions to reset; if empty, all that the group has committed or
+   *     subscribed to
    */
   public CompletableFuture<Result<OffsetPlan>> plan(
       Access access, String group, List<PartitionSelection> partitions, ResetTarget target) {
@@ -129,9 +135,10 @@ public final class OffsetResets {
   }
 
   /**
-   * Does what was planned, all of it or nothing.
+   * Applies a plan atomically.
    *
-   * @param force also if the group has members: the owners of the partitions are fenced
+   * @param force whether to apply it even if the group has members; the owners of the partitions
+   *     are then fenced
    */
   public CompletableFuture<Result<AppliedReset>> apply(
       Caller caller, String token, boolean force, boolean validateOnly) {
@@ -178,7 +185,10 @@ public final class OffsetResets {
                     change));
   }
 
-  /** A topic that was deleted has no name any more but in the plan. */
+  /**
+   * Refuses a plan whose topic was deleted. This is checked before the coordinator gets the
+   * request, because only the plan still has the topic's name for the message.
+   */
   private Optional<Refusal> gone(OffsetPlan plan) {
     List<PartitionId> ids = plan.changes().stream().map(OffsetChange::partition).toList();
     return ids.stream()
@@ -224,7 +234,7 @@ public final class OffsetResets {
     }
   }
 
-  /** Whether the plan is as good as before. */
+  /** Whether the plan remains valid after this refusal, so that the caller can retry it. */
   private static boolean canBeApplied(Refusal refusal) {
     return switch (refusal.error()) {
       case GROUP_IN_USE,
@@ -239,9 +249,9 @@ public final class OffsetResets {
   }
 
   /**
-   * Puts back what the group's last reset replaced, all or none.
+   * Atomically restores the offsets that the group's last reset replaced.
    *
-   * @param force also if the group has members, as for a reset
+   * @param force whether to restore them even if the group has members, as for {@link #apply}
    */
   public CompletableFuture<Result<UndoneReset>> undo(
       Caller caller, String group, boolean force, boolean validateOnly) {
@@ -311,7 +321,7 @@ public final class OffsetResets {
     OptionalLong now =
         one.now().map(CommittedOffset::offset).map(OptionalLong::of).orElseGet(OptionalLong::empty);
     long to = now.orElse(one.reset());
-    // An offset of which the log was given up since leads nowhere: only what is there is counted.
+    // Offsets below the log start have been deleted, so they count as neither replayed nor skipped.
     long start =
         topics
             .partition(one.partition())

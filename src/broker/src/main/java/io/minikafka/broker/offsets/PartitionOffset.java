@@ -1,8 +1,8 @@
 package io.minikafka.broker.offsets;
 
 /**
- * An offset of a partition, as somebody named them.
+ * An offset for one partition, as given in a request.
  *
- * @param partition 0-based number
+ * @param partition the 0-based partition number
  */
 public record PartitionOffset(String topic, int partition, long offset) {}

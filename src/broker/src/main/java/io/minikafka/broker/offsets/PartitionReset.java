@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What a reset does to one partition, or an undo.
+ * The effect of a reset, or of undoing one, on one partition.
  *
- * @param partition 0-based number
- * @param oldOffset what is committed; empty: nothing
- * @param newOffset what will be; empty: nothing
- * @param replayed offsets that will be read once more
- * @param skipped offsets that will not be read at all
- * @param warnings what to know before doing it
+ * @param partition the 0-based partition number
+ * @param oldOffset the committed offset before the change; empty if there is none
+ * @param newOffset the committed offset after the change; empty if there is none
+ * @param replayed the number of offsets that the group will read again
+ * @param skipped the number of offsets that the group will never read
+ * @param warnings what the operator should know before making the change
  */
 public record PartitionReset(
     String topic,
@@ -26,7 +26,7 @@ public record PartitionReset(
   static final Comparator<PartitionReset> ORDER =
       Comparator.comparing(PartitionReset::topic).thenComparing(PartitionReset::partition);
 
-  /** What became of a target that lies outside of the log. */
+  /** How a target outside the log was moved into it. */
   public enum Clamp {
     NONE,
     TO_LOG_START,
@@ -37,7 +37,10 @@ public record PartitionReset(
     warnings = List.copyOf(warnings);
   }
 
-  /** Whether something else is committed with it than without. */
+  /**
+   * Whether the commit changes. Even at the same offset, it changes if a share group will read
+   * finished records again.
+   */
   public boolean isChange() {
     return !newOffset.equals(oldOffset) || replayed > 0;
   }

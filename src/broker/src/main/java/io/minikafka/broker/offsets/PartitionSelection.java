@@ -3,9 +3,9 @@ package io.minikafka.broker.offsets;
 import java.util.List;
 
 /**
- * Partitions of one topic, as somebody named them.
+ * Partitions of one topic, as given in a request.
  *
- * @param partitions 0-based numbers; empty for all of them
+ * @param partitions the 0-based partition numbers; if empty, all partitions of the topic
  */
 public record PartitionSelection(String topic, List<Integer> partitions) {
   public PartitionSelection {

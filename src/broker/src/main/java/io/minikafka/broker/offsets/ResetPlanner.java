@@ -35,8 +35,14 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
 /**
- * Works out what a reset would do, from what groups have committed and how the logs are. Blocks
- * where a time is looked for. Any thread.
+ * Computes what a reset would do, from the group's commits and the current state of the logs. For
+ * each partition, it resolves the {@link ResetTarget} to an offset, clamps that to the log, and
+ * counts the offsets that would be replayed or skipped.
+ *
+ * <p>For example, a log has offsets 100 to 499, and the group has committed 300. A shift by -250
+ * gives 50, which is clamped to 100, so 200 offsets are replayed.
+ *
+ * <p>Any thread may call it. A reset by time blocks while it searches the logs.
  */
 final class ResetPlanner {
   private static final System.Logger LOG = System.getLogger(ResetPlanner.class.getName());
@@ -53,11 +59,12 @@ final class ResetPlanner {
   }
 
   /**
-   * What is asked, and how the groups are.
+   * A request for a plan, with the state of the groups that it names.
    *
-   * @param at empty if the group does not exist
-   * @param from the group whose commits are to be taken; empty if it does not exist, or none is
-   * @param givenUp whether nobody waits for the plan any more
+   * @param at the group to reset; empty if it does not exist
+   * @param from the group whose commits are copied; empty if the target names none, or it does not
+   *     exist
+   * @param givenUp whether the caller has cancelled the request
    */
   record Question(
       String group,
@@ -71,7 +78,7 @@ final class ResetPlanner {
     }
   }
 
-  /** Where a partition is to be set to, before it is clamped; empty: it is left as it is. */
+  /** A partition's new offset before it is clamped. If it is empty, the commit stays unchanged. */
   private record Aim(OptionalLong offset, List<String> notes) {
     static Aim at(long offset) {
       return new Aim(OptionalLong.of(offset), List.of());
@@ -248,7 +255,7 @@ final class ResetPlanner {
         : Aim.at(found.offset());
   }
 
-  /** Beyond all bounds the furthest there is; that is clamped to the log. */
+  /** Adds without overflowing. The caller clamps the result to the log. */
   private static long shifted(long offset, long by) {
     long sum = offset + by;
     return by > 0 && sum < offset ? Long.MAX_VALUE : sum;
@@ -274,7 +281,7 @@ final class ResetPlanner {
       warnings.add("%d is beyond the log end; set to %d".formatted(wanted, end));
     }
     long at = Math.clamp(before.orElse(start), start, end);
-    // A share group has also finished offsets above its committed one.
+    // A share group may also have finished offsets above its committed one.
     long replayed =
         Math.max(0, at - now) + old.map(was -> was.finishedBetween(now, end)).orElse(0L);
     long skipped = Math.max(0, now - at) - old.map(was -> was.finishedBetween(at, now)).orElse(0L);
@@ -288,7 +295,7 @@ final class ResetPlanner {
     return reset(one, before, OptionalLong.of(now), replayed, skipped, clamp, warnings);
   }
 
-  /** Damage that who reads on from an offset comes to. */
+  /** Returns a warning if a consumer that starts at {@code from} would reach a corrupt range. */
   private static Optional<String> inTheWay(Partition partition, long from, long end) {
     List<DamagedRange> ahead =
         partition.maintenance().damage().stream()

@@ -11,10 +11,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans that may still be applied, by their tokens: each for a while, each once. Any thread.
+ * Keeps the plans that can still be applied, by token. A plan expires after {@link #LIFE}, and can
+ * be applied only once. Thread-safe.
  *
- * <p>Bounds: {@link #MAX_PLANS} and, over all of them, a memory limit. The oldest plans are evicted
- * first; the newest is always kept.
+ * <p>There are at most {@link #MAX_PLANS} plans, and they share one memory limit. The oldest plans
+ * are evicted first; the newest is always kept.
  */
 final class ResetPlans {
   static final Duration LIFE = Duration.ofMinutes(10);
@@ -27,10 +28,10 @@ final class ResetPlans {
   private final InstantSource clock;
   private final Supplier<String> tokens;
 
-  /** Guarded by this; the oldest first. */
+  /** The plans by token, oldest first. Guarded by this. */
   private final Map<String, Kept> plans = new LinkedHashMap<>();
 
-  /** Guarded by this. */
+  /** The total number of partitions in all plans. Guarded by this. */
   private int partitions;
 
   private static final class Kept {
@@ -43,7 +44,7 @@ final class ResetPlans {
   }
 
   /**
-   * @param tokens makes one that nobody can guess, each time another
+   * @param tokens supplies a new, unguessable token for each plan
    */
   ResetPlans(InstantSource clock, Supplier<String> tokens, long maxBytes) {
     this.maxPartitions = maxBytes / PARTITION_BYTES;
@@ -51,7 +52,7 @@ final class ResetPlans {
     this.tokens = tokens;
   }
 
-  /** Keeps the plan that is made of a token and the time until which it is kept. */
+  /** Gives the draft a token and an expiry time, and keeps the resulting plan. */
   synchronized OffsetPlan keep(Draft draft) {
     OffsetPlan plan = draft.plan(tokens.get(), clock.instant().plus(LIFE));
     partitions += plan.partitions().size();
@@ -64,7 +65,7 @@ final class ResetPlans {
     return plan;
   }
 
-  /** All of a plan but what its keeping adds. */
+  /** A plan that still lacks its token and expiry time. */
   interface Draft {
     OffsetPlan plan(String token, Instant expiresAt);
   }
@@ -77,12 +78,12 @@ final class ResetPlans {
     return !clock.instant().isBefore(plan.expiresAt());
   }
 
-  /** The plan, if it can be applied now. */
+  /** Returns the plan, unless it is unknown, expired or taken. */
   synchronized Optional<OffsetPlan> look(String token) {
     return Optional.ofNullable(find(token)).map(kept -> kept.plan);
   }
 
-  /** The same, and nobody else gets it any more, unless it is {@link #giveBack given back}. */
+  /** Like {@link #look}, but hides the plan from other callers until {@link #giveBack}. */
   synchronized Optional<OffsetPlan> take(String token) {
     Kept kept = find(token);
     if (kept == null) {
@@ -97,7 +98,7 @@ final class ResetPlans {
     return kept == null || kept.taken || isOver(kept.plan) ? null : kept;
   }
 
-  /** It was not applied, and still can be. */
+  /** Makes a taken plan available again, after an attempt that did not apply it. */
   synchronized void giveBack(OffsetPlan plan) {
     Kept kept = plans.get(plan.token());
     if (kept != null) {
@@ -105,7 +106,7 @@ final class ResetPlans {
     }
   }
 
-  /** It is of no more use. */
+  /** Removes a plan that was applied or can no longer be applied. */
   synchronized void drop(OffsetPlan plan) {
     if (plans.remove(plan.token()) != null) {
       partitions -= plan.partitions().size();

@@ -2,38 +2,40 @@ package io.minikafka.broker.offsets;
 
 import java.util.List;
 
-/** Where the offsets of a group are to be reset to; as it was asked for, not yet checked. */
+/** The position to which a request resets a group's offsets. Its values are not yet validated. */
 public sealed interface ResetTarget {
-  /** None was named. */
+  /** The request named no target, which is an error. */
   record None() implements ResetTarget {}
 
   /** The log start. */
   record Earliest() implements ResetTarget {}
 
-  /** The high watermark. */
+  /** The last stable offset, which is the high watermark unless a transaction is incomplete. */
   record Latest() implements ResetTarget {}
 
   /** The same offset in every partition. */
   record Offset(long offset) implements ResetTarget {}
 
   /**
-   * The first record of that time or later.
+   * The first record with a timestamp at or after this time.
    *
-   * @param seconds since the epoch
-   * @param nanos within the second
+   * @param seconds the seconds since the epoch
+   * @param nanos the nanoseconds within that second
    */
   record Time(long seconds, int nanos) implements ResetTarget {}
 
-  /** The first record of so long ago or later; the two have one sign. */
+  /**
+   * Like {@link Time}, for the current time minus this duration. Both fields have the same sign.
+   */
   record Ago(long seconds, int nanos) implements ResetTarget {}
 
-  /** So many offsets forward, or back if negative, from what is committed. */
+  /** The committed offset plus {@code by}, which is negative to move back. */
   record Shift(long by) implements ResetTarget {}
 
-  /** What another group has committed. */
+  /** The offsets that another group has committed. */
   record FromGroup(String group) implements ResetTarget {}
 
-  /** An offset for each of some partitions. */
+  /** An explicit offset for each listed partition. */
   record Offsets(List<PartitionOffset> offsets) implements ResetTarget {
     public Offsets {
       offsets = List.copyOf(offsets);

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Times as protobuf writes them: what is legal, and what it means in milliseconds. Stateless. */
+/** Validates and converts the protobuf timestamps and durations of reset targets. Stateless. */
 final class ResetTimes {
-  /** 0001-01-01T00:00:00Z and 9999-12-31T23:59:59Z. */
+  /** The range of a protobuf timestamp: 0001-01-01T00:00:00Z to 9999-12-31T23:59:59Z. */
   private static final long MIN_SECONDS = -62_135_596_800L;
 
   private static final long MAX_SECONDS = 253_402_300_799L;
 
-  /** Some 10,000 years. */
+  /** The longest protobuf duration, about 10,000 years. */
   private static final long MAX_DURATION_SECONDS = 315_576_000_000L;
 
   private static final int NANOS = 1_000_000_000;
@@ -50,7 +50,7 @@ final class ResetTimes {
     return now.minus(Duration.ofSeconds(ago.seconds(), ago.nanos()));
   }
 
-  /** The first whole millisecond that is not before it. */
+  /** Rounds up to whole milliseconds since the epoch. */
   static long ceilMs(Instant time) {
     long ms = time.toEpochMilli();
     return time.getNano() % 1_000_000 == 0 ? ms : ms + 1;

@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A reset that was undone.
+ * The result of undoing a reset.
  *
- * @param generation of the group after it
- * @param resetAt when the reset had been made
- * @param partitions the old offset is what the reset had set
- * @param groupGone whether nothing of the group is left
+ * @param generation the group's generation after the undo
+ * @param resetAt the time of the original reset
+ * @param partitions the restored partitions, each with the reset's offset as its old offset
+ * @param groupGone whether the undo deleted the group, because nothing of it was left
  */
 public record UndoneReset(
     long generation, Instant resetAt, List<PartitionReset> partitions, boolean groupGone) {
