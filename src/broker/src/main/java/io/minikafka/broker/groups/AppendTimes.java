@@ -12,13 +12,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the oldest unread records were appended, remembered: so that who looks at a group that
- * stands still does not read the disk again and again.
+ * Caches the append time of the oldest unread record, for each group and partition. Lag in time is
+ * computed from it. Without the cache, every lag query for a stalled group would read the same
+ * record from disk again.
  *
- * <p>What was found holds as long as the log is not cut, which its epoch tells; in a compacted log
- * the record may be gone after a while, so there it is looked for again after {@link #HOLDS_S}.
+ * <p>An entry is valid while the group's offset and the log's epoch stay the same; a truncation
+ * changes the epoch. Compaction can remove the record without changing either, so in a compacted
+ * log an entry also expires after {@link #HOLDS_S} seconds. When the cache is full, the least
+ * recently used entry is evicted.
  *
- * <p>Any thread; a lookup may block. Bounded: the least recently used entry is evicted.
+ * <p>Thread-safe. {@link #find} may block.
  */
 final class AppendTimes {
   private static final int ENTRY_BYTES = 168;
@@ -36,19 +39,22 @@ final class AppendTimes {
   private record Key(String group, PartitionId partition) {}
 
   /**
-   * @param offset from which on it was looked for
+   * @param offset the offset at which the lookup started
    */
   private record Known(int epoch, long offset, Found found, long atNanos) {}
 
   /**
-   * @param nanoTime monotonic
+   * @param nanoTime a monotonic clock
    */
   AppendTimes(LongSupplier nanoTime, long maxBytes) {
     this.maxEntries = maxBytes / ENTRY_BYTES;
     this.nanoTime = nanoTime;
   }
 
-  /** What is remembered of the first record at or behind the offset; never blocks. */
+  /**
+   * Returns the cached append time of the first record at or after the offset, or null if there is
+   * no valid entry. Never blocks.
+   */
   @Nullable Found known(String group, Partition partition, long offset) {
     Known entry;
     synchronized (known) {
@@ -67,15 +73,17 @@ final class AppendTimes {
     return nanoTime.getAsLong() - entry.atNanos > TimeUnit.SECONDS.toNanos(HOLDS_S);
   }
 
-  /** Looks for the first record at or behind the offset; may block. */
+  /** Looks up the first record at or after the offset, and caches it if found. May block. */
   AppendTimeLookup find(String group, Partition partition, long offset) {
     int epoch = partition.snapshot().epoch();
     AppendTimeLookup lookup;
     try {
-      // In the bucket the time is estimated, or every scrape would download a part.
+      // For a record in the bucket, an estimate is enough. Otherwise every metrics scrape would
+      // start a download.
       lookup = NonBlockingReader.cachedOnly(() -> partition.appendTime(offset));
     } catch (IOException e) {
-      // Whoever reads there meets the same and is told; here it is one number that is missing.
+      // A consumer that reads this offset gets the error itself. Here it only leaves the lag in
+      // time unknown.
       LOG.log(System.Logger.Level.DEBUG, () -> "append time in " + partition.id(), e);
       return new AppendTimeLookup.Unknown();
     }
@@ -91,7 +99,6 @@ final class AppendTimes {
     return lookup;
   }
 
-  /** How many are remembered. */
   int size() {
     synchronized (known) {
       return known.size();

@@ -28,19 +28,20 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * Adds audit events to the coordinator requests that both tools and applications send. Any thread;
- * never blocks.
+ * Adds audit events to the coordinator requests that both admin tools and applications send. Any
+ * thread may call it, and it never blocks.
  *
- * <p>A client chooses its ID, so the effect of a request decides whether it has an event. What an
- * application repeats all day has an event only the first time on a connection, and is then
- * counted. The default ID of Kafka's admin client only makes the rules stricter.
+ * <p>The client ID cannot tell the two apart, because a client chooses its own. The effect of a
+ * request therefore decides whether it gets an event. A request that applications repeat routinely
+ * gets an event only the first time on a connection, and is only counted after that. The default ID
+ * of Kafka's admin client only makes the rules stricter.
  */
 public final class AuditedRequests {
   private final Topics topics;
   private final Coordinator coordinator;
   private final Audit audit;
 
-  /** The event for a request that has changed the state, or empty if it is only counted. */
+  /** Returns the event for a request that has changed the state, or empty if it is only counted. */
   private interface Rule<T> {
     Optional<Consumer<EventDraft>> event(T before, T after);
   }
@@ -56,7 +57,7 @@ public final class AuditedRequests {
   }
 
   /**
-   * A commit without membership.
+   * Sends an offset commit that does not come from a member of the group.
    *
    * @param transactionalId empty outside a transaction
    */
@@ -128,7 +129,7 @@ public final class AuditedRequests {
     return named;
   }
 
-  /** A LeaveGroup for other members than the one that the connection has joined as. */
+  /** Sends a LeaveGroup that names members other than the connection's own. */
   public CompletableFuture<Result<GroupResult>> removeMembers(
       Caller caller, String group, LongFunction<GroupEvent> request) {
     return send(
@@ -140,7 +141,7 @@ public final class AuditedRequests {
         (before, after) -> Optional.of(event -> event.difference(before, after)));
   }
 
-  /** An InitProducerId of a new producer, which fences the previous one. */
+  /** Sends the InitProducerId of a new producer, which fences the previous one. */
   public CompletableFuture<Result<GroupResult>> initProducer(
       Caller caller, String id, LongFunction<GroupEvent> request) {
     return send(
@@ -167,7 +168,7 @@ public final class AuditedRequests {
                 .detail("aborted", aborts ? Instant.ofEpochMilli(before.startedMs()) : ""));
   }
 
-  /** Counts the request if it is. */
+  /** Whether the request is a routine repetition that gets no event. If so, this counts it. */
   private boolean isRepeated(Caller caller, AuditAction action, String resource) {
     if (caller.hasAdminClientId() || audit.isFirstOnConnection(caller, action, resource)) {
       return false;
@@ -176,7 +177,10 @@ public final class AuditedRequests {
     return true;
   }
 
-  /** A request that may be an application's is never refused because of the trail. */
+  /**
+   * Sends the request and records its event. If the request may come from an application, a failure
+   * to write the event does not fail it.
+   */
   private <T> CompletableFuture<Result<GroupResult>> send(
       Caller caller,
       AuditAction action,

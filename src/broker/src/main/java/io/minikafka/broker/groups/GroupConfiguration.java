@@ -144,7 +144,8 @@ public final class GroupConfiguration {
             (keepsTopic ? look(groups -> groups.config(group).deadLetterTopic()) : checked)
                 .thenApply(found -> found.flatMap(name -> checkWithoutGroups(access, name)));
       }
-      // The group's future topics are unknown, so this user's ACLs are checked for each letter.
+      // The topics that the group will read are not known yet. This user's ACLs are therefore
+      // checked for each dead letter.
       stored.put(
           GroupConfigKey.DEAD_LETTER_USER,
           unchecked ? "" : DeadLetterUser.format(access.storableCaller()));
@@ -175,14 +176,21 @@ public final class GroupConfiguration {
             });
   }
 
-  /** A token's groups cannot be stored, but this caller could give itself any lasting ACL. */
+  /**
+   * Whether the caller has a token and is an administrator. A token's groups cannot be stored for
+   * later ACL checks. An administrator needs no such checks, because it could give itself any
+   * permanent ACL.
+   */
   private static boolean isAdministratorByToken(Access access) {
     return access.hasToken()
         && access.allowsExplicitly(Operation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
         && access.allowsExplicitly(Operation.READ, ResourceType.TOPIC, Acl.ANY);
   }
 
-  /** Letters are written without a token's groups, so they would otherwise wait indefinitely. */
+  /**
+   * Checks that the user may write to the dead-letter topic without its token's groups. Dead
+   * letters are written without those groups, and would wait indefinitely if the write were denied.
+   */
   private static Result<String> checkWithoutGroups(Access access, String topic) {
     return topic.isEmpty() || access.storable().allows(Operation.WRITE, ResourceType.TOPIC, topic)
         ? Result.done(topic)
@@ -211,7 +219,8 @@ public final class GroupConfiguration {
 
   private static Optional<GroupConfigKey> key(String field, String name, List<FieldError> errors) {
     Optional<GroupConfigKey> key = GroupConfigKey.of(name);
-    // Only the first is reported, because the message is long and a request can have many.
+    // An unknown name is reported only as the first error, because the message is long and a
+    // request can have many such names.
     if (key.isEmpty() && errors.isEmpty()) {
       var known = GroupConfigKey.settable().stream().map(GroupConfigKey::key).toList();
       errors.add(

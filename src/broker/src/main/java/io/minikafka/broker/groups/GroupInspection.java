@@ -41,20 +41,22 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Everything an operator can ask about consumer groups; nothing here changes any.
+ * Serves an operator's read-only requests about consumer groups: listing them, describing one, and
+ * watching their lag.
  *
- * <p><b>Threads.</b> Any, event loops too: what is asked waits for its turn with the coordinator,
- * and what needs the disk is done on the worker. Answers come on any thread.
+ * <p>Describing all groups in one query would delay the coordinator's other requests. This class
+ * therefore fetches and processes one page at a time, with a limit on its groups and partitions.
+ * That also limits the memory that a request holds.
  *
- * <p><b>Bounds.</b> The coordinator is asked for so many groups at a time that nobody waits long
- * behind a look, and no more than these are held.
+ * <p>Expected errors are returned as refusals: an unknown group, a field that is out of range, or
+ * the reason why the coordinator is not serving groups.
  *
- * <p><b>Errors</b> are values: no such group, a field out of its bounds, or groups are not served
- * now and why.
+ * <p>Any thread may call it, including event loops: queries are queued for the coordinator, and the
+ * worker reads the disk. The futures may complete on any thread.
  */
 public final class GroupInspection {
 
-  /** Most groups to be watched by name. */
+  /** The most groups that one {@link #watch} may name. */
   public static final int MAX_WATCHED = 100;
 
   public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(1);
@@ -73,8 +75,8 @@ public final class GroupInspection {
   private final LagHistory history;
 
   /**
-   * @param wallClock that of the append times
-   * @param worker may block
+   * @param wallClock the clock that also sets the append times of records
+   * @param worker runs the lookups that may block
    */
   public GroupInspection(
       Coordinator coordinator,
@@ -97,10 +99,10 @@ public final class GroupInspection {
   }
 
   /**
-   * Groups by name.
+   * Returns one page of groups, sorted by name.
    *
    * @param pageSize see {@link Paging#size}
-   * @param after only names behind this one; empty for the beginning
+   * @param after the page starts after this name; empty for the first page
    */
   public CompletableFuture<Result<GroupPage>> list(Access access, int pageSize, String after) {
     return Paging.size(pageSize)
@@ -113,7 +115,10 @@ public final class GroupInspection {
                     new ArrayList<>()));
   }
 
-  /** Asks again until the page is full, as one look gives only so many partitions. */
+  /**
+   * Repeats the query until the page is full, because one query returns only a limited number of
+   * groups and partitions.
+   */
   private CompletableFuture<Result<GroupPage>> gather(
       Access access, GroupChoice choice, int size, List<GroupLag> gathered) {
     return page(access, choice.atMost(Math.min(GROUPS_AT_ONCE, size - gathered.size())))
@@ -122,7 +127,7 @@ public final class GroupInspection {
               if (!(result instanceof Result.Done<GroupPage>(GroupPage page))) {
                 return CompletableFuture.completedFuture(result);
               }
-              // Of a page only the sums are told.
+              // A listing has only each group's totals, not its partitions.
               page.groups().forEach(group -> gathered.add(group.part(List.of())));
               return page.next().isEmpty() || gathered.size() == size
                   ? CompletableFuture.completedFuture(
@@ -131,12 +136,11 @@ public final class GroupInspection {
             });
   }
 
-  /** The configs of groups. */
   public GroupConfiguration configs() {
     return configs;
   }
 
-  /** All there is to say about one group. */
+  /** Returns one group's lag, members, rebalances and lag history. */
   public CompletableFuture<Result<GroupReport>> describe(String group) {
     return coordinator
         .describe(group)
@@ -177,18 +181,18 @@ public final class GroupInspection {
         view.pending().stream().flatMap(this::named).sorted().toList());
   }
 
-  /** None of a topic that is gone. */
+  /** Returns the partition with its topic's name, or nothing if the topic was deleted. */
   private Stream<TopicPartition> named(PartitionId id) {
     return topics.nameOf(id.topicId()).stream()
         .map(topic -> new TopicPartition(topic, id.partition()));
   }
 
   /**
-   * The lag of groups, now and again and again.
+   * Returns a feed that reports the lag of groups at once, and then periodically.
    *
-   * @param groups which, at most {@link #MAX_WATCHED}; empty for all. Those that do not exist are
-   *     left out, also when they come or go meanwhile
-   * @param interval between the beginnings of two looks; empty for {@link #DEFAULT_INTERVAL}
+   * @param groups at most {@link #MAX_WATCHED} names, or empty for all groups. Each sample includes
+   *     only the groups that exist at that time
+   * @param interval the time between the starts of two samples; empty for {@link #DEFAULT_INTERVAL}
    */
   public Result<Feed<LagReport>> watch(
       Access access, List<String> groups, Optional<Duration> interval) {
@@ -217,7 +221,7 @@ public final class GroupInspection {
             after -> page(access, choice.behind(after)), timers, wallClock, every.toNanos()));
   }
 
-  /** Exactly, however much it is: a long need not hold it. */
+  /** Formats a duration exactly, even if its milliseconds do not fit in a long. */
   private static String milliseconds(Duration length) {
     return BigDecimal.valueOf(length.getSeconds())
         .scaleByPowerOfTen(3)
@@ -227,10 +231,10 @@ public final class GroupInspection {
   }
 
   /**
-   * Samples all groups, some at a time, and extends their history. One call at a time.
+   * Samples all groups, page by page, and extends their history. Calls must not overlap.
    *
-   * @param each told of each group, in order, one at a time, on any thread
-   * @return why not all were looked at; empty if they were
+   * @param each receives the groups in order, one at a time, on any thread
+   * @return the refusal that ended the sample early; empty if all groups were sampled
    */
   public CompletableFuture<Optional<Refusal>> sample(Consumer<GroupLag> each) {
     Consumer<GroupLag> record =
@@ -241,7 +245,7 @@ public final class GroupInspection {
     return forEach(choice(Optional.empty(), _ -> true), due ? each.andThen(record) : each);
   }
 
-  /** Like {@link #sample}, but leaves the history alone, so calls may overlap. */
+  /** Like {@link #sample}, but does not extend the history, so calls may overlap. */
   public CompletableFuture<Optional<Refusal>> forEach(Consumer<GroupLag> each) {
     return forEach(choice(Optional.empty(), _ -> true), each);
   }
@@ -268,7 +272,7 @@ public final class GroupInspection {
     return new GroupChoice("", names, visible, GROUPS_AT_ONCE, LagFeed.PARTITIONS_OF_A_REPORT);
   }
 
-  /** One look at the groups that are chosen. */
+  /** Queries the coordinator for one page of the chosen groups, and computes their lag. */
   private CompletableFuture<Result<GroupPage>> page(Access access, GroupChoice choice) {
     return coordinator
         .describe(choice)
@@ -281,14 +285,15 @@ public final class GroupInspection {
         .exceptionally(GroupInspection::refused);
   }
 
-  /** The answer to whoever names a group that does not exist. */
   static Refusal unknownGroup(String group) {
     return Refusal.of(
         BrokerError.UNKNOWN_GROUP, "there is no group '%s'".formatted(Echo.of(group)));
   }
 
   /**
-   * @throws CompletionException if the failure is none that is expected
+   * Converts an expected failure of the coordinator or the worker to a refusal.
+   *
+   * @throws CompletionException for any other failure
    */
   public static <T> Result<T> refused(Throwable failure) {
     Throwable cause = Futures.cause(failure);

@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How far a group has read, at one moment.
+ * A group's lag at one moment, in total and for each partition.
  *
- * @param lastUsedMs when it last had a member or a commit; the highest value while it has members
- * @param totalRecords sum of the lags that are known
- * @param unknown partitions whose lag is not
- * @param uncommitted those of them that are online and have no commit
+ * @param lastUsedMs when the group last had a member or a commit; {@code Long.MAX_VALUE} while it
+ *     has members
+ * @param totalRecords the sum of the known lags
+ * @param unknown the number of partitions whose lag is unknown
+ * @param uncommitted how many of those partitions are online and have no commit
  * @param maxMs the longest lag in time; empty if none is known
- * @param inFlight sum of the records in flight
- * @param partitions those that have a commit, are owned, or belong to a topic that a member has
- *     subscribed to; by topic and number
+ * @param inFlight the total number of records in flight
+ * @param partitions the partitions that have a commit or an owner, or belong to a topic that a
+ *     member subscribes to; sorted by topic and number
  */
 public record GroupLag(
     GroupSummary summary,
@@ -42,7 +43,7 @@ public record GroupLag(
         List.copyOf(partitions));
   }
 
-  /** The same group with some of its partitions. */
+  /** Returns a copy that lists only these partitions, but keeps the totals of all. */
   GroupLag part(List<PartitionLag> some) {
     return new GroupLag(
         summary,

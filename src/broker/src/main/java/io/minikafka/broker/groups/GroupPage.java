@@ -3,8 +3,8 @@ package io.minikafka.broker.groups;
 import java.util.List;
 
 /**
- * Some of the groups, by name.
+ * One page of groups, sorted by name.
  *
- * @param next what to ask with for those that follow; empty if there are none
+ * @param next the name to continue after, or empty on the last page
  */
 public record GroupPage(List<GroupLag> groups, String next) {}

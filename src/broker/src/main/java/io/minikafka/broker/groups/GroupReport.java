@@ -5,9 +5,9 @@ import io.minikafka.security.Access;
 import java.util.List;
 
 /**
- * All there is to say about a group at one moment.
+ * The full description of a group at one moment.
  *
- * @param members by id
+ * @param members sorted by id
  * @param rebalances the newest first
  */
 public record GroupReport(
@@ -15,7 +15,9 @@ public record GroupReport(
     List<MemberDescription> members,
     List<Rebalance> rebalances,
     List<LagHistory.Sample> history) {
-  /** Without the offsets of topics that the caller may not describe, or sums over them. */
+  /**
+   * Removes the offsets of topics that the caller may not describe, and any sums that include them.
+   */
   public GroupReport visibleTo(Access access) {
     GroupLag visible = lag.visibleTo(access);
     boolean seesAll = visible.partitions().size() == lag.partitions().size();

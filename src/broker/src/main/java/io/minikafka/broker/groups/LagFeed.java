@@ -15,15 +15,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the lag of groups again and again, for one reader: at once, then an interval after each
- * look began. Who asks later than that is told at once, and of what it missed nothing.
+ * Reports the lag of groups periodically to one reader. The first sample is taken at once, and each
+ * later one is due one interval after the previous one began. A reader that asks late gets a new
+ * sample at once; the samples that it missed are skipped.
  *
- * <p>A look at many groups comes in several reports, of at most {@link #PARTITIONS_OF_A_REPORT}
- * partitions each: what is held for a reader, and what a message grows to, is bounded by that and
- * by the partitions of one group.
+ * <p>A sample of many groups would not fit in one message. It is therefore read page by page, and
+ * split into reports of at most {@link #PARTITIONS_OF_A_REPORT} partitions. The feed holds one page
+ * at a time. A page has a similar limit, but never splits a group.
  *
- * <p>Any thread, see {@link Feed}. Holds one timer while its reader waits, and none after {@link
- * #close}.
+ * <p>See {@link Feed} for the threading rules. The feed holds one timer while its reader waits, and
+ * none after {@link #close}.
  */
 final class LagFeed implements Feed<LagReport> {
   static final int PARTITIONS_OF_A_REPORT = 5_000;
@@ -41,7 +42,7 @@ final class LagFeed implements Feed<LagReport> {
   private Timers.@Nullable Timer timer;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture("");
 
-  /** Looks at some of the groups behind a name; empty for the first ones. */
+  /** Reads the page of groups after a name. The empty name gives the first page. */
   interface Look {
     CompletableFuture<Result<GroupPage>> after(String name);
   }
@@ -120,7 +121,7 @@ final class LagFeed implements Feed<LagReport> {
     return Optional.ofNullable(reports.poll());
   }
 
-  /** At least one part, so that a look at nothing is told too. */
+  /** Returns at least one part, so that a sample without groups is reported too. */
   private static List<List<GroupLag>> split(List<GroupLag> groups) {
     List<List<GroupLag>> parts = new ArrayList<>();
     List<GroupLag> part = new ArrayList<>();
@@ -136,7 +137,7 @@ final class LagFeed implements Feed<LagReport> {
         int taken = Math.min(room, left.size());
         part.add(group.part(left.subList(0, taken)));
         left = left.subList(taken, left.size());
-        // A group without partitions takes room too.
+        // A group without partitions counts as one partition.
         room = Math.max(0, room - Math.max(1, taken));
       } while (!left.isEmpty());
     }

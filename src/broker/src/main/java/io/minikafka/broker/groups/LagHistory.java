@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The total lag of each group over the last 15 minutes. A round samples all groups. If not all fit
- * into the memory limit, those in recent use have a history. Thread-safe.
+ * Keeps the total lag of each group over the last 15 minutes. Each round adds one sample for every
+ * group. If not all groups fit in the memory limit, the recently used ones get a history.
+ * Thread-safe.
  */
 public final class LagHistory {
   static final int ROUNDS = 60;
@@ -15,7 +16,10 @@ public final class LagHistory {
   /** A little under 15 s, so that every third sample of the metrics starts a round. */
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(14);
 
-  /** The arrays and the entries of the table. The name is shared with the coordinator. */
+  /**
+   * The heap for one group's arrays and table entries. The group's name is not counted, because it
+   * is shared with the coordinator.
+   */
   static final int GROUP_BYTES = ROUNDS * (Long.BYTES + Integer.BYTES) + 192;
 
   // Guarded by this. The arrays are rings, indexed by round.
@@ -27,7 +31,7 @@ public final class LagHistory {
   /** One point of a group's history. */
   public record Sample(Instant at, long records, int seconds) {}
 
-  /** It has a value for every round from the first to the last. */
+  /** One group's history. It has a value for every round from {@code first} to {@code last}. */
   private static final class Series {
     final long[] records = new long[ROUNDS];
     final int[] seconds = new int[ROUNDS];
@@ -43,7 +47,10 @@ public final class LagHistory {
     byGroup = new LagSeries<>(limitBytes / GROUP_BYTES, LagSeries.MARGIN_MS, _ -> {});
   }
 
-  /** Starts a round if one is due, and forgets the groups that the previous one did not see. */
+  /**
+   * Starts a round if one is due, and returns whether it did. A new round drops the groups that the
+   * previous one did not sample.
+   */
   synchronized boolean begin(long nanos, long wallMs) {
     if (round > 0 && nanos - roundNanos < INTERVAL_NANOS) {
       return false;
@@ -64,7 +71,7 @@ public final class LagHistory {
     }
   }
 
-  /** Oldest first. */
+  /** Returns the group's samples, oldest first. */
   synchronized List<Sample> of(String group) {
     List<Sample> samples = new ArrayList<>();
     Series series = byGroup.get(group);

@@ -28,11 +28,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 
 /**
- * Works out how far groups have read: the one place where it is done, so that whoever asks, over
- * whichever way, is told the same.
+ * Computes the lag of groups. Every API and metric gets its lag from this class, so that they all
+ * agree.
  *
- * <p>Any thread; the work is done on the worker, which it gives back after {@link #LOOKUPS_AT_ONCE}
- * lookups that may have touched the disk.
+ * <p>Any thread may call it. The computation runs on the worker. After {@link #LOOKUPS_AT_ONCE}
+ * lookups that may have read the disk, it resubmits itself, so that other tasks can use the worker.
  */
 final class LagLookup {
   static final int LOOKUPS_AT_ONCE = 64;
@@ -43,8 +43,8 @@ final class LagLookup {
   private final AppendTimes appendTimes;
 
   /**
-   * @param wallClock that of the append times
-   * @param nanoTime monotonic
+   * @param wallClock the clock that also sets the append times of records
+   * @param nanoTime a monotonic clock
    */
   LagLookup(
       Topics topics,
@@ -59,10 +59,10 @@ final class LagLookup {
   }
 
   /**
-   * The lag of some groups, in their order.
+   * Computes the lag of these groups, in the same order.
    *
-   * @return exceptionally with {@link RejectedExecutionException} if the worker has stopped;
-   *     cancelling it ends the work
+   * @return a future that fails with {@link RejectedExecutionException} if the worker has stopped.
+   *     Cancelling it stops the computation
    */
   CompletableFuture<List<GroupLag>> of(List<GroupDescription> groups) {
     Run run = new Run(groups);
@@ -70,11 +70,11 @@ final class LagLookup {
     return run.answer;
   }
 
-  /** What is asked about one partition. */
+  /** One partition that a group reads, with its owner and its commit. */
   private record Reading(
       TopicPartition name, Partition partition, String owner, Optional<CommittedOffset> commit) {}
 
-  /** One pass over some groups. One thread at a time. */
+  /** One call of {@link #of} in progress. Only one thread at a time runs it. */
   private final class Run {
     final CompletableFuture<List<GroupLag>> answer = new CompletableFuture<>();
 
@@ -128,7 +128,8 @@ final class LagLookup {
     private PartitionLag lag(Reading reading) {
       String name = group.orElseThrow().summary().group();
       Partition partition = reading.partition;
-      // Read before the snapshot: so it is never above the end that is seen with it.
+      // The high watermark is read before the snapshot, so that it never exceeds the snapshot's end
+      // offset.
       long seen = partition.highWatermark();
       PartitionStore.Snapshot now = partition.snapshot();
       long highWatermark = Math.max(now.start(), seen);
@@ -193,7 +194,8 @@ final class LagLookup {
                 OptionalLong.of(Math.max(0, nowMs - appendTime - due.delayedMs())),
                 outlook(partition, waiting ? from : offset),
                 nowMs);
-        // What lies between was compacted away: nothing is unread.
+        // Compaction has removed all records up to the high watermark, so none is waiting to be
+        // read.
         case AppendTimeLookup.None none ->
             new Unread(records, OptionalLong.of(0), DeletionOutlook.NONE, nowMs);
         case AppendTimeLookup.Unknown unknown ->
@@ -215,7 +217,7 @@ final class LagLookup {
     }
   }
 
-  /** What is unread of a partition. */
+  /** The unread records of a partition: their number, their age, and when retention is due. */
   private record Unread(
       OptionalLong records, OptionalLong ms, DeletionOutlook outlook, OptionalLong deletionInMs) {
     static final Unread NOT_KNOWN =
@@ -237,7 +239,10 @@ final class LagLookup {
     }
   }
 
-  /** Every partition that a group has to do with and that exists, by name. */
+  /**
+   * Returns the existing partitions that the group has committed, owns or subscribes to, sorted by
+   * topic and number.
+   */
   private List<Reading> readings(GroupDescription group) {
     Map<PartitionId, Optional<CommittedOffset>> commits = new HashMap<>();
     Map<PartitionId, String> owners = new HashMap<>();

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * The lag of some groups at one moment.
  *
- * @param groups by name
- * @param more the same look goes on in the next report, perhaps with the same group
+ * @param groups sorted by name
+ * @param more whether the same sample continues in the next report, possibly with more partitions
+ *     of the last group
  */
 public record LagReport(Instant at, List<GroupLag> groups, boolean more) {}

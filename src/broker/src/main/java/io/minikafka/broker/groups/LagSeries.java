@@ -11,11 +11,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limited number of time series, which go to the groups that were used most recently. Unused
- * groups keep their offsets for years, and would otherwise take all of them. Not thread-safe.
+ * Assigns a limited number of time series to the groups that were used most recently. Unused groups
+ * keep their offsets for years, and would otherwise take all the series. Not thread-safe.
  */
 public final class LagSeries<K, V> {
-  /** Groups that take turns to commit must not keep interrupting each other's series. */
+  /**
+   * The usual margin. Without one, groups that take turns to commit would keep evicting each
+   * other's series.
+   */
   public static final long MARGIN_MS = 300_000;
 
   private record Entry<K, V>(K key, V series, long lastUsedMs, long sequence) {}
@@ -32,7 +35,7 @@ public final class LagSeries<K, V> {
   private long firstOfSample;
 
   /**
-   * @param marginMs how much later a group must have been used to take another's series
+   * @param marginMs a group evicts another's series only if its last use is later by more than this
    */
   public LagSeries(long max, long marginMs, Consumer<V> onRemoved) {
     this.max = max;
@@ -40,7 +43,10 @@ public final class LagSeries<K, V> {
     this.onRemoved = onRemoved;
   }
 
-  /** Keeps or creates a series for the current sample. Null if the limit leaves none. */
+  /**
+   * Keeps or creates the key's series for the current sample. Returns null if the limit is reached
+   * and no other series can be evicted.
+   */
   public @Nullable V claim(K key, long lastUsedMs, Supplier<V> create) {
     Entry<K, V> known = byKey.get(key);
     if (known != null) {

@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A member of a group, as people see it.
+ * A member of a group as shown to operators, with topic names instead of ids.
  *
- * @param view what the rules say of it
- * @param clientId what its client calls itself; empty if it did not say, or that is not known
- * @param host where its last request came from; empty if that is not known
- * @param owned by topic and number
- * @param pending what is meant for it and still with others; by topic and number
+ * @param view the coordinator's description of the member
+ * @param clientId the name that its client reports; empty if it sent none, or the name is unknown
+ * @param host the source of its last request; empty if unknown
+ * @param owned the partitions that it owns, sorted by topic and number
+ * @param pending the partitions that are assigned to it but still owned by other members, sorted by
+ *     topic and number
  */
 public record MemberDescription(
     MemberView view,
@@ -22,10 +23,10 @@ public record MemberDescription(
     List<TopicPartition> pending) {
 
   /**
-   * A partition that it owns.
+   * A partition that the member owns.
    *
-   * @param grant the generation in which it was granted
-   * @param letGoInMs until when it must have let go; empty unless it was asked to
+   * @param grant the assignment epoch: the generation in which the member received the partition
+   * @param letGoInMs the time left to release the partition; empty unless it is being revoked
    */
   public record Owned(TopicPartition partition, long grant, OptionalLong letGoInMs) {}
 }

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The first unfinished record that does not wait for a planned retry. Lag in time is measured at
- * it.
+ * The first unfinished record that is not waiting for a planned retry. Lag in time is the age of
+ * this record, so that a share group's retry delays do not look like lag.
  *
- * @param delayedMs the retry delays that it has already waited for, which are not lag
+ * @param delayedMs the retry delays that the record has already waited for, which are subtracted
+ *     from its age
  */
 record OldestDue(long offset, long delayedMs) {
   static OldestDue find(

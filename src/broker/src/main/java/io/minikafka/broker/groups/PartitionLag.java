@@ -7,24 +7,27 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * How far a group has read one partition, at one moment.
+ * A group's lag in one partition, at one moment.
  *
- * @param owner id of the member that owns it; empty if nobody does
- * @param logStart log start offset
- * @param highWatermark all below it is visible
- * @param lagRecords offsets from what is committed, or the log start if that is higher, to the high
- *     watermark, less those that a share group has finished; never negative. Empty without a
- *     commit, or if the partition is offline
- * @param lagMs since the oldest unread record was appended, by the broker's wall clock and without
- *     planned retry delays; 0 if nothing is unread. Empty if {@code lagRecords} is, or if nobody
- *     can tell
- * @param deletedUnread offsets from the commit to the last deleted record, less the finished ones
- * @param deletionInMs until retention by time may delete the oldest unread record; 0 if that is due
- * @param deletionInBytes that may be appended until retention by size may; 0 if that is due
- * @param offline empty, or why the partition serves nothing
+ * @param owner the id of the member that owns the partition; empty if there is none
+ * @param logStart the log start offset
+ * @param highWatermark the offset below which records are visible
+ * @param lagRecords the number of offsets from the commit, or from the log start if that is higher,
+ *     to the high watermark, minus those that a share group has finished. It is never negative, and
+ *     is empty if there is no commit or the partition is offline
+ * @param lagMs the time since the oldest unread record was appended, by the broker's wall clock and
+ *     without planned retry delays; 0 if nothing is unread. It is empty if {@code lagRecords} is
+ *     empty or the append time is unknown
+ * @param deletedUnread the number of offsets from the commit to the last deleted record, minus the
+ *     finished ones
+ * @param deletionInMs the time until retention by time may delete the oldest unread record; 0 if
+ *     that is already due
+ * @param deletionInBytes the bytes that can be appended before retention by size may delete that
+ *     record; 0 if that is already due
+ * @param offline why the partition is offline; empty if it is online
  * @param blocking the oldest open transaction, at which committed reads stop
- * @param inFlight records that members hold and have not acknowledged; empty unless it is a share
- *     group
+ * @param inFlight the number of records that members hold and have not acknowledged; empty unless
+ *     the group is a share group
  */
 public record PartitionLag(
     TopicPartition partition,

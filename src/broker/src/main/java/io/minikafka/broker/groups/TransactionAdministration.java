@@ -40,13 +40,16 @@ public record TransactionAdministration(
   private static final System.Logger LOG =
       System.getLogger(TransactionAdministration.class.getName());
 
-  /** Ids can be 32 KiB long, and a page must fit in one gRPC message. */
+  /**
+   * Limits the total length of a page's ids. One id can be 32 KiB long, and a page must fit in one
+   * gRPC message.
+   */
   private static final int PAGE_CHARS = 128 << 10;
 
   /** {@code next} is the id to continue after, or empty on the last page. */
   public record Page(List<Transaction> transactions, String next, long nowMs) {}
 
-  /** It has only the partitions and groups that the caller may see. */
+  /** A transaction, with only those of its partitions and groups that the caller may see. */
   public record Description(
       Transaction transaction, List<TopicPartition> partitions, List<String> groups, long nowMs) {}
 
@@ -109,7 +112,10 @@ public record TransactionAdministration(
     return new Description(transaction, partitions, groups, clock.millis());
   }
 
-  /** With {@code startedMs}, a later transaction of the same id is not aborted by mistake. */
+  /**
+   * Aborts the ongoing transaction of an id. If {@code startedMs} is given, it must match, so that
+   * a later transaction of the same id is not aborted by mistake.
+   */
   public CompletableFuture<Result<Description>> abort(
       Caller caller, String id, OptionalLong startedMs, boolean validateOnly) {
     return audit.change(
