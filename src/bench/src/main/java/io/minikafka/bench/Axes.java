@@ -7,11 +7,12 @@ import io.minikafka.record.Entry;
 import java.util.List;
 
 /**
- * Along what an experiment measures; each combination is a point. Immutable.
+ * The parameter values that an experiment varies. {@link Plan} combines them into points.
+ * Immutable.
  *
- * @param recordBytes of values
+ * @param recordBytes the sizes of record values
  * @param groups whether several consumers are also measured as members of a group
- * @param ratesPerSecond of latencies
+ * @param ratesPerSecond the record rates at which latency is measured
  */
 public record Axes(
     List<ClientKind> clients,
@@ -30,11 +31,12 @@ public record Axes(
   private static final int MAX_CLIENTS = 1_000;
   private static final int MAX_RATE_PER_S = 1_000_000;
 
-  /** Of a batch of the Java client. */
+  /** The largest batch that the Java client sends. */
   private static final int MAX_BATCH_BYTES = Entry.MAX_PAYLOAD_BYTES;
 
   /**
-   * @throws IllegalArgumentException naming the option of the command line, and its bounds
+   * @throws IllegalArgumentException if a value is out of range; the message names the command-line
+   *     option and its range
    */
   public Axes {
     recordBytes.forEach(value -> check("--record-bytes", value, 1, MAX_RECORD_BYTES));
@@ -55,7 +57,7 @@ public record Axes(
     return value;
   }
 
-  /** The same, but where {@code given} has values it has those. */
+  /** Returns a copy in which each axis that {@code given} sets replaces this one's. */
   public Axes or(Axes given) {
     return new Axes(
         or(given.clients, clients),
@@ -75,7 +77,7 @@ public record Axes(
   }
 
   /**
-   * @throws IllegalArgumentException if no client sends such a batch
+   * @throws IllegalArgumentException if such a batch would exceed the client's size limit
    */
   static void checkBatch(int batchRecords, int recordBytes) {
     long bytes = RecordValues.entryBytes(recordBytes) * batchRecords;

@@ -32,10 +32,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Measures the points of a plan, one after the other, and hands on each row at once. The floor a
- * point is compared with is measured before it, once in a run; a broker is warmed up at the begin.
+ * Measures the points of a plan in order, and passes each row to the {@link Output} at once. If a
+ * point fails, the run ends, but the earlier rows have already been written.
  *
- * <p>One thread. A point that fails ends the run: what was measured is written by then.
+ * <p>The broker is warmed up before the first point. Each baseline is measured before the first
+ * point that is compared with it, and later points reuse the result. Not thread-safe.
  */
 public final class Bench {
   /** Connections allowed beyond the idle and busy ones. */
@@ -57,23 +58,27 @@ public final class Bench {
   private final Optional<ConsumeRun> consumers;
   private boolean latencyWarmed;
 
-  /** Where the rows go, and who is told how far it is. */
+  /** Receives the results and the progress of a run. */
   public interface Output {
     /**
-     * @param index of the point, from 0
+     * Reports the start of a step.
+     *
+     * @param index the 0-based index of the current point
      */
     void begins(int index, int count, String inWords);
 
     void row(Row row) throws IOException;
 
-    /** All samples behind a row. */
+    /** Receives all the latency samples from which a row's percentiles were computed. */
     void samples(String tag, Latencies latencies) throws IOException;
   }
 
   /**
-   * @param target empty: nothing that needs a broker which runs can be measured
-   * @param programs empty: nothing that starts a broker, or another process, can be measured
-   * @param directory for the files of the floors: on the file system of the broker's data
+   * @param target the broker that most points share; if empty, those points cannot be measured
+   * @param programs how to start brokers and other processes; if empty, points that start one
+   *     cannot be measured
+   * @param directory where the baselines write their files; it should be on the same file system as
+   *     the broker's data
    */
   public Bench(
       Effort effort,

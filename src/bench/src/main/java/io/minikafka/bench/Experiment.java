@@ -8,7 +8,7 @@ import io.minikafka.bench.model.Policy;
 import java.util.List;
 import java.util.Locale;
 
-/** What can be measured, and along what if nobody says otherwise. */
+/** The experiments, each with the axes that apply unless the user overrides them. */
 public enum Experiment {
   PRODUCE,
   CONSUME,
@@ -32,13 +32,13 @@ public enum Experiment {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Nothing said. */
+  /** Returns axes without any values. */
   public static Axes nothing() {
     List<Integer> none = List.of();
     return new Axes(List.of(), none, none, none, none, none, none, false, none, List.of());
   }
 
-  /** The whole of it. */
+  /** The default axes of a full run. */
   public Axes full() {
     return switch (this) {
       case PRODUCE -> produce(List.of(API, RAW), SIZES, BATCHES, List.of(1, 5, 64), ONE, NO_FLUSH);
@@ -55,7 +55,7 @@ public enum Experiment {
     };
   }
 
-  /** Every kind of point, few of them: for trying it out. */
+  /** The default axes of a smoke test, which has a few points of every kind. */
   public Axes quick() {
     List<Integer> small = List.of(100);
     return switch (this) {
@@ -97,7 +97,10 @@ public enum Experiment {
         List.of());
   }
 
-  /** Rates, batches and policies go together, see {@link Plan}; only the size is an axis. */
+  /**
+   * Only the record size is an axis. {@link Plan} has fixed combinations of rate, batch size and
+   * flush policy.
+   */
   private static Axes latency() {
     List<Integer> none = List.of();
     return new Axes(

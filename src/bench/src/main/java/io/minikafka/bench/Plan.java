@@ -11,15 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The points of an experiment, in an order in which neighbours share what is expensive.
+ * The points of an experiment. They are ordered so that adjacent points can share an expensive
+ * setup, such as preloaded partitions.
  *
- * @param leftOut points that make no sense, in words, with the reason
+ * @param leftOut a description of each point that was omitted, with the reason
  */
 public record Plan(List<Point> points, List<String> leftOut) {
-  /** What one producer may have under way: both ends hold it in memory. */
+  /**
+   * The most bytes that one producer may have in flight, because both the client and the broker
+   * hold them in memory.
+   */
   private static final long MAX_WINDOW_BYTES = 128 << 20;
 
-  /** Where several consumers are measured: there the broker has the most to do. */
+  /**
+   * The fetch size for points with several consumers. The broker has the most work at this size.
+   */
   private static final int SHARED_FETCH_BYTES = 1 << 20;
 
   private static final int FREE_IN_FLIGHT = 64;
@@ -38,7 +44,8 @@ public record Plan(List<Point> points, List<String> leftOut) {
   }
 
   /**
-   * @throws IllegalArgumentException if the axes do not fit each other, with the bound
+   * @throws IllegalArgumentException if a combination of the axes is invalid; the message gives the
+   *     limit
    */
   public static Plan of(Experiment experiment, Axes axes, boolean quick) {
     return switch (experiment) {
@@ -70,12 +77,12 @@ public record Plan(List<Point> points, List<String> leftOut) {
         plans.stream().flatMap(plan -> plan.leftOut.stream()).toList());
   }
 
-  /** Whether a broker is needed that several points share. */
+  /** Whether any point needs the broker that the points of a run share. */
   public boolean needsBroker() {
     return points.stream().anyMatch(Plan::needsBroker);
   }
 
-  /** Whether brokers or other processes are started for its points. */
+  /** Whether any point needs a broker or another process. Only baselines need none. */
   public boolean startsPrograms() {
     return points.stream().anyMatch(point -> !(point instanceof Point.Floor));
   }
@@ -83,12 +90,15 @@ public record Plan(List<Point> points, List<String> leftOut) {
   private static boolean needsBroker(Point point) {
     return switch (point) {
       case Point.Produce _, Point.Consume _, Point.Latency _, Point.Partitions _ -> true;
-      // These have none, or one of their own.
+      // These need no broker, or can start their own.
       case Point.Floor _, Point.Idle _, Point.Parked _, Point.Tail _, Point.Start _ -> false;
     };
   }
 
-  /** Single records under commit, from many at once: beside one producer of the same. */
+  /**
+   * Returns points in which many producers send single records under the commit policy. They are
+   * added only if the axes have the same point with one producer, for comparison.
+   */
   private static Plan groupCommit(Axes axes) {
     List<Point> points = new ArrayList<>();
     boolean isOnAxes =
@@ -119,7 +129,8 @@ public record Plan(List<Point> points, List<String> leftOut) {
           for (int producers : axes.producers()) {
             for (Policy policy : axes.policies()) {
               for (ClientKind client : axes.clients()) {
-                // What several producers of a partition share is the force.
+                // In the flush experiment, all producers write to one partition and share its
+                // fsyncs.
                 int partitions = experiment.equals(Experiment.FLUSH.title()) ? 1 : producers;
                 Point point =
                     new Point.Produce(experiment, client, shape, producers, partitions, policy);
@@ -139,7 +150,9 @@ public record Plan(List<Point> points, List<String> leftOut) {
     return new Plan(points, leftOut);
   }
 
-  /** One consumer at every fetch size; several, and groups, at one of them. */
+  /**
+   * Measures a single consumer at every fetch size, and several consumers or a group at only one.
+   */
   private static List<Point> consume(Axes axes) {
     int shared =
         axes.fetchBytes().contains(SHARED_FETCH_BYTES)
@@ -162,7 +175,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
     return points;
   }
 
-  /** The six that are always measured, or every combination of what was asked for. */
+  /** Returns the default latency points, or every combination of the values that the user gave. */
   private static List<Point> latency(Axes axes, boolean quick) {
     List<Point> points = new ArrayList<>();
     for (int recordBytes : axes.recordBytes()) {
@@ -210,7 +223,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
         latency(10_000, recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT, Policy.NONE),
         latency(50_000, recordBytes, 10, FREE_IN_FLIGHT, Policy.NONE),
         latency(1_000, recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT, Policy.INTERVAL),
-        // One in flight: every record is forced by itself.
+        // With one request in flight, every record needs its own fsync.
         latency(1_000, recordBytes, 1, 1, Policy.COMMIT),
         latency(200, recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT, Policy.COMMIT));
   }

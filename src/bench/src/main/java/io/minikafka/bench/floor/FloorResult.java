@@ -7,21 +7,22 @@ import io.minikafka.bench.model.Row;
 import java.util.OptionalDouble;
 
 /**
- * What a floor gave: the best repetition, because whatever disturbs a floor makes it lower.
+ * The result of a baseline. Its rate is that of the best repetition, because any disturbance can
+ * only lower it.
  *
- * @param mbPerSecond of frames
- * @param p50Us of one turn; empty where turns are not measured one by one
+ * @param mbPerSecond the throughput in frame bytes
+ * @param p50Us the median duration of one operation; empty if operations are not timed individually
  */
 public record FloorResult(
     FloorKey key, double mbPerSecond, OptionalDouble p50Us, OptionalDouble p99Us) {
 
-  /** Rates: 1 is at the floor, less is slower. */
+  /** Adds the ratio of a rate to this baseline. A ratio below 1 is slower than the baseline. */
   public void compareRate(Row.Builder row, double wireMbPerSecond) {
     row.text(Column.FLOOR, key.inWords())
         .measured(Column.FLOOR_RATIO, wireMbPerSecond / mbPerSecond);
   }
 
-  /** Latencies: 1 is at the floor, more is slower. */
+  /** Adds the ratios of latencies to this baseline. A ratio above 1 is slower than the baseline. */
   public void compareLatency(Row.Builder row, Latencies latencies) {
     row.text(Column.FLOOR, key.inWords());
     p50Us.ifPresent(us -> row.measured(Column.FLOOR_RATIO, latencies.percentileUs(50) / us));

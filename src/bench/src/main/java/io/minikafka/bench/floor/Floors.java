@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * The floors of this machine in this run: each is measured once, when it is first asked for. One
- * thread.
+ * Measures this machine's baselines, and keeps the results so that a run's points can share them.
+ * Not thread-safe.
  */
 public final class Floors {
   private static final long SOURCE_FILE_BYTES = 256 << 20;
@@ -32,8 +32,8 @@ public final class Floors {
   private final Map<FloorKey, FloorResult> known = new HashMap<>();
 
   /**
-   * @param directory on the file system that the broker writes to; the files in it go with the
-   *     floor
+   * @param directory a directory on the file system that the broker writes to. Each baseline
+   *     deletes its file there when it ends
    */
   public Floors(Path directory, Effort effort) {
     this.directory = directory;

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Polls through the Java client, by hand or as a member of a group; the client checks every
- * checksum. At the end of its partitions it begins again.
+ * Consumes through the Java client, with a manually assigned partition or as a member of a group.
+ * The client verifies every checksum. At the end of a partition, the load restarts from its
+ * beginning.
  */
 public final class ApiConsume implements Load {
   private static final Duration POLL = Duration.ofMillis(250);
@@ -33,9 +34,9 @@ public final class ApiConsume implements Load {
   private final Map<TopicPartition, Long> ends;
 
   /**
-   * @param group empty: the lane's partition, by hand; else whatever the group gives
+   * @param group the group to join; if empty, the consumer reads the lane's partition
    * @param seats shared by all consumers of the point
-   * @param ends of each partition: the offset behind its last record
+   * @param ends the offset after each partition's last record
    */
   public ApiConsume(
       ClientSettings client,
@@ -66,7 +67,10 @@ public final class ApiConsume implements Load {
         .build();
   }
 
-  /** In a group: until each member has its partition. */
+  /**
+   * Waits until every consumer has exactly one partition, which takes time in a group, and then
+   * seeks to the beginning.
+   */
   @Override
   public void prepare() throws IOException {
     long deadline = System.nanoTime() + JOIN_LIMIT_NANOS;
@@ -108,7 +112,7 @@ public final class ApiConsume implements Load {
       if (record.offset() + 1 == ends.getOrDefault(record.source(), 0L)) {
         consumer.seek(record.source(), 0);
       }
-      // Records of a partition stand together: look at the last of each only.
+      // A partition's records are adjacent, so only the last one of each needs the check.
       i = firstOf(polled, i);
     }
   }

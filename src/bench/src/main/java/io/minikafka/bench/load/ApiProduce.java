@@ -17,11 +17,14 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Sends records through the Java client, as an application does: a record at a time, encoded and
- * batched by the client, as fast as it takes them.
+ * Produces through the Java client, as an application does. It sends one record at a time, as fast
+ * as the client accepts them, and the client encodes and batches them.
  */
 public final class ApiProduce implements Load {
-  /** A batch goes when it is full; only the last one of a repetition is sent by {@code flush}. */
+  /**
+   * Long enough that a batch is sent only when it is full. Only the last batch of a repetition is
+   * sent by {@code flush}.
+   */
   private static final int LINGER_MS = 1000;
 
   private static final int LEAST_BUFFERED_BYTES = 16 << 10;
@@ -39,7 +42,7 @@ public final class ApiProduce implements Load {
             .inPartition(lane.partition());
   }
 
-  /** Batches of exactly the size that is measured. */
+  /** Returns settings that give batches of exactly the shape's size. */
   public static ProducerSettings settings(ClientSettings client, ProduceShape shape) {
     long batchBytes = RecordValues.entryBytes(shape.recordBytes()) * shape.batchRecords();
     return ProducerSettings.builder(client)
@@ -52,8 +55,9 @@ public final class ApiProduce implements Load {
   }
 
   /**
-   * Besides what is under way, as much again, and what is being filled: the connection never waits
-   * for a batch, and what is left to be sent at the end of a repetition is little.
+   * Sizes the producer's buffer for the batches in flight, as many again, and those being filled.
+   * The connection then never waits for a batch, and little remains to be sent at the end of a
+   * repetition.
    */
   public static long bufferedBytes(ProduceShape shape) {
     long batchBytes = RecordValues.entryBytes(shape.recordBytes()) * shape.batchRecords();
@@ -86,7 +90,7 @@ public final class ApiProduce implements Load {
     producer.close();
   }
 
-  /** Hears of every record, on the client's thread. */
+  /** Receives the result of every record, on the client's thread. */
   private static final class Outcome implements SendCallback {
     private final AtomicReference<MinikafkaException> failure = new AtomicReference<>();
     private volatile Durability reached = Durability.TOPIC_POLICY;

@@ -20,9 +20,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 
-/** A pipe through the Java client. */
+/** A {@link Pipe} that uses the Java client. */
 public final class ClientPipe implements Pipe {
-  /** A batch goes when it is full, and all of its records are sent at once. */
+  /**
+   * Long enough that a batch is sent only when it is full. This adds no delay, because the caller
+   * sends all records of a batch at once.
+   */
   private static final int LINGER_MS = 1000;
 
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -49,8 +52,9 @@ public final class ClientPipe implements Pipe {
   }
 
   /**
-   * Batches of exactly the shape's size; but of single records with several in flight those that
-   * come while others are under way go together, as they do for applications.
+   * Returns a pipe whose batches have exactly the shape's size. The exception is a shape of single
+   * records with several requests in flight. There the client batches the records that arrive while
+   * others are in flight, as it does for applications.
    */
   public static ClientPipe of(ClientSettings client, Lane lane, ProduceShape shape) {
     ProducerSettings.Builder producer =

@@ -2,11 +2,11 @@ package io.minikafka.bench.load;
 
 import io.minikafka.client.Durability;
 
-/** What acknowledgements reached, in the words of a row. */
+/** Converts the durability that an acknowledgement reports to the text of a row's column. */
 final class Durabilities {
   private Durabilities() {}
 
-  /** Empty if the server does not say. */
+  /** Returns the empty string if the broker did not report a durability. */
   static String text(Durability reached) {
     return switch (reached) {
       case TOPIC_POLICY -> "";
@@ -15,7 +15,7 @@ final class Durabilities {
     };
   }
 
-  /** The same of the code in a produce answer. */
+  /** Converts the durability code of a raw produce response. */
   static String text(int code) {
     return switch (code) {
       case 1 -> text(Durability.WRITTEN);

@@ -16,16 +16,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Many connections that have said Hello, as clients do, and then say nothing. Without threads of
- * their own. One thread; closing it closes them all.
+ * Holds many connections that send Hello, as clients do, and then stay idle. The connections have
+ * no threads, and {@link #close} closes them all. Not thread-safe.
  */
 public final class IdleConnections implements AutoCloseable {
-  /** What this process keeps for everything else. */
+  /** The file descriptors that this process reserves for other uses. */
   private static final int OTHER_DESCRIPTORS = 1_000;
 
   /**
-   * Of one address, fewer than it has ports: closed ones keep theirs for a minute. On the loopback
-   * network the next ones come from the next address.
+   * The number of connections from one source address. It is well below the number of ports,
+   * because a closed connection keeps its port for a minute. On loopback, further connections use
+   * the next address.
    */
   private static final int PER_ADDRESS = 10_000;
 
@@ -37,7 +38,7 @@ public final class IdleConnections implements AutoCloseable {
 
   private final List<RawLink> open = new ArrayList<>();
 
-  /** All that were ever opened. */
+  /** The number of connections opened so far, including closed ones. */
   private int count;
 
   public IdleConnections(ClientSettings client) {
@@ -46,7 +47,9 @@ public final class IdleConnections implements AutoCloseable {
     this.hello = Frames.request(Hello.V1, 0, new Hello.Request("minikafka-bench-idle", ""));
   }
 
-  /** So many of those wanted as one process may have open, with 1,000 to spare. */
+  /**
+   * Limits {@code wanted} to the process's file descriptor limit, minus {@link #OTHER_DESCRIPTORS}.
+   */
   public static int most(int wanted) {
     long limit =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
@@ -59,7 +62,7 @@ public final class IdleConnections implements AutoCloseable {
     return Math.clamp(descriptors - OTHER_DESCRIPTORS, 1, wanted);
   }
 
-  /** So many more. */
+  /** Opens this many additional connections. */
   public void open(int more) throws IOException {
     for (int i = 0; i < more; i++) {
       SocketChannel channel = SocketChannel.open();
@@ -89,7 +92,7 @@ public final class IdleConnections implements AutoCloseable {
     }
   }
 
-  /** The same frame on each of them; its answers are not read. */
+  /** Writes the same frame to every connection, and does not read the responses. */
   public void write(ByteBuffer frame) throws IOException {
     for (RawLink link : open) {
       link.write(frame.rewind());

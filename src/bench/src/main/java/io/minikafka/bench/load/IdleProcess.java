@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Idle connections that another process holds, so that the one that measures has nothing of them.
- * It does what it is told line by line, and ends with its input: also when this process is killed.
- * One thread.
+ * Holds idle connections in a child process, so that they cost the measuring process nothing. The
+ * child reads one command per line. It exits when its input ends, which also happens if this
+ * process is killed. Not thread-safe.
  */
 public final class IdleProcess implements AutoCloseable {
   private static final String OPEN = "open ";
@@ -33,7 +33,8 @@ public final class IdleProcess implements AutoCloseable {
   }
 
   /**
-   * @param words that start {@link #run} in a process, without the server's address
+   * @param words the command line that starts {@link #run} in a new process, without the broker's
+   *     address
    */
   public static IdleProcess start(List<String> words, ClientSettings client) throws IOException {
     List<String> all = new ArrayList<>(words);
@@ -82,7 +83,10 @@ public final class IdleProcess implements AutoCloseable {
     }
   }
 
-  /** What that process does: answers each line with the same one, or with what went wrong. */
+  /**
+   * The main loop of the child process. It echoes each command after running it, or responds with
+   * the error message.
+   */
   public static void run(ClientSettings client, BufferedReader lines, PrintWriter answers)
       throws IOException {
     try (IdleConnections connections = new IdleConnections(client)) {

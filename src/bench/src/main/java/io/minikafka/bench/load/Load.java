@@ -5,20 +5,23 @@ import io.minikafka.bench.model.Work;
 import java.io.IOException;
 
 /**
- * One connection's part of a point: connected by its constructor, used for the warm-up and every
- * repetition, on one thread at a time.
+ * The work of one connection in a point. A load connects in its constructor, and can then run the
+ * warm-up and any number of repetitions, on one thread at a time.
  *
- * <p>{@link #close} may come from another thread while {@code run} waits for an answer that never
- * comes; {@code run} then fails.
+ * <p>Another thread may call {@link #close} while {@link #run} waits for a response that never
+ * arrives. {@code run} then fails.
  */
 public interface Load extends AutoCloseable {
-  /** What must be done before a repetition and is not measured; all loads of a point at once. */
+  /** Does the unmeasured setup before a repetition. All loads of a point run it concurrently. */
   default void prepare() throws IOException, InterruptedException {}
 
-  /** Sends (or reads) until the limit, and returns when the last answer is there. */
+  /** Produces or consumes until the limit is reached, and returns after the last response. */
   Work run(Limit limit) throws IOException, InterruptedException;
 
-  /** What the answers promised: {@code written} or {@code flushed}; empty if they do not say. */
+  /**
+   * The durability that the acknowledgements reported: {@code written} or {@code flushed}, or empty
+   * if they reported none.
+   */
   default String durability() {
     return "";
   }

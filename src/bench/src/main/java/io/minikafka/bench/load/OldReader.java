@@ -10,16 +10,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Reads a partition from its begin, again and again, at no more than a given rate, and has the
- * partition taken out of the page cache before and all the while. Has a thread and a connection of
- * its own from {@link #start} to {@link #close}, which tells what ended it before its time.
+ * Simulates a consumer of old data, which the broker must read from disk. It reads a partition from
+ * its beginning, repeatedly and at a limited rate. It evicts the partition from the page cache
+ * before it starts and while it reads.
+ *
+ * <p>The reader has its own thread and connection from {@link #start} to {@link #close}. If it
+ * failed in between, {@code close} throws the error.
  */
 public final class OldReader implements AutoCloseable {
   private static final int FETCH_BYTES = 1 << 20;
 
   /**
-   * Read between two times that the cache is dropped. Little: to drop much at once takes a
-   * processor for a millisecond, which is none of the broker's doing.
+   * The bytes to read between two evictions. The value is small because a large eviction occupies a
+   * processor for a millisecond, and that delay is not the broker's fault.
    */
   private static final int DROP_EVERY_BYTES = 1 << 20;
 
@@ -36,12 +39,12 @@ public final class OldReader implements AutoCloseable {
 
   private volatile boolean isOver;
 
-  /** Written by the thread alone. */
+  /** Only the reader's thread writes this field and the next. */
   private volatile long readBytes;
 
   private volatile long readNanos;
 
-  /** Takes what is read out of the page cache. */
+  /** Evicts the partition from the page cache. */
   public interface Drop {
     void drop() throws IOException;
   }
@@ -55,7 +58,7 @@ public final class OldReader implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("bench-old-reader").unstarted(this::run);
   }
 
-  /** Comes back when it reads. */
+  /** Starts a reader, and returns once its first fetch has completed. */
   public static OldReader start(
       ClientSettings client, Lane lane, long endOffset, int megabytesPerSecond, Drop drop)
       throws IOException, InterruptedException {

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * A producer and a consumer of one topic: what latency is measured through. The sender's calls come
- * from one thread, the reader's from another, {@link #close} when both are over.
+ * A producer and a consumer of one topic, through which end-to-end latency is measured. One thread
+ * sends and another polls. {@link #close} is called after both have finished.
  */
 public interface Pipe extends AutoCloseable {
   /** Connects both ends and puts the consumer at the log end. A second call does nothing. */
@@ -19,22 +19,22 @@ public interface Pipe extends AutoCloseable {
   void flush() throws IOException, InterruptedException;
 
   /**
-   * Waits for records, a second at most.
+   * Waits up to a second for records, and passes their values to {@code values}.
    *
    * @return false after {@link #wakeup}
    */
   boolean poll(Consumer<ByteBuffer> values);
 
-  /** Ends {@code poll}, now or the next. Any thread. */
+  /** Ends the current {@link #poll}, or else the next one. Any thread may call it. */
   void wakeup();
 
-  /** What the acknowledgements reached; empty if they do not say. */
+  /** The durability that the acknowledgements reported; empty if they reported none. */
   String durability();
 
   @Override
   void close();
 
-  /** Hears what became of a record, on a thread of the producer. */
+  /** Receives the result of a send, on one of the producer's threads. */
   interface Answer {
     void acknowledged();
 

@@ -16,9 +16,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Fetches over a plain socket and checks every record's checksum, without making an object of it.
- * The next fetch is sent before the records of the last are checked. At the end of the partition it
- * begins again.
+ * Fetches over a plain socket, and verifies every record's checksum without creating an object for
+ * it. It sends the next fetch before it verifies the previous response. At the end of the
+ * partition, it restarts from the beginning.
  */
 public final class RawConsume implements Load {
   private static final int KINDS_READ =
@@ -33,7 +33,7 @@ public final class RawConsume implements Load {
   private final long endOffset;
 
   /**
-   * @param endOffset behind the last record of the partition
+   * @param endOffset the offset after the partition's last record
    */
   public RawConsume(
       ClientSettings client, Lane lane, int fetchBytes, int recordBytes, long endOffset)
@@ -70,7 +70,7 @@ public final class RawConsume implements Load {
     link.write(request(lane, offset, fetchBytes, MAX_WAIT_MS));
   }
 
-  /** A fetch of one partition. */
+  /** Encodes a fetch request for one partition. */
   public static ByteBuffer request(Lane lane, long offset, int fetchBytes, int maxWaitMs) {
     Fetch.Partition part =
         new Fetch.Partition(lane.topicId(), lane.partition(), offset, 0, fetchBytes);
@@ -78,7 +78,7 @@ public final class RawConsume implements Load {
         Fetch.V1, 0, new Fetch.Request(maxWaitMs, 1, fetchBytes, KINDS_READ, List.of(part)));
   }
 
-  /** What the answer to it brought. */
+  /** Returns the entries of a fetch response, and fails if it has an error or no data. */
   static ByteBuffer entries(ByteBuffer body) throws IOException {
     Fetch.Answer answer = Fetch.V1.response().read(body).answers().getFirst();
     ErrorCode error = ErrorCode.of(answer.error());
@@ -92,7 +92,7 @@ public final class RawConsume implements Load {
     return ((Bytes) blob).buffer();
   }
 
-  /** By the lengths only. */
+  /** Returns the offset after the last complete entry, without verifying checksums. */
   static long nextOffset(ByteBuffer entries) throws IOException {
     long next = -1;
     RecordCursor cursor = new RecordCursor(entries, 0, entries.limit());

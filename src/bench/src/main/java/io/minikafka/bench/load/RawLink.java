@@ -22,8 +22,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.WritableByteChannel;
 
 /**
- * A bare connection: frames out, frames in, nothing else. Blocking; one thread, but {@link #close}
- * may come from any and ends what waits.
+ * A minimal blocking connection that only writes and reads frames. One thread uses it, but any
+ * thread may call {@link #close}, which ends a blocked call.
  */
 public final class RawLink implements AutoCloseable {
   public static final int SOCKET_BUFFER_BYTES = 4 << 20;
@@ -100,9 +100,9 @@ public final class RawLink implements AutoCloseable {
   }
 
   /**
-   * The body of the next answer; a view that is valid until the next call.
+   * Reads the next response, and returns a view of its body that is valid until the next call.
    *
-   * @throws IOException also if the answer is an error
+   * @throws IOException if the connection fails or the response has an error code
    */
   ByteBuffer answer() throws IOException {
     need(Frames.LENGTH_BYTES);
@@ -123,13 +123,13 @@ public final class RawLink implements AutoCloseable {
     return body;
   }
 
-  /** Whether {@link #answer} would return without asking the socket. */
+  /** Whether a whole response is buffered, so that {@link #answer} would not read the socket. */
   boolean hasAnswer() {
     return in.remaining() >= Frames.LENGTH_BYTES
         && in.remaining() - Frames.LENGTH_BYTES >= in.getInt(in.position());
   }
 
-  /** Reads until so many bytes are there; what was handed out before may be overwritten. */
+  /** Reads until this many bytes are buffered. It may overwrite the bodies of earlier responses. */
   private void need(int bytes) throws IOException {
     if (in.remaining() >= bytes) {
       return;

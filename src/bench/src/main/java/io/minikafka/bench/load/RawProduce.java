@@ -13,13 +13,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Sends one frame, encoded before, again and again over a plain socket: what the broker and the
- * connection can do when the client costs nearly nothing.
+ * Sends one pre-encoded produce request repeatedly over a plain socket. This shows what the broker
+ * and the connection achieve when the client costs almost nothing.
  *
- * <p>As many frames as were answered at once are sent at once.
+ * <p>When several responses arrive together, the load sends as many new requests together.
  */
 public final class RawProduce implements Load {
-  /** Copies of a small frame that go out in one write. */
+  /** Small frames are copied into a block of up to this size, so that one write sends several. */
   private static final int BLOCK_BYTES = 256 << 10;
 
   private final RawLink link;
@@ -41,7 +41,7 @@ public final class RawProduce implements Load {
     this.link = RawLink.connect(client);
   }
 
-  /** A produce request with one batch. */
+  /** Encodes a produce request with one batch. */
   static ByteBuffer frame(Lane lane, ProduceShape shape) {
     Bytes batch =
         Bytes.of(

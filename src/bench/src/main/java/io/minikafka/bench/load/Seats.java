@@ -3,7 +3,8 @@ package io.minikafka.bench.load;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * How many partitions each consumer of a point has: none begins before all have one. Any thread.
+ * Tracks how many partitions each consumer of a point has, so that none starts before each has
+ * exactly one. Thread-safe.
  */
 public final class Seats {
   private final AtomicIntegerArray partitions;
@@ -12,7 +13,7 @@ public final class Seats {
     partitions = new AtomicIntegerArray(consumers);
   }
 
-  /** Whether all have one; tells that this one has so many. */
+  /** Records this consumer's number of partitions, and returns whether all now have exactly one. */
   boolean areTaken(int consumer, int count) {
     partitions.set(consumer, count);
     for (int i = 0; i < partitions.length(); i++) {

@@ -2,18 +2,18 @@ package io.minikafka.bench.model;
 
 import java.util.Locale;
 
-/** Which client sends and reads. */
+/** The client that produces and consumes. */
 public enum ClientKind {
   /** The Java client, as applications use it. */
   API,
-  /** Frames encoded before, over a plain socket. */
+  /** Pre-encoded requests over a plain socket. */
   RAW;
 
   public String title() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** As the command line takes it. */
+  /** Returns the spelling that the command line accepts. */
   @Override
   public String toString() {
     return title();

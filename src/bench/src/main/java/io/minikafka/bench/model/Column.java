@@ -107,7 +107,7 @@ public enum Column {
   JDK,
   KERNEL;
 
-  /** As it stands in the head of a CSV file and in JSON. */
+  /** The column's name in the CSV header and in JSON. */
   public String title() {
     return name().toLowerCase(Locale.ROOT);
   }

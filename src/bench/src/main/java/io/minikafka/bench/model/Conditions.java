@@ -8,16 +8,17 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What holds for all rows of a run, and the load average, which is asked for each row.
+ * The conditions that all rows of a run share. {@link #complete} adds them to a row, together with
+ * the current load average.
  *
- * @param run when it began, ISO 8601
- * @param effort how often and how long, in words
+ * @param run the start time of the run, in ISO 8601
+ * @param effort the number and length of the repetitions, as text
  */
 public record Conditions(
     String run, String effort, String revision, String jdk, String kernel, int cores) {
   private static final String UNKNOWN = "unknown";
 
-  /** Of this process and machine. */
+  /** Returns the conditions of this process and machine. */
   public static Conditions of(String run, Effort effort, String revision) {
     return new Conditions(
         run,
@@ -59,8 +60,8 @@ public record Conditions(
   }
 
   /**
-   * What git says of the checkout that a directory lies in, with {@code -dirty} if files were
-   * changed; {@code unknown} if it is none.
+   * Returns the git commit of the checkout that contains the directory, with {@code -dirty} if
+   * files were changed. Outside a checkout, it returns {@code unknown}.
    */
   public static String revisionAt(Path directory) {
     try {

@@ -3,12 +3,13 @@ package io.minikafka.bench.model;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 /**
- * How long and how often.
+ * How long and how often each point is measured.
  *
- * @param reps repetitions of a point of throughput
- * @param perRep when a repetition has done enough
- * @param warmUpNanos before the first repetition, and before what is measured of a latency
- * @param latencyNanos that are measured of a latency
+ * @param reps the number of repetitions of a throughput point
+ * @param perRep the limit at which a repetition ends
+ * @param warmUpNanos the length of the warm-up before the first repetition, or before a latency
+ *     measurement
+ * @param latencyNanos the length of a latency measurement
  */
 public record Effort(int reps, Limit perRep, long warmUpNanos, long latencyNanos) {
 
@@ -23,7 +24,7 @@ public record Effort(int reps, Limit perRep, long warmUpNanos, long latencyNanos
     return new Effort(reps, new Limit(nanos, bytesPerRep), warmUpNanos, latencyNanos);
   }
 
-  /** For whoever reads what came of it. */
+  /** The text of the {@code effort} column. */
   public String inWords() {
     return "%d x %d ms, %d MB at most; warm-up %d ms; latencies %d ms"
         .formatted(

@@ -1,21 +1,21 @@
 package io.minikafka.bench.model;
 
 /**
- * One floor of the machine.
+ * Identifies one baseline of the machine.
  *
- * @param frameBytes of each frame, piece, turn or write
- * @param window frames under way; 1 where there is no choice
+ * @param frameBytes the bytes that each operation transfers or writes
+ * @param window the number of frames in flight; always 1 except for a sink
  */
 public record FloorKey(Kind kind, int frameBytes, int window) {
-  /** What is done. */
+  /** The operation that the baseline repeats. */
   public enum Kind {
-    /** Frames over loopback, into a file. */
+    /** Sends a frame over loopback, and writes it to a file. */
     SINK,
-    /** Pieces of a file over loopback, by sendfile. */
+    /** Sends a piece of a file over loopback, with sendfile. */
     SOURCE,
-    /** There and back over loopback. */
+    /** Makes a round trip over loopback. */
     PING,
-    /** Write and force. */
+    /** Writes to a file and fsyncs it. */
     FSYNC
   }
 

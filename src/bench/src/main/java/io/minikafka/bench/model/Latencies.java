@@ -4,8 +4,8 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * Durations, all of them kept, to three digits; up to a minute, longer ones count as one. One
- * thread.
+ * A histogram that counts every duration, with three significant digits. A duration above one
+ * minute is recorded as one minute. Not thread-safe.
  */
 public final class Latencies {
   private static final long LONGEST_NANOS = 60_000_000_000L;
@@ -13,7 +13,10 @@ public final class Latencies {
 
   private final Histogram histogram = new Histogram(LONGEST_NANOS, DIGITS);
 
-  /** A negative one counts as none: two clocks of one machine differ by nothing else. */
+  /**
+   * Records a duration. A negative one is recorded as 0, because it can result only from skew
+   * between the clocks of one machine.
+   */
   public void add(long nanos) {
     histogram.recordValue(Math.clamp(nanos, 0, LONGEST_NANOS));
   }
@@ -34,7 +37,10 @@ public final class Latencies {
     return histogram;
   }
 
-  /** Fills the six columns from {@code first} on; leaves them empty if there is nothing. */
+  /**
+   * Fills six consecutive columns with p50, p90, p99, p99.9, p99.99 and the maximum. They stay
+   * empty if there are no samples.
+   */
   public void fill(Row.Builder row, Column first) {
     if (count() == 0) {
       return;

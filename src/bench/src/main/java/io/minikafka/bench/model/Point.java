@@ -4,17 +4,20 @@ import io.minikafka.Counted;
 import java.util.List;
 import java.util.Optional;
 
-/** One thing to be measured; gives a row, or two that were measured in alternation. Immutable. */
+/**
+ * One combination of parameters to measure. It results in one row, or in two that are measured in
+ * alternation. Immutable.
+ */
 public sealed interface Point {
-  /** In a few words, for the one who waits. */
+  /** A short description for progress messages. */
   String inWords();
 
-  /** What it is compared with; empty if no floor does the like. */
+  /** The baseline that this point is compared with; empty if none does similar work. */
   default Optional<FloorKey> floor() {
     return Optional.empty();
   }
 
-  /** A row that has its place on the axes, and nothing that was measured. */
+  /** Returns a row with this point's parameters and no results yet. */
   Row.Builder row();
 
   private static Row.Builder newRow(String experiment) {
@@ -34,10 +37,10 @@ public sealed interface Point {
   }
 
   /**
-   * Producers as fast as they can.
+   * Measures the throughput of producers that send as fast as they can.
    *
    * @param experiment produce, flush or scaling
-   * @param partitions as many as there are producers, or one for all
+   * @param partitions either the number of producers, or 1 if they share a partition
    */
   record Produce(
       String experiment,
@@ -47,7 +50,7 @@ public sealed interface Point {
       int partitions,
       Policy policy)
       implements Point {
-    /** Each producer with a partition of its own. */
+    /** Returns a point in which each producer has its own partition. */
     public static Produce apart(
         String experiment, ClientKind client, ProduceShape shape, int producers, Policy policy) {
       return new Produce(experiment, client, shape, producers, producers, policy);
@@ -81,9 +84,9 @@ public sealed interface Point {
   }
 
   /**
-   * Consumers, each of its own partition, as fast as they can.
+   * Measures the throughput of consumers that each read their own partition as fast as they can.
    *
-   * @param group whether a group gives the partitions
+   * @param group whether a consumer group assigns the partitions
    */
   record Consume(ClientKind client, int recordBytes, int fetchBytes, int consumers, boolean group)
       implements Point {
@@ -115,7 +118,7 @@ public sealed interface Point {
     }
   }
 
-  /** From the schedule through the broker to a consumer. */
+  /** Measures the time from a record's scheduled send until a consumer receives it. */
   record Latency(int recordsPerSecond, ProduceShape shape, Policy policy) implements Point {
     @Override
     public String inWords() {
@@ -137,10 +140,10 @@ public sealed interface Point {
   }
 
   /**
-   * Busy connections without idle ones, and beside them.
+   * Compares the throughput of busy connections with and without many idle ones.
    *
-   * @param connections that are idle, held by another process
-   * @param busy that send a record at a time
+   * @param connections the number of idle connections, which another process holds
+   * @param busy the number of connections that send one record at a time
    */
   record Idle(int connections, int busy) implements Point {
     public static final ProduceShape SHAPE = new ProduceShape(100, 1, 1);
@@ -156,7 +159,7 @@ public sealed interface Point {
     }
   }
 
-  /** What a broker costs that has nothing to do, without and with fetches that wait. */
+  /** Compares the CPU use of an idle broker with and without waiting fetches. */
   record Parked(int fetches) implements Point {
     @Override
     public String inWords() {
@@ -169,7 +172,7 @@ public sealed interface Point {
     }
   }
 
-  /** A latency without a reader of old data, and beside one. */
+  /** Compares end-to-end latency with and without a concurrent reader of old data. */
   record Tail(int recordsPerSecond, int readMegabytesPerSecond) implements Point {
     public Latency latency() {
       ProduceShape shape = new ProduceShape(100, 1, ProduceShape.CLIENTS_IN_FLIGHT);
@@ -216,7 +219,7 @@ public sealed interface Point {
     }
   }
 
-  /** From the launch of a broker until it is ready. */
+  /** Measures the time from the launch of a broker until it is ready. */
   record Start(int starts) implements Point {
     @Override
     public String inWords() {
@@ -229,7 +232,7 @@ public sealed interface Point {
     }
   }
 
-  /** A floor for its own sake. */
+  /** Measures only a baseline. */
   record Floor(FloorKey key) implements Point {
     @Override
     public String inWords() {

@@ -8,12 +8,12 @@ public enum Policy {
   INTERVAL,
   COMMIT;
 
-  /** As the topic's setting has it. */
+  /** The value of the topic config {@code flush.policy}. */
   public String title() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** What a single produce waits for at least. */
+  /** The baseline for the least work that a produce request waits for under this policy. */
   FloorKey produceFloor(int frameBytes, int inFlight) {
     return this == COMMIT ? FloorKey.fsync(frameBytes) : FloorKey.sink(frameBytes, inFlight);
   }
@@ -22,7 +22,7 @@ public enum Policy {
     return this == COMMIT ? FloorKey.fsync(frameBytes) : FloorKey.ping(frameBytes);
   }
 
-  /** As the command line takes it. */
+  /** Returns the spelling that the command line accepts. */
   @Override
   public String toString() {
     return title();

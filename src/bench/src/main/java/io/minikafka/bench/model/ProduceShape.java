@@ -7,13 +7,13 @@ import io.minikafka.record.BatchMarker;
 import java.util.UUID;
 
 /**
- * How one producer sends.
+ * The record size, batch size and pipelining of one producer.
  *
- * @param recordBytes of a record's value
- * @param inFlight batches sent and not yet answered, at most
+ * @param recordBytes the size of a record's value
+ * @param inFlight the most batches that may be unacknowledged at once
  */
 public record ProduceShape(int recordBytes, int batchRecords, int inFlight) {
-  /** What the Java client has under way if it is told nothing. */
+  /** The Java client's default limit on batches in flight. */
   public static final int CLIENTS_IN_FLIGHT = 5;
 
   private static final int OVERHEAD_BYTES =
@@ -21,12 +21,12 @@ public record ProduceShape(int recordBytes, int batchRecords, int inFlight) {
           + Frames.request(Produce.V1, 0, new Produce.Request(new UUID(0, 0), 0, 0, 0, Bytes.EMPTY))
               .remaining();
 
-  /** Of the whole request: marker and head of the frame included. */
+  /** The size of a whole request, including the frame header and the batch header. */
   public long frameBytes() {
     return OVERHEAD_BYTES + RecordValues.entryBytes(recordBytes) * batchRecords;
   }
 
-  /** What one producer has under way. */
+  /** The most bytes that one producer has in flight. */
   public long windowBytes() {
     return frameBytes() * inFlight;
   }

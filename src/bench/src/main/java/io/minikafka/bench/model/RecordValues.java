@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 
-/** The records that are sent: values of one length, bytes that do not compress. */
+/**
+ * Creates the records that benchmarks send. Their values are random bytes, which do not compress.
+ */
 public final class RecordValues {
   private static final long SEED = 20260926;
 
@@ -17,7 +19,7 @@ public final class RecordValues {
     return value;
   }
 
-  /** As many of these bytes, from 0 to the limit, for those who send or write them as they are. */
+  /** Returns such bytes in a direct buffer, ready to be written to a socket or a file. */
   public static ByteBuffer direct(int bytes) {
     return ByteBuffer.allocateDirect(bytes).put(value(bytes)).flip();
   }

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * What came of one point, with its conditions. Immutable. A column without a value is left empty:
- * nothing is guessed.
+ * One result of a point, with its parameters and conditions. A column that was not measured stays
+ * empty; no value is guessed. Immutable.
  */
 public final class Row {
-  /** More digits than any of these measurements has. */
+  /** The significant digits of a measured value. No measurement here is that precise. */
   private static final int DIGITS = 5;
 
   private final Map<Column, Cell> cells;
@@ -22,7 +22,7 @@ public final class Row {
   }
 
   /**
-   * @param text as it is written
+   * @param text the value as it appears in the result files
    */
   public record Cell(String text, boolean isNumber) {}
 
@@ -30,7 +30,7 @@ public final class Row {
     return new Builder(new EnumMap<>(Column.class));
   }
 
-  /** A builder that begins with what is here. */
+  /** Returns a builder that starts with this row's cells. */
   public Builder with() {
     return new Builder(new EnumMap<>(cells));
   }
@@ -39,12 +39,12 @@ public final class Row {
     return Optional.ofNullable(cells.get(column));
   }
 
-  /** As it is written; empty text if there is none. */
+  /** Returns the cell's text, or the empty string if the column has no value. */
   public String text(Column column) {
     return cell(column).map(Cell::text).orElse("");
   }
 
-  /** Empty if there is no value, or if it is none. */
+  /** Returns empty if the column has no value, or its value is not a number. */
   public OptionalDouble number(Column column) {
     return cell(column)
         .filter(Cell::isNumber)
@@ -52,14 +52,17 @@ public final class Row {
         .orElse(OptionalDouble.empty());
   }
 
-  /** So many digits, without an exponent; integers are not cut. */
+  /**
+   * Formats a value with this many significant digits and no exponent. Digits before the decimal
+   * point are always kept.
+   */
   public static String digits(double value, int digits) {
     return Math.abs(value) >= Math.pow(10, digits - 1)
         ? BigDecimal.valueOf(Math.round(value)).toPlainString()
         : new BigDecimal(value).round(new MathContext(digits)).stripTrailingZeros().toPlainString();
   }
 
-  /** Collects the cells; one thread. */
+  /** Collects the cells of a row. Not thread-safe. */
   public static final class Builder {
     private final Map<Column, Cell> cells;
 
@@ -72,7 +75,7 @@ public final class Row {
       return this;
     }
 
-    /** Empty text is no value and leaves it empty. */
+    /** Sets a text cell, unless the text is empty. */
     public Builder text(Column column, String value) {
       return value.isEmpty() ? this : cell(column, new Cell(value, false));
     }
@@ -81,7 +84,10 @@ public final class Row {
       return cell(column, new Cell(Long.toString(value), true));
     }
 
-    /** Five digits; integers are not cut. NaN and infinity are no values and leave it empty. */
+    /**
+     * Sets a number with five significant digits, or more if its integer part is longer. NaN and
+     * infinity are ignored.
+     */
     public Builder measured(Column column, double value) {
       if (Double.isFinite(value)) {
         cells.put(column, new Cell(digits(value, DIGITS), true));

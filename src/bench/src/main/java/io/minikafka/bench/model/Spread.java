@@ -3,9 +3,9 @@ package io.minikafka.bench.model;
 import java.util.Arrays;
 
 /**
- * What several repetitions gave: the middle, the least and the most.
+ * The median, minimum and maximum of several repetitions.
  *
- * @param median of an even number of values, the mean of the two in the middle
+ * @param median for an even number of values, the mean of the middle two
  */
 public record Spread(double median, double min, double max) {
   public static Spread of(double... values) {

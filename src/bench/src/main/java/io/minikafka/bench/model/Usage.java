@@ -7,10 +7,11 @@ import java.time.Duration;
 import java.util.OptionalDouble;
 
 /**
- * What a process has used since it began.
+ * The CPU time and heap allocation of a process, since its start or over an interval.
  *
- * @param cpuNanos of all its threads; empty if it is not known
- * @param allocatedBytes of heap, by all its threads, the ended ones too; empty if it is not known
+ * @param cpuNanos the CPU time of all its threads; empty if unknown
+ * @param allocatedBytes the heap that all its threads allocated, including threads that have ended;
+ *     empty if unknown
  */
 public record Usage(OptionalDouble cpuNanos, OptionalDouble allocatedBytes) {
   public static Usage unknown() {
@@ -25,7 +26,7 @@ public record Usage(OptionalDouble cpuNanos, OptionalDouble allocatedBytes) {
     return new Usage(sum(cpuNanos, more.cpuNanos), sum(allocatedBytes, more.allocatedBytes));
   }
 
-  /** From {@code before} to this. */
+  /** Returns the usage between {@code before} and this reading. */
   public Usage since(Usage before) {
     return new Usage(
         minus(cpuNanos, before.cpuNanos), minus(allocatedBytes, before.allocatedBytes));

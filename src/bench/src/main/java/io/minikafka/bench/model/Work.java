@@ -3,12 +3,12 @@ package io.minikafka.bench.model;
 import java.util.Collection;
 
 /**
- * What one repetition did.
+ * The work that one repetition completed.
  *
- * @param records that were acknowledged or read; frames of a floor
- * @param valueBytes of their values
- * @param wireBytes of the frames that carried them
- * @param nanos from its begin to the last answer
+ * @param records the number of records acknowledged or read; for a baseline, the number of frames
+ * @param valueBytes the total size of their values
+ * @param wireBytes the total size of the frames that carried them
+ * @param nanos the time from the start to the last response
  */
 public record Work(long records, long valueBytes, long wireBytes, long nanos) {
   public double recordsPerSecond() {
@@ -23,7 +23,7 @@ public record Work(long records, long valueBytes, long wireBytes, long nanos) {
     return wireBytes * 1e3 / nanos;
   }
 
-  /** What several did side by side in {@code nanos}. */
+  /** Sums the work of loads that ran concurrently for {@code nanos}. */
   public static Work together(Collection<Work> parts, long nanos) {
     long records = 0;
     long valueBytes = 0;

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The curves of rows: which figure over which axis, a series for each setting of the others. Drawn
- * by whoever can draw. Stateless.
+ * Selects the data of a run's charts. A chart plots one result against one parameter, with a series
+ * for each combination of the other parameters. The package {@code report} draws the charts.
+ * Stateless.
  */
 public final class Curves {
   private static final List<Column> FROM_SCHEDULE =
@@ -28,17 +29,17 @@ public final class Curves {
   private static final List<Column> SETTINGS =
       List.of(RECORD_BYTES, IN_FLIGHT, FLUSH_POLICY, PRODUCERS, PARTITIONS);
 
-  /** 1 in so many records is slower. */
+  /** The percentiles as x values: one record in this many is slower, so 100 is p99. */
   private static final double[] ONE_IN = {2, 10, 100, 1_000, 10_000};
 
   /**
-   * @param name for a file
-   * @param series by name; values are positive, because axes may be logarithmic
+   * @param name the file name, without an extension
+   * @param series the series by name; values are positive, because axes may be logarithmic
    */
   public record Chart(
       String name, String title, String xTitle, String yTitle, Map<String, Series> series) {}
 
-  /** As many x as y, x rising. */
+  /** Two lists of the same length, with x in ascending order. */
   public record Series(List<Double> x, List<Double> y) {}
 
   private Curves() {}
@@ -142,7 +143,7 @@ public final class Curves {
         List<Double> x = new ArrayList<>();
         List<Double> y = new ArrayList<>();
         for (int i = 0; i < ONE_IN.length; i++) {
-          // Nothing can be said of one in more records than there were.
+          // A percentile of one in N is meaningless with fewer than N records.
           double oneIn = ONE_IN[i];
           boolean enough = row.number(RECORDS).orElse(0) >= oneIn;
           double us = row.number(FROM_SCHEDULE.get(i)).orElse(0);

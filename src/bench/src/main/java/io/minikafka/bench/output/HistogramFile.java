@@ -11,8 +11,8 @@ import org.HdrHistogram.HistogramLogWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every sample of the latencies of a run, as histograms in HdrHistogram's own log format, in {@code
- * latencies.hlog}: what a row's percentiles were taken from, for those who want others. One thread.
+ * Writes a run's latency histograms to {@code latencies.hlog}, in HdrHistogram's log format. They
+ * count every sample, so users can compute percentiles that the rows do not have. Not thread-safe.
  */
 public final class HistogramFile implements AutoCloseable {
   private final Path path;
@@ -28,7 +28,7 @@ public final class HistogramFile implements AutoCloseable {
   }
 
   /**
-   * @param tag without commas, blanks and line feeds
+   * @param tag must not contain commas, spaces or line breaks
    */
   public void write(String tag, Latencies latencies, long nowMs) throws IOException {
     if (out == null) {

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * One figure that a release has to reach, taken out of the rows of a run. Immutable.
+ * A performance goal that a release must meet, evaluated on the rows of a run. Immutable.
  *
- * @param target what is aimed at
- * @param required what there must be at least (or at most)
- * @param isAtLeast whether more is better
+ * @param target the desired value
+ * @param required the worst value that still meets the goal
+ * @param isAtLeast whether higher values are better
  */
 record Line(
     String inWords, Figure figure, String unit, double target, double required, boolean isAtLeast) {
-  /** Finds the value; empty if its rows were not measured. */
+  /** Extracts the goal's value from the rows; empty if the rows that it needs were not measured. */
   interface Figure {
     OptionalDouble of(List<Row> rows);
   }
@@ -30,7 +30,7 @@ record Line(
     return new Line(inWords, figure, unitOfAll, target, required, isAtLeast);
   }
 
-  /** What became of it. */
+  /** Returns the text that says whether the rows meet the goal. */
   String verdict(List<Row> rows) {
     OptionalDouble value = figure.of(rows);
     if (value.isEmpty()) {
@@ -46,7 +46,7 @@ record Line(
     return isAtLeast ? value >= bound : value <= bound;
   }
 
-  /** As a bound of it is written. */
+  /** Formats the target or the required value for the report. */
   String bound(double bound) {
     return (isAtLeast ? "≥ " : "≤ ") + Row.digits(bound, 3) + unit;
   }

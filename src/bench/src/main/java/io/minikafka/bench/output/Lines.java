@@ -7,8 +7,8 @@ import java.util.OptionalDouble;
 import java.util.function.Predicate;
 
 /**
- * The lines that matter: every figure a release has to reach. Of several runs the first that has
- * the rows of a line tells it. Stateless.
+ * Lists all performance goals that a release must meet. If the rows come from several runs, a goal
+ * uses the first matching rows. Stateless.
  */
 final class Lines {
   private static final double SOURCE_MB_PER_S = 3_500;
@@ -161,7 +161,7 @@ final class Lines {
         .and(is(Column.PRODUCERS, producers));
   }
 
-  /** Of the first such row of ours that has the figure. */
+  /** Returns the column's value from the first matching minikafka row that has one. */
   private static OptionalDouble of(List<Row> rows, Predicate<Row> which, Column column) {
     return first(rows, which.and(is(Column.SYSTEM, "minikafka")), column);
   }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A page in Markdown out of rows: their conditions, and a table for each experiment, in the order
- * they were measured. Figures stand as they were written. Stateless.
+ * Renders rows as a Markdown page: their conditions, the performance goals, and a table for each
+ * experiment in the order of measurement. The rows' values appear exactly as stored. Stateless.
  */
 public final class ReportPage {
   private static final List<Column> THROUGHPUT =
@@ -128,13 +128,13 @@ public final class ReportPage {
 
   private ReportPage() {}
 
-  /** The name of the last run that any row is of; empty if there are no rows. */
+  /** Returns the name of the latest run among the rows, or the empty string if there are none. */
   public static String lastRun(List<Row> rows) {
     return rows.stream().map(row -> row.text(RUN)).max(String::compareTo).orElse("");
   }
 
   /**
-   * @param images paths of the curves, relative to the page
+   * @param images the paths of the charts, relative to the page
    */
   public static String render(List<Row> rows, List<String> images) {
     StringBuilder page = new StringBuilder("# Benchmarks\n\n");
@@ -187,7 +187,7 @@ public final class ReportPage {
     page.append('\n');
   }
 
-  /** Columns in which no row has anything are left out. */
+  /** Appends a table, without the columns that are empty in every row. */
   private static void table(StringBuilder page, List<Column> all, List<Row> rows) {
     List<Column> columns =
         all.stream()

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rows of a run, in {@code rows.csv} and, the same, in {@code rows.jsonl}. A row is with the
- * operating system when {@link #write} returns, so a run that is killed keeps all it has measured.
- * Rows of an earlier run in the same directory stay in front. One thread.
+ * Appends each row to both {@code rows.csv} and {@code rows.jsonl}, after the rows of any earlier
+ * runs. The operating system has the row when {@link #write} returns, so a killed run keeps
+ * everything that it has measured. Not thread-safe.
  */
 public final class RowFile {
   private static final String CSV = "rows.csv";
@@ -26,9 +26,9 @@ public final class RowFile {
   }
 
   /**
-   * Makes the directory if need be.
+   * Opens the files, and creates the directory if necessary.
    *
-   * @throws IOException also if the rows that are there have other columns
+   * @throws IOException if an I/O operation fails, or the existing rows have different columns
    */
   public static RowFile open(Path directory) throws IOException {
     Files.createDirectories(directory);
@@ -49,10 +49,7 @@ public final class RowFile {
     append(directory.resolve(JSON), RowFormat.json(row));
   }
 
-  /**
-   * The rows that are in a directory. A line that was cut off when its run was killed is passed
-   * over.
-   */
+  /** Reads the rows in a directory. It skips any line that a killed run left incomplete. */
   public static List<Row> read(Path directory) throws IOException {
     Path path = directory.resolve(CSV);
     List<String> lines;

@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Rows as lines of CSV (every column, empty where there is no value) and of JSON. Stateless. */
+/**
+ * Formats rows as lines of CSV or JSON. A CSV line has every column, including empty ones.
+ * Stateless.
+ */
 public final class RowFormat {
   private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
 
@@ -49,9 +52,9 @@ public final class RowFormat {
   }
 
   /**
-   * Reads a line of CSV under its head; columns this build does not know are left out.
+   * Parses a CSV line with the given header. Columns that this build does not know are ignored.
    *
-   * @throws IllegalArgumentException if it has not as many cells as the head
+   * @throws IllegalArgumentException if the line and the header have different numbers of cells
    */
   static Row parse(List<String> head, String line) {
     List<String> cells = cells(line);

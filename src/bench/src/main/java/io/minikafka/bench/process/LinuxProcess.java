@@ -11,18 +11,18 @@ import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
 /**
- * What Linux tells of a process, below {@code /proc}; empty on other systems, of a process that has
- * ended, and of another user's. Any thread.
+ * Reads a process's statistics from {@code /proc}. A value is empty on systems other than Linux,
+ * after the process has ended, or if access is denied because another user owns it. Thread-safe.
  */
 public record LinuxProcess(long pid) {
   private static final long KIB = 1024;
 
-  /** In bytes, now. */
+  /** The current resident set size. */
   public OptionalDouble residentBytes() {
     return kib("status", "VmRSS:");
   }
 
-  /** In bytes, the most it ever had. */
+  /** The highest resident set size so far. */
   OptionalDouble peakResidentBytes() {
     return kib("status", "VmHWM:");
   }
@@ -39,14 +39,14 @@ public record LinuxProcess(long pid) {
     peakResidentBytes().ifPresent(bytes -> row.measured(Column.BROKER_PEAK_RSS_MB, bytes / 1e6));
   }
 
-  /** Bytes that a storage device had to give because of it. */
+  /** The bytes that were read from storage devices for this process. */
   public OptionalDouble diskReadBytes() {
     return number(lines("io"), "read_bytes:");
   }
 
   /**
-   * How long the threads it has now have run, to the nanosecond. Of those that have ended it knows
-   * nothing, so it is for a process that sits still.
+   * The CPU time of the process's current threads, in nanoseconds. Threads that have ended are not
+   * counted, so this suits only an idle process.
    */
   public OptionalDouble runNanos() {
     try (Stream<Path> threads = Files.list(directory().resolve("task"))) {
@@ -83,7 +83,9 @@ public record LinuxProcess(long pid) {
     }
   }
 
-  /** The number behind a name, whatever its unit is called. */
+  /**
+   * Returns the number after {@code name} in the first line that starts with it, ignoring any unit.
+   */
   public static OptionalDouble number(List<String> lines, String name) {
     return lines.stream()
         .filter(line -> line.startsWith(name))

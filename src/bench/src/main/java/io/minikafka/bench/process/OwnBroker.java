@@ -24,11 +24,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A broker for the time of a run: a process of its own, on free ports of the loopback address, with
- * a data directory of its own, which is deleted when it is closed.
+ * A temporary broker that a run starts as a separate process. It listens on free loopback ports,
+ * and has its own data directory, which {@link #close} deletes.
  *
- * <p>Closed also when this process is told to end (Ctrl-C, SIGTERM). Not when it is killed: then
- * the broker goes on, and its directory stays. {@link #close} may come from any thread, and again.
+ * <p>A shutdown hook also closes it on Ctrl-C or SIGTERM. If this process is killed instead, the
+ * broker keeps running and its directory remains. Any thread may call {@code close}, repeatedly.
  */
 public final class OwnBroker implements AutoCloseable {
   private static final long READY_LIMIT_NANOS = 60_000_000_000L;
@@ -36,11 +36,11 @@ public final class OwnBroker implements AutoCloseable {
   private static final int STOP_LIMIT_S = 5;
   private static final String HOST = "127.0.0.1";
 
-  /** What a broker says once it serves. */
+  /** Matches the line in which a started broker reports its ports. */
   private static final Pattern PORTS =
       Pattern.compile(" serves: data port (\\d+), HTTP port (\\d+),");
 
-  /** What {@code serve}, the log and Java begin a line with that says why there is no broker. */
+  /** Matches the start of an error line from {@code serve}, the broker's log or the JVM. */
   private static final Pattern ERROR =
       Pattern.compile(
           "minikafka(?: serve)?: |\\S+ \\S+ ERROR |Error|Unrecognized |Invalid |Exception ");
@@ -49,12 +49,12 @@ public final class OwnBroker implements AutoCloseable {
   private final Path directory;
   private final Path log;
 
-  /** Of what others have written there before. */
+  /** The size of the log file at launch. Those bytes are the output of earlier brokers. */
   private final long logBytesBefore;
 
   private final Command command;
 
-  /** Written before anybody else has it. */
+  /** Set by {@link #start} before it returns the broker. */
   private long readyNanos;
 
   private OptionalDouble readyCpuNanos = OptionalDouble.empty();
@@ -74,33 +74,35 @@ public final class OwnBroker implements AutoCloseable {
   private record Ports(int data, int http) {}
 
   /**
-   * How to start it.
+   * The command that starts a broker.
    *
-   * @param program {@code minikafka}, with what stands before {@code serve}
-   * @param flags of {@code serve}, besides those for ports and directory
-   * @param javaOpts for its Java; empty: as this process was started
+   * @param program the launcher, and any arguments that precede {@code serve}
+   * @param flags the flags of {@code serve}, other than those for the address and the data
+   *     directory
+   * @param javaOpts the broker's {@code JAVA_OPTS}; if empty, it inherits those of this process
    */
   public record Command(List<String> program, List<String> flags, Optional<String> javaOpts) {}
 
   /**
-   * Starts one and waits until it is ready.
+   * Starts a broker and waits until it is ready.
    *
-   * @param parent where its data directory is made
-   * @param log where its output goes
+   * @param parent the directory in which its data directory is created
+   * @param log the file to which its output is appended
    */
   public static OwnBroker start(Command command, Path parent, Path log)
       throws IOException, InterruptedException {
     return start(command, parent, log, Optional.empty());
   }
 
-  /** The same for a command that may enable TLS, which the readiness probe then needs. */
+  /** Starts a broker whose command may enable TLS. The readiness probe then needs {@code tls}. */
   public static OwnBroker start(Command command, Path parent, Path log, Optional<Tls> tls)
       throws IOException, InterruptedException {
     Files.createDirectories(parent);
     Path directory = Files.createTempDirectory(parent, "bench-broker-");
     List<String> words = new ArrayList<>(command.program());
     words.addAll(List.of("serve", "--data-dir", directory.toString(), "--host", HOST));
-    // It takes what is free and says what it took: nobody else can have it.
+    // The broker chooses free ports itself and reports them, so no other process can take them
+    // first.
     words.addAll(List.of("--port", "0", "--http-port", "0"));
     words.addAll(command.flags());
     ProcessBuilder builder =
@@ -141,7 +143,7 @@ public final class OwnBroker implements AutoCloseable {
     return new ServerAddress(HOST, ports.http);
   }
 
-  /** Where its topics are. */
+  /** The broker's data directory. */
   public Path directory() {
     return directory;
   }
@@ -150,17 +152,16 @@ public final class OwnBroker implements AutoCloseable {
     return new LinuxProcess(pid()).row("minikafka", command.javaOpts().orElse(""), readyNanos);
   }
 
-  /** From its launch until it was ready. */
+  /** The time from the broker's launch until it was ready. */
   public long readyNanos() {
     return readyNanos;
   }
 
-  /** CPU time of its process by then; empty if the system does not tell. */
+  /** The broker's CPU time until it was ready; empty if the system does not report it. */
   public OptionalDouble readyCpuNanos() {
     return readyCpuNanos;
   }
 
-  /** Of its process. */
   public long pid() {
     return process.pid();
   }
@@ -195,7 +196,10 @@ public final class OwnBroker implements AutoCloseable {
         : Stream.empty();
   }
 
-  /** The first line that tells of an error, for what follows is its consequence. */
+  /**
+   * Returns the first error line, because later errors are its consequences. Without one, it
+   * returns the last line.
+   */
   private String why() throws IOException {
     List<String> lines = said().lines().filter(line -> !line.isBlank()).toList();
     if (lines.isEmpty()) {
@@ -207,7 +211,7 @@ public final class OwnBroker implements AutoCloseable {
         .orElse(lines.getLast());
   }
 
-  /** What it has printed so far. */
+  /** Returns this broker's output so far. */
   private String said() throws IOException {
     try (FileChannel file = FileChannel.open(log)) {
       InputStream in = Channels.newInputStream(file.position(logBytesBefore));
@@ -221,11 +225,13 @@ public final class OwnBroker implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // This process is ending, and the hook does the same.
+      // This process is shutting down, and the hook also stops the broker.
     }
   }
 
-  /** A broker that does not stop in time is killed: its data is of no use to anybody. */
+  /**
+   * Kills a broker that does not stop in time, which is safe because its data is deleted anyway.
+   */
   private synchronized void stop() {
     process.destroy();
     try {

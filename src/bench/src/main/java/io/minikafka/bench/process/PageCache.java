@@ -12,9 +12,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Takes files out of the page cache of Linux, so that the next who reads them waits for the disk:
- * {@code posix_fadvise} of the C library. What is not on the disk yet is forced first, for it would
- * stay. Any thread.
+ * Evicts files from the Linux page cache with {@code posix_fadvise}, so that the next read goes to
+ * the disk. Dirty pages would stay cached, so a file is fsynced first. Thread-safe.
  */
 public final class PageCache {
   private static final int READ_ONLY = 0;
@@ -33,7 +32,7 @@ public final class PageCache {
     this.close = close;
   }
 
-  /** Empty where there is no such thing. */
+  /** Returns empty unless this is Linux and the C library has {@code posix_fadvise}. */
   public static Optional<PageCache> ofThisSystem() {
     Linker linker = Linker.nativeLinker();
     SymbolLookup library = linker.defaultLookup();
@@ -63,10 +62,10 @@ public final class PageCache {
   }
 
   /**
-   * The whole file; pages that somebody has mapped stay.
+   * Evicts a whole file, except for pages that a process has mapped.
    *
-   * @param forced whether it is known to be on the disk: forcing it again would cost a flush of the
-   *     disk each time
+   * @param forced whether the file is known to be on disk already. The fsync is then skipped,
+   *     because it would flush the disk each time
    */
   public void drop(Path file, boolean forced) throws IOException {
     try (Arena arena = Arena.ofConfined()) {

@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a run can start besides the broker that most of its points are measured on. Immutable.
+ * The processes that a run can start, in addition to the broker that most of its points share.
+ * Immutable.
  *
- * @param broker as that one is started
- * @param peer what the start of a broker is compared with
- * @param idleProcess the words that start {@link IdleProcess#run}
- * @param parent where brokers make their data directories
- * @param log where their output goes
- * @param removal of a topic
+ * @param broker the command that starts a broker like the shared one
+ * @param peer the broker whose startup time is compared with that of {@code broker}
+ * @param idleProcess the command line that starts {@link IdleProcess#run}
+ * @param parent the directory in which brokers get their data directories
+ * @param log the file for the brokers' output
+ * @param removal deletes a topic
  */
 public record Programs(
     OwnBroker.Command broker,
@@ -24,7 +25,10 @@ public record Programs(
     Path parent,
     Path log,
     Target.Removal removal) {
-  /** A broker of its own for a point; these settings stand before those of the command line. */
+  /**
+   * Starts a separate broker for one point. These settings precede the user's flags on its command
+   * line.
+   */
   public OwnBroker start(List<String> settings) throws IOException, InterruptedException {
     List<String> flags = new ArrayList<>();
     settings.forEach(setting -> flags.add("-D" + setting));
@@ -37,7 +41,9 @@ public record Programs(
     return Target.of(started, removal);
   }
 
-  /** What was packaged, as a row has it. */
+  /**
+   * Returns the text of the {@code variant} column: whether the command's package has an AOT cache.
+   */
   public String variant(OwnBroker.Command command) {
     Path app = Path.of(command.program().getFirst()).toAbsolutePath().resolveSibling("quarkus-app");
     return Files.exists(app.resolve("broker.aot")) ? "AOT cache" : "no AOT cache";

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/** Asks a broker's HTTP port. Stateless; any thread. */
+/** Reads metrics and readiness from a broker's HTTP port. Stateless. */
 final class Scrape {
   private static final int TIMEOUT_MS = 10_000;
   private static final String CPU_NANOS = "process_cpu_time_ns_total";
@@ -20,7 +20,7 @@ final class Scrape {
 
   private Scrape() {}
 
-  /** What the broker's process has used. */
+  /** Returns the CPU time and heap allocation of the broker's process. */
   static Usage usage(ServerAddress http, Optional<Tls> tls) throws IOException {
     return usage(metrics(http, tls));
   }
@@ -29,7 +29,7 @@ final class Scrape {
     return new Usage(value(metrics, CPU_NANOS), value(metrics, ALLOCATED_BYTES));
   }
 
-  /** Of a series without labels; empty if the broker does not tell it. */
+  /** Returns the value of a metric without labels; empty if the broker does not report it. */
   static OptionalDouble metric(ServerAddress http, Optional<Tls> tls, String name)
       throws IOException {
     return value(metrics(http, tls), name);
@@ -40,7 +40,7 @@ final class Scrape {
       get(http, tls, "/q/health/ready");
       return true;
     } catch (IOException e) {
-      // Not open yet, or not ready.
+      // The port is not open yet, or the broker is not ready.
       return false;
     }
   }
@@ -82,7 +82,7 @@ final class Scrape {
     }
   }
 
-  /** Of a series without labels. */
+  /** Finds the value of a metric without labels. */
   private static OptionalDouble value(String metrics, String name) {
     return metrics
         .lines()

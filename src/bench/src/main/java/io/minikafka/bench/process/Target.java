@@ -49,16 +49,17 @@ public final class Target {
     this.own = own;
   }
 
-  /** One that was started for the run. */
+  /** Targets a broker that was started for this run. */
   public static Target of(OwnBroker own, Removal removal) {
     return new Target(
         ClientSettings.builder(own.data()), Optional.of(own.http()), removal, Optional.of(own));
   }
 
   /**
-   * One that runs. Clients wait for a broker that is away; here it is asked for once.
+   * Targets a broker that is already running. The clients would keep waiting for an unreachable
+   * broker, so this tries one connection first.
    *
-   * @throws IOException if nobody listens there, at once
+   * @throws IOException if that connection fails
    */
   public static Target running(
       ClientSettings.Builder client, Optional<ServerAddress> http, Removal removal)
@@ -80,14 +81,17 @@ public final class Target {
     return http.isPresent() ? Scrape.usage(http.get(), client.tls()) : Usage.unknown();
   }
 
-  /** Of a series without labels; empty if it is not known. */
+  /** Returns the value of a metric without labels; empty if it is unavailable. */
   public OptionalDouble metric(String name) throws IOException {
     return http.isPresent()
         ? Scrape.metric(http.get(), client.tls(), name)
         : OptionalDouble.empty();
   }
 
-  /** How long its threads have run; to ask for it disturbs it as little as can be. */
+  /**
+   * Returns the CPU time of the broker's threads. It prefers {@code /proc} to the metrics, because
+   * a scrape would itself make the broker work.
+   */
   public OptionalDouble runNanos() throws IOException {
     Optional<LinuxProcess> known = process();
     OptionalDouble ran = known.isPresent() ? known.get().runNanos() : OptionalDouble.empty();

@@ -5,10 +5,12 @@ import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Writes to the disks what the operating system still keeps in memory, of all processes ({@code
- * sync}): past a bound it slows down whoever writes, and would make a measurement pay for what was
- * measured before it. Does nothing where there is no such call. Any thread; takes as long as the
- * disks take.
+ * Calls {@code sync}, which writes the dirty pages of all processes to disk. Above a limit of dirty
+ * pages, the operating system slows writers down, so a measurement would otherwise pay for the
+ * writes of the previous one.
+ *
+ * <p>It does nothing on a system without {@code sync}. Any thread may call it, and it blocks until
+ * the disks have finished.
  */
 public final class Writeback {
   private Writeback() {}

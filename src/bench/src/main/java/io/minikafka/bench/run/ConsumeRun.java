@@ -20,11 +20,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures consumers. Keeps the partitions it has filled until other ones are needed, so points of
- * the same records should stand together. One thread.
+ * Measures consumer throughput. It reuses its preloaded partitions until a point needs another
+ * record size or number of consumers, so points that share both should be adjacent. Not
+ * thread-safe.
  */
 public final class ConsumeRun {
-  /** Enough to be read for a while before it begins again, and to stay in the page cache. */
+  /**
+   * Each partition holds a repetition's byte limit divided by this. That is large enough that
+   * consumers do not restart often, and small enough to stay in the page cache.
+   */
   private static final int PARTS_OF_A_REPETITION = 4;
 
   private final Effort effort;
@@ -96,7 +100,7 @@ public final class ConsumeRun {
     return loads;
   }
 
-  /** Deletes what it has filled. */
+  /** Deletes the preloaded topic. */
   public void close() throws IOException {
     PreloadedPartitions last = preloaded;
     preloaded = null;

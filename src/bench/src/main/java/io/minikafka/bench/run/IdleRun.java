@@ -21,19 +21,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Busy connections without idle ones and beside them, in alternation; and what an idle one costs
- * the broker's memory. Stateless.
+ * Measures the throughput of busy connections, alternately with and without many idle ones. It also
+ * measures the broker's memory per idle connection. Stateless.
  */
 public final class IdleRun {
 
   private static final int PARTITIONS = 10;
 
-  /** Many small requests: a repetition is longer than others, for a ratio that means something. */
+  /**
+   * A repetition lasts this many times as long as usual, because its many small requests need more
+   * time to give a meaningful ratio.
+   */
   private static final int TIMES_A_REPETITION = 4;
 
   private static final String CONNECTIONS = "minikafka_connections";
 
-  /** Of so many connections, not only their code is cold. */
+  /**
+   * The warm-up lasts this many times as long as usual. With so many connections, more than the
+   * code starts cold.
+   */
   private static final int TIMES_A_WARM_UP = 10;
 
   private static final double KIB = 1024;
@@ -54,7 +60,8 @@ public final class IdleRun {
       threads.warmUp(effort.warmUp(TIMES_A_WARM_UP));
       for (int rep = 0; rep < effort.reps(); rep++) {
         alone.measure(threads, target::usage, limit, 1);
-        // Of the first time only: memory that was given once is found again the next time.
+        // Only the first repetition measures memory, because later ones reuse what the broker has
+        // already allocated.
         double before = rep == 0 ? settled(target) : Double.NaN;
         double open = target.metric(CONNECTIONS).orElse(Double.MAX_VALUE);
         idle.open(point.connections());

@@ -21,15 +21,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * End to end: records go out on a {@link Schedule}, each carrying the time at which it was due and
- * the time at which it was sent; a consumer in the same process, which waits in long polls, takes
- * the time at which it has them. Made for one run; one thread calls.
+ * Measures end-to-end latency. Records are sent on a {@link Schedule}, and each carries the time at
+ * which it was due and the time at which it was sent. A consumer in the same process waits in long
+ * polls, and subtracts both from the time at which it receives the record.
+ *
+ * <p>An instance serves one run, and one thread calls it.
  */
 public final class LatencyRun {
-  /** Two times stand at the begin of a value. */
+  /** A record's value starts with two timestamps. */
   public static final int LEAST_RECORD_BYTES = 2 * Long.BYTES;
 
-  /** A thread that sleeps wakes up to so much later; the rest it yields. */
+  /**
+   * A sleeping thread can wake up this much too late. The sender therefore stops sleeping this long
+   * before a send is due, and yields for the remaining time.
+   */
   private static final long SLEEP_MARGIN_NANOS = 80_000;
 
   private static final long LAST_RECORD_LIMIT_NANOS = 60_000_000_000L;
@@ -77,9 +82,9 @@ public final class LatencyRun {
   }
 
   /**
-   * Sends for a while to warm up, then for the time that is measured, without a pause between.
+   * Sends for the warm-up time and then, without a pause, for the measured time.
    *
-   * @return what was measured; its nanos are the schedule's
+   * @return the work of the measured time, with the scheduled length {@code nanos} as its duration
    */
   public Work run(int recordsPerSecond, long warmUpNanos, long nanos)
       throws IOException, InterruptedException {

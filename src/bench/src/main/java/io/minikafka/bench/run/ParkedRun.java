@@ -17,16 +17,16 @@ import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The CPU of a broker that has nothing to do, without and with fetches that wait for records, in
- * alternation. Stateless.
+ * Measures the CPU use of an idle broker, alternately with and without fetches that wait for
+ * records. Stateless.
  */
 public final class ParkedRun {
   private static final int FETCH_BYTES = 64 << 10;
 
-  /** No fetch ends while it is measured. */
+  /** Long enough that no fetch times out during a measurement. */
   private static final int MAX_WAIT_MS = 60_000;
 
-  /** A latency's time is for this many windows. */
+  /** Each measurement lasts the effort's latency time divided by this. */
   private static final int WINDOWS = 4;
 
   private static final long PAUSE_NANOS = 1_000_000_000;
@@ -54,7 +54,10 @@ public final class ParkedRun {
         row(point, "%d parked fetches".formatted(point.fetches()), point.fetches(), parked));
   }
 
-  /** What went before is over after a pause. */
+  /**
+   * Returns the broker's CPU milliseconds per second. It pauses first, so that earlier work can
+   * finish.
+   */
   private static OptionalDouble busyMsPerSecond(Target target, long nanos)
       throws IOException, InterruptedException {
     TimeUnit.NANOSECONDS.sleep(Math.min(nanos, PAUSE_NANOS));

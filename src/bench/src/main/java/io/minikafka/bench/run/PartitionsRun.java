@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The keyed workload on one topic: latency at a fixed rate, and the top produce rate. One thread.
+ * Sends keyed records to one topic, and measures the latency at a fixed rate and the highest
+ * produce rate. Not thread-safe.
  */
 public final class PartitionsRun {
   private final Point.Partitions point;

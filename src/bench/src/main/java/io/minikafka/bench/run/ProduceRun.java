@@ -17,13 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures producers. Each repetition has a topic of its own, deleted before the next: so all find
- * memory for what they write that was given back a moment ago, as the sink that they are compared
- * with does, which truncates its file. A virtual machine may wait for its host whenever it touches
- * memory it has not had lately, and that is no figure of a broker. Stateless.
+ * Measures producer throughput. Stateless.
+ *
+ * <p>A virtual machine may wait for its host whenever it touches memory that it has not used
+ * recently, and that wait says nothing about the broker. Each repetition therefore has its own
+ * topic, which is deleted before the next one starts. Every repetition then writes to memory that
+ * was just freed. So does the sink baseline, which truncates its file.
  */
 public final class ProduceRun {
-  /** Who waits for memory of the host warms up until it has a repetition's. */
+  /**
+   * Points with frames of at least this size may wait for the host's memory. They warm up longer,
+   * so that they have already touched the memory that a repetition needs.
+   */
   private static final int LARGE_FRAME_BYTES = 64 << 10;
 
   private static final int TIMES_A_WARM_UP = 5;

@@ -5,17 +5,23 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * When each send is due: at equal distances from a fixed begin, whatever became of the sends before
- * (an open loop). A sender that is held up sends what is overdue at once, and each of those sends
- * keeps the time at which it was due: that is what latency from the schedule counts from, so that a
- * stall is seen by all the records it delayed.
+ * Schedules sends at fixed intervals, regardless of how earlier sends went (an open loop). A sender
+ * that waited for each response would send less during a stall, and so hide it. Here a delayed
+ * sender sends all overdue batches at once, and each keeps its original due time. Latency counts
+ * from that time, so a stall affects every record that it delayed.
  *
- * @param beginNanos when the first is due
- * @param intervalNanos between two sends
- * @param sends how many
+ * <p>For example, sends are due every 1 ms, and the sender stalls from 0 to 10 ms. Ten sends are
+ * then late, by 10 ms down to 1 ms.
+ *
+ * @param beginNanos the time at which the first send is due
+ * @param intervalNanos the time between two sends
+ * @param sends the number of sends
  */
 record Schedule(long beginNanos, long intervalNanos, long sends) {
-  /** Sends of {@code batchRecords} records each that make so many records a second. */
+  /**
+   * Returns the schedule that reaches {@code recordsPerSecond} with {@code batchRecords} records in
+   * each send.
+   */
   static Schedule of(long beginNanos, int recordsPerSecond, int batchRecords, long lengthNanos) {
     long interval = Math.max(1, 1_000_000_000L * batchRecords / recordsPerSecond);
     return new Schedule(beginNanos, interval, Math.max(1, lengthNanos / interval));
@@ -26,10 +32,10 @@ record Schedule(long beginNanos, long intervalNanos, long sends) {
   }
 
   /**
-   * Sends them all, none before it is due.
+   * Performs all sends, none before it is due.
    *
-   * @param clock nanoseconds
-   * @param waitUntil returns when the clock has come there, or a little later
+   * @param clock the current time in nanoseconds
+   * @param waitUntil blocks until the clock reaches the given time, or slightly longer
    */
   void run(LongSupplier clock, LongConsumer waitUntil, Sender sender)
       throws IOException, InterruptedException {
@@ -45,8 +51,8 @@ record Schedule(long beginNanos, long intervalNanos, long sends) {
   /** Sends one batch. */
   interface Sender {
     /**
-     * @param send its ordinal
-     * @param sentNanos the clock, now
+     * @param send the 0-based number of this send
+     * @param sentNanos the current time
      */
     void send(long send, long dueNanos, long sentNanos) throws IOException, InterruptedException;
   }

@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * How long a broker takes from its launch until it is ready, on an empty directory: the program as
- * it was packaged, and beside it a peer, in alternation. Stateless.
+ * Measures the time from a broker's launch until it is ready, on an empty data directory. If there
+ * is a peer to compare with, the two are started alternately. Stateless.
  */
 public final class StartRun {
   private StartRun() {}
 
-  /** One start. */
+  /** The measurements of one start. */
   private record Start(double readyMs, double cpuMs, double residentMb) {}
 
   public static List<Row.Builder> measure(Point.Start point, Programs programs, boolean warmUp)
@@ -33,7 +33,7 @@ public final class StartRun {
       Start start = start(programs, programs.broker());
       Optional<Start> other =
           peer.isPresent() ? Optional.of(start(programs, peer.get())) : Optional.empty();
-      // The first of each finds its files in no cache.
+      // The warm-up discards each program's first start, whose files may not be cached yet.
       if (i >= discarded) {
         own.add(start);
         other.ifPresent(peers::add);

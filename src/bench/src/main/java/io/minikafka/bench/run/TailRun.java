@@ -22,26 +22,26 @@ import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
 /**
- * How long a record takes to a consumer at the tail, without and beside a reader of old data that
- * is in no cache, in alternation. Made for one point; one thread.
+ * Measures the latency to a consumer at the end of the log, alternately with and without a reader
+ * of old, uncached data. An instance serves one point. Not thread-safe.
  */
 public final class TailRun {
   private static final int OLD_RECORD_BYTES = 1_000;
 
-  /** Of what was read, at least this part must have come from the disk. */
+  /** The row gets a note if less than this fraction of the old data came from the disk. */
   private static final double FROM_DISK = 0.5;
 
   private final Effort effort;
   private final Target target;
   private final Optional<PageCache> cache;
 
-  /** What the reader did, over all repetitions. */
+  /** The reader's totals over all repetitions, in this field and the next two. */
   private long readBytes;
 
   private long readNanos;
   private double diskBytes;
 
-  /** What is old has been forced, and nothing is added to it. */
+  /** Whether the old data has been fsynced. Once is enough, because nothing is appended to it. */
   private boolean isForced;
 
   public TailRun(Effort effort, Target target) {
