@@ -42,53 +42,53 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
 
   /** Resolves the partitions that a request selects. A refusal names the wrong request fields. */
   static Result<List<ChosenPartition>> named(Topics topics, List<PartitionSelection> selections) {
-    Gathering gathering = new Gathering(topics);
+    Resolver resolver = new Resolver(topics);
     for (int i = 0; i < selections.size(); i++) {
       PartitionSelection selection = selections.get(i);
       String field = String.format(Locale.ROOT, "partitions[%d]", i);
-      Optional<Topic> topic = gathering.topic(selection.topic(), field + ".topic");
+      Optional<Topic> topic = resolver.topic(selection.topic(), field + ".topic");
       if (topic.isEmpty()) {
         continue;
       }
       if (selection.partitions().isEmpty()) {
         for (Partition partition : topic.get().partitions()) {
-          gathering.add(topic.get(), partition.id().partition(), OptionalLong.empty(), field);
+          resolver.add(topic.get(), partition.id().partition(), OptionalLong.empty(), field);
         }
       }
       for (int j = 0; j < selection.partitions().size(); j++) {
-        gathering.add(
+        resolver.add(
             topic.get(),
             selection.partitions().get(j),
             OptionalLong.empty(),
             field + String.format(Locale.ROOT, ".partitions[%d]", j));
       }
     }
-    return gathering.result();
+    return resolver.result();
   }
 
   /** Like {@link #named}, for a request that gives an offset for each partition. */
   static Result<List<ChosenPartition>> at(Topics topics, List<PartitionOffset> offsets) {
-    Gathering gathering = new Gathering(topics);
+    Resolver resolver = new Resolver(topics);
     for (int i = 0; i < offsets.size(); i++) {
       PartitionOffset one = offsets.get(i);
       String field = String.format(Locale.ROOT, "offsets.offsets[%d]", i);
       if (one.offset() < 0) {
-        gathering.invalid(field + ".offset", "offset %d is below 0".formatted(one.offset()));
+        resolver.invalid(field + ".offset", "offset %d is below 0".formatted(one.offset()));
       }
-      gathering
+      resolver
           .topic(one.topic(), field + ".topic")
           .ifPresent(
               topic ->
-                  gathering.add(
+                  resolver.add(
                       topic, one.partition(), OptionalLong.of(one.offset()), field + ".partition"));
     }
-    return gathering.result();
+    return resolver.result();
   }
 
   /** Resolves the partitions that have a commit, and all partitions of the subscribed topics. */
   static Result<List<ChosenPartition>> used(
       Topics topics, Collection<PartitionId> committed, Collection<String> subscribed) {
-    Gathering gathering = new Gathering(topics);
+    Resolver resolver = new Resolver(topics);
     Set<PartitionId> all = new HashSet<>(committed);
     for (String name : subscribed) {
       topics
@@ -99,13 +99,13 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
     for (PartitionId id : all) {
       topics
           .topic(id.topicId())
-          .ifPresent(topic -> gathering.add(topic, id.partition(), OptionalLong.empty(), ""));
+          .ifPresent(topic -> resolver.add(topic, id.partition(), OptionalLong.empty(), ""));
     }
-    return gathering.result();
+    return resolver.result();
   }
 
   /** Collects a request's partitions and its field errors. */
-  private static final class Gathering {
+  private static final class Resolver {
     /** The most errors of each kind that a refusal reports. */
     private static final int MAX_ERRORS = 5;
 
@@ -115,7 +115,7 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
     private final List<FieldError> invalid = new ArrayList<>();
     private final List<FieldError> unknown = new ArrayList<>();
 
-    Gathering(Topics topics) {
+    Resolver(Topics topics) {
       this.topics = topics;
     }
 

@@ -41,7 +41,7 @@ public final class GroupDeletion {
    */
   public CompletableFuture<Result<List<CommittedPartition>>> group(
       Caller caller, String group, boolean validateOnly) {
-    return ask(
+    return delete(
         caller,
         AuditAction.GROUP_DELETE,
         group,
@@ -67,7 +67,7 @@ public final class GroupDeletion {
         .map(chosen -> chosen.stream().map(ChosenPartition::id).toList())
         .compose(
             ids ->
-                ask(
+                delete(
                     caller,
                     AuditAction.GROUP_DELETE_OFFSETS,
                     group,
@@ -76,7 +76,7 @@ public final class GroupDeletion {
                     ticket -> new GroupEvent.DeleteOffsets(ticket, group, ids, validateOnly)));
   }
 
-  private CompletableFuture<Result<List<CommittedPartition>>> ask(
+  private CompletableFuture<Result<List<CommittedPartition>>> delete(
       Caller caller,
       AuditAction action,
       String group,

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * steps: {@link #plan} shows the effect and changes nothing, and {@link #apply} carries out exactly
  * that plan.
  *
- * <p>{@link ResetPlans} keeps the plans in memory for {@link ResetPlans#LIFE}, and limits their
+ * <p>{@link ResetPlans} keeps the plans in memory for {@link ResetPlans#LIFETIME}, and limits their
  * number and size. A plan can be applied once. Applying it fails with {@link
  * BrokerError#UNKNOWN_PLAN} if the plan is no longer kept, and with {@link BrokerError#STATE_MOVED}
  * if it is outdated: the group's generation or an affected commit has changed, a topic was deleted,
@@ -83,7 +83,7 @@ public final class OffsetResets {
   }
 
   /** What the coordinator reports about the group to reset and the group to copy offsets from. */
-  private record Seen(
+  private record GroupStates(
       Optional<String> nameError, Optional<GroupPositions> at, Optional<GroupPositions> from) {}
 
   /**
@@ -95,30 +95,31 @@ public final class OffsetResets {
    */
   public CompletableFuture<Result<OffsetPlan>> plan(
       Access access, String group, List<PartitionSelection> partitions, ResetTarget target) {
-    CompletableFuture<Result<OffsetPlan>> answer = new CompletableFuture<>();
+    CompletableFuture<Result<OffsetPlan>> response = new CompletableFuture<>();
     coordinator
         .query(
             groups ->
-                new Seen(
+                new GroupStates(
                     groups.nameError(group),
                     groups.positions(group),
                     target instanceof ResetTarget.FromGroup(String other)
                         ? groups.positions(other)
                         : Optional.empty()))
         .thenApplyAsync(
-            seen ->
-                seen.nameError()
+            states ->
+                states
+                    .nameError()
                     .map(error -> Result.<ResetPlans.Draft>refused(Refusal.invalid("group", error)))
                     .orElseGet(
                         () ->
                             planner.plan(
-                                new ResetPlanner.Question(
+                                new ResetPlanner.Request(
                                     group,
                                     partitions,
                                     target,
-                                    seen.at(),
-                                    seen.from(),
-                                    answer::isCancelled),
+                                    states.at(),
+                                    states.from(),
+                                    response::isCancelled),
                                 access)),
             worker)
         .thenApply(planned -> planned.map(plans::keep))
@@ -126,12 +127,12 @@ public final class OffsetResets {
         .whenComplete(
             (planned, failure) -> {
               if (failure == null) {
-                answer.complete(planned);
+                response.complete(planned);
               } else {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
               }
             });
-    return answer;
+    return response;
   }
 
   /**
@@ -142,7 +143,7 @@ public final class OffsetResets {
    */
   public CompletableFuture<Result<AppliedReset>> apply(
       Caller caller, String token, boolean force, boolean validateOnly) {
-    String group = plans.look(token).map(OffsetPlan::group).orElse("");
+    String group = plans.peek(token).map(OffsetPlan::group).orElse("");
     return audit.change(
         caller,
         AuditAction.GROUP_RESET,
@@ -153,15 +154,15 @@ public final class OffsetResets {
 
   private CompletableFuture<Result<AppliedReset>> apply(
       Caller caller, String token, boolean force, boolean validateOnly, Audit.Change change) {
-    Optional<OffsetPlan> found = validateOnly ? plans.look(token) : plans.take(token);
+    Optional<OffsetPlan> found = validateOnly ? plans.peek(token) : plans.take(token);
     if (found.isEmpty()) {
       return Result.refusedFuture(unknownPlan());
     }
     OffsetPlan plan = found.get();
-    Optional<Refusal> gone = gone(plan);
-    if (gone.isPresent()) {
+    Optional<Refusal> deletedTopic = checkTopicsExist(plan);
+    if (deletedTopic.isPresent()) {
       plans.drop(plan);
-      return Result.refusedFuture(gone.get());
+      return Result.refusedFuture(deletedTopic.get());
     }
     return coordinator
         .ask(
@@ -189,7 +190,7 @@ public final class OffsetResets {
    * Refuses a plan whose topic was deleted. This is checked before the coordinator gets the
    * request, because only the plan still has the topic's name for the message.
    */
-  private Optional<Refusal> gone(OffsetPlan plan) {
+  private Optional<Refusal> checkTopicsExist(OffsetPlan plan) {
     List<PartitionId> ids = plan.changes().stream().map(OffsetChange::partition).toList();
     return ids.stream()
         .filter(id -> topics.partition(id).isEmpty())
@@ -224,7 +225,7 @@ public final class OffsetResets {
       }
 
       case Result.Refused(Refusal refusal) -> {
-        if (canBeApplied(refusal)) {
+        if (isRetriable(refusal)) {
           plans.giveBack(plan);
         } else {
           plans.drop(plan);
@@ -235,7 +236,7 @@ public final class OffsetResets {
   }
 
   /** Whether the plan remains valid after this refusal, so that the caller can retry it. */
-  private static boolean canBeApplied(Refusal refusal) {
+  private static boolean isRetriable(Refusal refusal) {
     return switch (refusal.error()) {
       case GROUP_IN_USE,
           LIMIT_REACHED,
@@ -344,7 +345,7 @@ public final class OffsetResets {
   /** Whether the caller may apply a plan now. Holding its token grants nothing. */
   public Optional<Refusal> checkApply(Access access, String token) {
     return plans
-        .look(token)
+        .peek(token)
         .map(
             plan ->
                 access
@@ -361,7 +362,7 @@ public final class OffsetResets {
     return Refusal.of(
         BrokerError.UNKNOWN_PLAN,
         "Unknown plan: it expired after %d minutes, was applied, or was discarded"
-                .formatted(ResetPlans.LIFE.toMinutes())
+                .formatted(ResetPlans.LIFETIME.toMinutes())
             + " for newer ones or at a restart; plan again");
   }
 }

@@ -64,15 +64,15 @@ final class ResetPlanner {
    * @param at the group to reset; empty if it does not exist
    * @param from the group whose commits are copied; empty if the target names none, or it does not
    *     exist
-   * @param givenUp whether the caller has cancelled the request
+   * @param cancelled whether the caller has cancelled the request
    */
-  record Question(
+  record Request(
       String group,
       List<PartitionSelection> partitions,
       ResetTarget target,
       Optional<GroupPositions> at,
       Optional<GroupPositions> from,
-      BooleanSupplier givenUp) {
+      BooleanSupplier cancelled) {
     Optional<CommittedOffset> committed(PartitionId partition) {
       return at.flatMap(group -> Optional.ofNullable(group.commits().get(partition)));
     }
@@ -89,25 +89,25 @@ final class ResetPlanner {
     }
   }
 
-  Result<ResetPlans.Draft> plan(Question question, Access access) {
-    Optional<Refusal> wrong = ResetTimes.check(question.target()).or(() -> check(question));
+  Result<ResetPlans.Draft> plan(Request request, Access access) {
+    Optional<Refusal> wrong = ResetTimes.check(request.target()).or(() -> check(request));
     if (wrong.isPresent()) {
       return Result.refused(wrong.get());
     }
-    return choose(question)
+    return choose(request)
         .flatMap(
             chosen ->
                 OffsetResets.checkRead(access, chosen.stream().map(one -> one.topic().name()))
                     .map(Result::<ResetPlans.Draft>refused)
-                    .orElseGet(() -> plan(question, chosen)));
+                    .orElseGet(() -> plan(request, chosen)));
   }
 
-  private static Optional<Refusal> check(Question question) {
-    return switch (question.target()) {
+  private static Optional<Refusal> check(Request request) {
+    return switch (request.target()) {
       case ResetTarget.Offset(long offset) when offset < 0 ->
           Optional.of(
               Refusal.invalid("offset", "offset is %d, must be 0 or more".formatted(offset)));
-      case ResetTarget.FromGroup(String name) when question.from().isEmpty() ->
+      case ResetTarget.FromGroup(String name) when request.from().isEmpty() ->
           Optional.of(
               new Refusal(
                   BrokerError.UNKNOWN_GROUP,
@@ -115,7 +115,7 @@ final class ResetPlanner {
                   List.of(new Refusal.FieldError("from_group", "Unknown group"))));
       case ResetTarget.Offsets(List<PartitionOffset> offsets) when offsets.isEmpty() ->
           Optional.of(Refusal.invalid("offsets.offsets", "At least one offset is required"));
-      case ResetTarget.Offsets offsets when !question.partitions().isEmpty() ->
+      case ResetTarget.Offsets offsets when !request.partitions().isEmpty() ->
           Optional.of(
               Refusal.invalid(
                   "partitions", "partitions must be empty: the offsets already specify them"));
@@ -123,30 +123,30 @@ final class ResetPlanner {
     };
   }
 
-  private Result<List<ChosenPartition>> choose(Question question) {
-    if (question.target() instanceof ResetTarget.Offsets(List<PartitionOffset> offsets)) {
+  private Result<List<ChosenPartition>> choose(Request request) {
+    if (request.target() instanceof ResetTarget.Offsets(List<PartitionOffset> offsets)) {
       return ChosenPartition.at(topics, offsets);
     }
-    if (!question.partitions().isEmpty()) {
-      return ChosenPartition.named(topics, question.partitions());
+    if (!request.partitions().isEmpty()) {
+      return ChosenPartition.named(topics, request.partitions());
     }
     Set<PartitionId> committed = new HashSet<>();
-    question.at().ifPresent(at -> committed.addAll(at.commits().keySet()));
-    question.from().ifPresent(from -> committed.addAll(from.commits().keySet()));
+    request.at().ifPresent(at -> committed.addAll(at.commits().keySet()));
+    request.from().ifPresent(from -> committed.addAll(from.commits().keySet()));
     Result<List<ChosenPartition>> used =
         ChosenPartition.used(
-            topics, committed, question.at().map(GroupPositions::topics).orElse(Set.of()));
+            topics, committed, request.at().map(GroupPositions::topics).orElse(Set.of()));
     return used instanceof Result.Done<List<ChosenPartition>>(var none) && none.isEmpty()
         ? Result.refused(
             Refusal.invalid(
                 "partitions",
                 "group '%s' has no committed offsets and no subscriptions; specify the"
-                        .formatted(Echo.of(question.group()))
+                        .formatted(Echo.of(request.group()))
                     + " partitions"))
         : used;
   }
 
-  private Result<ResetPlans.Draft> plan(Question question, List<ChosenPartition> chosen) {
+  private Result<ResetPlans.Draft> plan(Request request, List<ChosenPartition> chosen) {
     Instant now = clock.instant();
     List<PartitionReset> resets = new ArrayList<>();
     List<OffsetChange> changes = new ArrayList<>();
@@ -162,7 +162,7 @@ final class ResetPlanner {
     }
     Aim[] aims = new Aim[chosen.size()];
     try {
-      ColdLookups.run(topics, aims.length, i -> aims[i] = aim(question, chosen.get(i), now));
+      ColdLookups.run(topics, aims.length, i -> aims[i] = aim(request, chosen.get(i), now));
     } catch (IOException e) {
       Optional<Refusal> closed =
           chosen.stream().flatMap(one -> one.partition().closeReason().stream()).findFirst();
@@ -173,12 +173,12 @@ final class ResetPlanner {
       IOException cause = e.getCause() instanceof IOException lookup ? lookup : e;
       return Result.refused(ReadErrors.of(cause), String.valueOf(e.getMessage()));
     }
-    if (question.givenUp().getAsBoolean()) {
+    if (request.cancelled().getAsBoolean()) {
       return Result.refused(WITHDRAWN);
     }
     for (int i = 0; i < aims.length; i++) {
       ChosenPartition one = chosen.get(i);
-      Optional<CommittedOffset> old = question.committed(one.id());
+      Optional<CommittedOffset> old = request.committed(one.id());
       PartitionReset reset = reset(one, old, aims[i]);
       resets.add(reset);
       if (aims[i].offset().isPresent()) {
@@ -186,10 +186,10 @@ final class ResetPlanner {
       }
     }
     GroupSummary.State state =
-        question.at().map(at -> at.summary().state()).orElse(GroupSummary.State.EMPTY);
-    List<String> members = question.at().map(GroupPositions::members).orElse(List.of());
-    long generation = question.at().map(at -> at.summary().generation()).orElse(0L);
-    List<String> warnings = warnings(question, resets);
+        request.at().map(at -> at.summary().state()).orElse(GroupSummary.State.EMPTY);
+    List<String> members = request.at().map(GroupPositions::members).orElse(List.of());
+    long generation = request.at().map(at -> at.summary().generation()).orElse(0L);
+    List<String> warnings = warnings(request, resets);
     Map<UUID, String> names = new HashMap<>();
     chosen.forEach(one -> names.put(one.id().topicId(), one.topic().name()));
     return Result.done(
@@ -197,7 +197,7 @@ final class ResetPlanner {
             new OffsetPlan(
                 token,
                 expiresAt,
-                question.group(),
+                request.group(),
                 state,
                 generation,
                 members,
@@ -207,11 +207,11 @@ final class ResetPlanner {
                 warnings));
   }
 
-  private static Aim aim(Question question, ChosenPartition one, Instant now) throws IOException {
+  private static Aim aim(Request request, ChosenPartition one, Instant now) throws IOException {
     try {
-      return question.givenUp().getAsBoolean()
+      return request.cancelled().getAsBoolean()
           ? Aim.leave("cancelled")
-          : aim(question, one, question.committed(one.id()), now);
+          : aim(request, one, request.committed(one.id()), now);
     } catch (IOException e) {
       throw new IOException(
           "Timestamp lookup in %s failed: %s".formatted(one.name(), e.getMessage()), e);
@@ -219,10 +219,10 @@ final class ResetPlanner {
   }
 
   private static Aim aim(
-      Question question, ChosenPartition one, Optional<CommittedOffset> old, Instant now)
+      Request request, ChosenPartition one, Optional<CommittedOffset> old, Instant now)
       throws IOException {
     Partition partition = one.partition();
-    return switch (question.target()) {
+    return switch (request.target()) {
       case ResetTarget.None none -> throw new IllegalStateException("not checked");
       case ResetTarget.Earliest earliest -> Aim.at(partition.snapshot().start());
       case ResetTarget.Latest latest -> Aim.at(partition.lastStableOffset());
@@ -233,7 +233,7 @@ final class ResetPlanner {
           old.map(commit -> Aim.at(shifted(commit.offset(), by)))
               .orElseGet(() -> Aim.leave("no committed offset; left unchanged"));
       case ResetTarget.FromGroup(String other) ->
-          question
+          request
               .from()
               .flatMap(from -> Optional.ofNullable(from.commits().get(one.id())))
               .map(commit -> Aim.at(commit.offset()))
@@ -291,12 +291,12 @@ final class ResetPlanner {
     if (replayed + skipped > 0 && one.partition().settings().store().cleanup().compacts()) {
       warnings.add("the topic is compacted: there may be fewer records than offsets");
     }
-    inTheWay(one.partition(), now, end).ifPresent(warnings::add);
+    corruptionWarning(one.partition(), now, end).ifPresent(warnings::add);
     return reset(one, before, OptionalLong.of(now), replayed, skipped, clamp, warnings);
   }
 
   /** Returns a warning if a consumer that starts at {@code from} would reach a corrupt range. */
-  private static Optional<String> inTheWay(Partition partition, long from, long end) {
+  private static Optional<String> corruptionWarning(Partition partition, long from, long end) {
     List<DamagedRange> ahead =
         partition.maintenance().damage().stream()
             .filter(range -> range.to() > from && range.from() < end)
@@ -325,10 +325,10 @@ final class ResetPlanner {
         one.topic().name(), one.id().partition(), old, now, replayed, skipped, clamp, warnings);
   }
 
-  private static List<String> warnings(Question question, List<PartitionReset> resets) {
+  private static List<String> warnings(Request request, List<PartitionReset> resets) {
     List<String> warnings = new ArrayList<>();
     boolean changes = resets.stream().anyMatch(PartitionReset::isChange);
-    if (question.at().isEmpty()) {
+    if (request.at().isEmpty()) {
       warnings.add("the group does not exist" + (changes ? ": the reset creates it" : ""));
     }
     if (!changes) {

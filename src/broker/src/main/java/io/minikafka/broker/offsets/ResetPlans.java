@@ -11,14 +11,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the plans that can still be applied, by token. A plan expires after {@link #LIFE}, and can
- * be applied only once. Thread-safe.
+ * Keeps the plans that can still be applied, by token. A plan expires after {@link #LIFETIME}, and
+ * can be applied only once. Thread-safe.
  *
  * <p>There are at most {@link #MAX_PLANS} plans, and they share one memory limit. The oldest plans
  * are evicted first; the newest is always kept.
  */
 final class ResetPlans {
-  static final Duration LIFE = Duration.ofMinutes(10);
+  static final Duration LIFETIME = Duration.ofMinutes(10);
   static final int MAX_PLANS = 100;
 
   /** Estimated heap for one partition of a plan, with a warning. */
@@ -54,11 +54,13 @@ final class ResetPlans {
 
   /** Gives the draft a token and an expiry time, and keeps the resulting plan. */
   synchronized OffsetPlan keep(Draft draft) {
-    OffsetPlan plan = draft.plan(tokens.get(), clock.instant().plus(LIFE));
+    OffsetPlan plan = draft.plan(tokens.get(), clock.instant().plus(LIFETIME));
     partitions += plan.partitions().size();
     plans.put(plan.token(), new Kept(plan));
     Iterator<Kept> oldest = plans.values().iterator();
-    for (Kept next = oldest.next(); next.plan != plan && mustGo(next.plan); next = oldest.next()) {
+    for (Kept next = oldest.next();
+        next.plan != plan && mustEvict(next.plan);
+        next = oldest.next()) {
       oldest.remove();
       partitions -= next.plan.partitions().size();
     }
@@ -70,20 +72,20 @@ final class ResetPlans {
     OffsetPlan plan(String token, Instant expiresAt);
   }
 
-  private boolean mustGo(OffsetPlan oldest) {
-    return plans.size() > MAX_PLANS || partitions > maxPartitions || isOver(oldest);
+  private boolean mustEvict(OffsetPlan oldest) {
+    return plans.size() > MAX_PLANS || partitions > maxPartitions || isExpired(oldest);
   }
 
-  private boolean isOver(OffsetPlan plan) {
+  private boolean isExpired(OffsetPlan plan) {
     return !clock.instant().isBefore(plan.expiresAt());
   }
 
   /** Returns the plan, unless it is unknown, expired or taken. */
-  synchronized Optional<OffsetPlan> look(String token) {
+  synchronized Optional<OffsetPlan> peek(String token) {
     return Optional.ofNullable(find(token)).map(kept -> kept.plan);
   }
 
-  /** Like {@link #look}, but hides the plan from other callers until {@link #giveBack}. */
+  /** Like {@link #peek}, but hides the plan from other callers until {@link #giveBack}. */
   synchronized Optional<OffsetPlan> take(String token) {
     Kept kept = find(token);
     if (kept == null) {
@@ -95,7 +97,7 @@ final class ResetPlans {
 
   private @Nullable Kept find(String token) {
     Kept kept = plans.get(token);
-    return kept == null || kept.taken || isOver(kept.plan) ? null : kept;
+    return kept == null || kept.taken || isExpired(kept.plan) ? null : kept;
   }
 
   /** Makes a taken plan available again, after an attempt that did not apply it. */
