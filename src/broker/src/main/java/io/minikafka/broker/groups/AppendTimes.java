@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An entry is valid while the group's offset and the log's epoch stay the same; a truncation
  * changes the epoch. Compaction can remove the record without changing either, so in a compacted
- * log an entry also expires after {@link #HOLDS_S} seconds. When the cache is full, the least
- * recently used entry is evicted.
+ * log an entry also expires after {@link #COMPACTED_TTL_S} seconds. When the cache is full, the
+ * least recently used entry is evicted.
  *
  * <p>Thread-safe. {@link #find} may block.
  */
 final class AppendTimes {
   private static final int ENTRY_BYTES = 168;
 
-  static final long HOLDS_S = 30;
+  static final long COMPACTED_TTL_S = 30;
 
   private static final System.Logger LOG = System.getLogger(AppendTimes.class.getName());
 
@@ -34,14 +34,14 @@ final class AppendTimes {
   private final long maxEntries;
 
   /** Guarded by itself. */
-  private final LinkedHashMap<Key, Known> known = new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<Key, Entry> cached = new LinkedHashMap<>(16, 0.75f, true);
 
   private record Key(String group, PartitionId partition) {}
 
   /**
    * @param offset the offset at which the lookup started
    */
-  private record Known(int epoch, long offset, Found found, long atNanos) {}
+  private record Entry(int epoch, long offset, Found found, long atNanos) {}
 
   /**
    * @param nanoTime a monotonic clock
@@ -55,22 +55,22 @@ final class AppendTimes {
    * Returns the cached append time of the first record at or after the offset, or null if there is
    * no valid entry. Never blocks.
    */
-  @Nullable Found known(String group, Partition partition, long offset) {
-    Known entry;
-    synchronized (known) {
-      entry = known.get(new Key(group, partition.id()));
+  @Nullable Found cached(String group, Partition partition, long offset) {
+    Entry entry;
+    synchronized (cached) {
+      entry = cached.get(new Key(group, partition.id()));
     }
     if (entry == null
         || entry.offset != offset
         || entry.epoch != partition.snapshot().epoch()
-        || (partition.settings().store().cleanup().compacts() && isOld(entry))) {
+        || (partition.settings().store().cleanup().compacts() && isExpired(entry))) {
       return null;
     }
     return entry.found;
   }
 
-  private boolean isOld(Known entry) {
-    return nanoTime.getAsLong() - entry.atNanos > TimeUnit.SECONDS.toNanos(HOLDS_S);
+  private boolean isExpired(Entry entry) {
+    return nanoTime.getAsLong() - entry.atNanos > TimeUnit.SECONDS.toNanos(COMPACTED_TTL_S);
   }
 
   /** Looks up the first record at or after the offset, and caches it if found. May block. */
@@ -88,11 +88,11 @@ final class AppendTimes {
       return new AppendTimeLookup.Unknown();
     }
     if (lookup instanceof Found found) {
-      synchronized (known) {
-        known.put(
-            new Key(group, partition.id()), new Known(epoch, offset, found, nanoTime.getAsLong()));
-        if (known.size() > maxEntries) {
-          known.remove(known.keySet().iterator().next());
+      synchronized (cached) {
+        cached.put(
+            new Key(group, partition.id()), new Entry(epoch, offset, found, nanoTime.getAsLong()));
+        if (cached.size() > maxEntries) {
+          cached.remove(cached.keySet().iterator().next());
         }
       }
     }
@@ -100,8 +100,8 @@ final class AppendTimes {
   }
 
   int size() {
-    synchronized (known) {
-      return known.size();
+    synchronized (cached) {
+      return cached.size();
     }
   }
 }

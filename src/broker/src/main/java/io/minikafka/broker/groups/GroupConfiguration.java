@@ -54,22 +54,22 @@ public final class GroupConfiguration {
   }
 
   public CompletableFuture<Result<GroupConfig>> describe(String name) {
-    return look(groups -> groups.config(name));
+    return query(groups -> groups.config(name));
   }
 
   /** The configs of each group, by name. */
   public CompletableFuture<Result<Map<String, GroupConfig>>> describe(Set<String> names) {
-    return look(groups -> names.stream().collect(Collectors.toMap(name -> name, groups::config)));
+    return query(groups -> names.stream().collect(Collectors.toMap(name -> name, groups::config)));
   }
 
   /** The sorted names of the groups that have configs of their own. */
   public CompletableFuture<Result<List<String>>> list() {
-    return look(Groups::configured);
+    return query(Groups::configured);
   }
 
-  private <T> CompletableFuture<Result<T>> look(Function<Groups, T> look) {
+  private <T> CompletableFuture<Result<T>> query(Function<Groups, T> query) {
     return coordinator
-        .query(groups -> Result.done(look.apply(groups)))
+        .query(groups -> Result.done(query.apply(groups)))
         .exceptionally(failure -> Result.refused(Coordinator.RefusedException.refusal(failure)));
   }
 
@@ -141,7 +141,7 @@ public final class GroupConfiguration {
             !values.containsKey(GroupConfigKey.DEAD_LETTER_TOPIC)
                 && !defaults.contains(GroupConfigKey.DEAD_LETTER_TOPIC);
         checked =
-            (keepsTopic ? look(groups -> groups.config(group).deadLetterTopic()) : checked)
+            (keepsTopic ? query(groups -> groups.config(group).deadLetterTopic()) : checked)
                 .thenApply(found -> found.flatMap(name -> checkWithoutGroups(access, name)));
       }
       // The topics that the group will read are not known yet. This user's ACLs are therefore

@@ -269,7 +269,7 @@ public final class GroupInspection {
 
   private static GroupChoice choice(
       Optional<NavigableSet<String>> names, Predicate<String> visible) {
-    return new GroupChoice("", names, visible, GROUPS_AT_ONCE, LagFeed.PARTITIONS_OF_A_REPORT);
+    return new GroupChoice("", names, visible, GROUPS_AT_ONCE, LagFeed.MAX_REPORT_PARTITIONS);
   }
 
   /** Queries the coordinator for one page of the chosen groups, and computes their lag. */

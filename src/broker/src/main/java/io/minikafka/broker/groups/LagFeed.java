@@ -20,35 +20,35 @@ import org.jspecify.annotations.Nullable;
  * sample at once; the samples that it missed are skipped.
  *
  * <p>A sample of many groups would not fit in one message. It is therefore read page by page, and
- * split into reports of at most {@link #PARTITIONS_OF_A_REPORT} partitions. The feed holds one page
+ * split into reports of at most {@link #MAX_REPORT_PARTITIONS} partitions. The feed holds one page
  * at a time. A page has a similar limit, but never splits a group.
  *
  * <p>See {@link Feed} for the threading rules. The feed holds one timer while its reader waits, and
  * none after {@link #close}.
  */
 final class LagFeed implements Feed<LagReport> {
-  static final int PARTITIONS_OF_A_REPORT = 5_000;
+  static final int MAX_REPORT_PARTITIONS = 5_000;
 
-  private final Look look;
+  private final PageReader pages;
   private final Timers timers;
   private final InstantSource wallClock;
   private final long intervalNanos;
 
   // Guarded by this.
   private final Queue<LagReport> reports = new ArrayDeque<>();
-  private Optional<String> goOnAfter = Optional.empty();
+  private Optional<String> resumeAfter = Optional.empty();
   private long dueNanos;
   private boolean closed;
   private Timers.@Nullable Timer timer;
-  private CompletableFuture<?> underWay = CompletableFuture.completedFuture("");
+  private CompletableFuture<?> pending = CompletableFuture.completedFuture("");
 
   /** Reads the page of groups after a name. The empty name gives the first page. */
-  interface Look {
+  interface PageReader {
     CompletableFuture<Result<GroupPage>> after(String name);
   }
 
-  LagFeed(Look look, Timers timers, InstantSource wallClock, long intervalNanos) {
-    this.look = look;
+  LagFeed(PageReader pages, Timers timers, InstantSource wallClock, long intervalNanos) {
+    this.pages = pages;
     this.timers = timers;
     this.wallClock = wallClock;
     this.intervalNanos = intervalNanos;
@@ -57,7 +57,7 @@ final class LagFeed implements Feed<LagReport> {
 
   @Override
   public CompletableFuture<Result<Optional<LagReport>>> next() {
-    CompletableFuture<Result<Optional<LagReport>>> answer = new CompletableFuture<>();
+    CompletableFuture<Result<Optional<LagReport>>> response = new CompletableFuture<>();
     synchronized (this) {
       if (closed) {
         return CompletableFuture.completedFuture(Result.done(Optional.empty()));
@@ -66,56 +66,58 @@ final class LagFeed implements Feed<LagReport> {
       if (ready != null) {
         return CompletableFuture.completedFuture(Result.done(Optional.of(ready)));
       }
-      underWay = answer;
-      long waitNanos = goOnAfter.isPresent() ? 0 : dueNanos - timers.nanoTime();
+      pending = response;
+      long waitNanos = resumeAfter.isPresent() ? 0 : dueNanos - timers.nanoTime();
       if (waitNanos > 0) {
-        timer = timers.after(waitNanos, () -> look(answer));
-        return answer;
+        timer = timers.after(waitNanos, () -> readPage(response));
+        return response;
       }
     }
-    look(answer);
-    return answer;
+    readPage(response);
+    return response;
   }
 
-  private void look(CompletableFuture<Result<Optional<LagReport>>> answer) {
+  private void readPage(CompletableFuture<Result<Optional<LagReport>>> response) {
     String after;
     synchronized (this) {
       timer = null;
       if (closed) {
         return;
       }
-      if (goOnAfter.isEmpty()) {
+      if (resumeAfter.isEmpty()) {
         dueNanos = timers.nanoTime() + intervalNanos;
       }
-      after = goOnAfter.orElse("");
+      after = resumeAfter.orElse("");
     }
     Instant at = wallClock.instant();
-    CompletableFuture<Result<GroupPage>> looking = look.after(after);
-    looking.whenComplete(
-        (page, failure) -> {
-          if (failure != null) {
-            answer.completeExceptionally(failure);
-          } else {
-            answer.complete(
-                switch (page) {
-                  case Result.Refused<GroupPage>(Refusal refusal) -> Result.refused(refusal);
-                  case Result.Done<GroupPage>(GroupPage some) -> Result.done(first(at, some));
-                });
-          }
-        });
-    answer.whenComplete(
-        (report, failure) -> {
-          if (answer.isCancelled()) {
-            looking.cancel(false);
-          }
-        });
+    CompletableFuture<Result<GroupPage>> reading = pages.after(after);
+    var _ =
+        reading.whenComplete(
+            (page, failure) -> {
+              if (failure != null) {
+                response.completeExceptionally(failure);
+              } else {
+                response.complete(
+                    switch (page) {
+                      case Result.Refused<GroupPage>(Refusal refusal) -> Result.refused(refusal);
+                      case Result.Done<GroupPage>(GroupPage some) -> Result.done(first(at, some));
+                    });
+              }
+            });
+    var _ =
+        response.whenComplete(
+            (report, failure) -> {
+              if (response.isCancelled()) {
+                reading.cancel(false);
+              }
+            });
   }
 
   private synchronized Optional<LagReport> first(Instant at, GroupPage page) {
-    goOnAfter = page.next().isEmpty() ? Optional.empty() : Optional.of(page.next());
+    resumeAfter = page.next().isEmpty() ? Optional.empty() : Optional.of(page.next());
     List<List<GroupLag>> parts = split(page.groups());
     for (int i = 0; i < parts.size(); i++) {
-      boolean more = i < parts.size() - 1 || goOnAfter.isPresent();
+      boolean more = i < parts.size() - 1 || resumeAfter.isPresent();
       reports.add(new LagReport(at, parts.get(i), more));
     }
     return Optional.ofNullable(reports.poll());
@@ -125,20 +127,20 @@ final class LagFeed implements Feed<LagReport> {
   private static List<List<GroupLag>> split(List<GroupLag> groups) {
     List<List<GroupLag>> parts = new ArrayList<>();
     List<GroupLag> part = new ArrayList<>();
-    int room = PARTITIONS_OF_A_REPORT;
+    int capacityLeft = MAX_REPORT_PARTITIONS;
     for (GroupLag group : groups) {
       List<PartitionLag> left = group.partitions();
       do {
-        if (room == 0) {
+        if (capacityLeft == 0) {
           parts.add(part);
           part = new ArrayList<>();
-          room = PARTITIONS_OF_A_REPORT;
+          capacityLeft = MAX_REPORT_PARTITIONS;
         }
-        int taken = Math.min(room, left.size());
+        int taken = Math.min(capacityLeft, left.size());
         part.add(group.part(left.subList(0, taken)));
         left = left.subList(taken, left.size());
         // A group without partitions counts as one partition.
-        room = Math.max(0, room - Math.max(1, taken));
+        capacityLeft = Math.max(0, capacityLeft - Math.max(1, taken));
       } while (!left.isEmpty());
     }
     parts.add(part);
@@ -155,7 +157,7 @@ final class LagFeed implements Feed<LagReport> {
         timer.cancel();
         timer = null;
       }
-      ended = underWay;
+      ended = pending;
     }
     ended.cancel(false);
   }

@@ -66,8 +66,8 @@ final class LagLookup {
    */
   CompletableFuture<List<GroupLag>> of(List<GroupDescription> groups) {
     Run run = new Run(groups);
-    run.goOn();
-    return run.answer;
+    run.submit();
+    return run.result;
   }
 
   /** One partition that a group reads, with its owner and its commit. */
@@ -76,7 +76,7 @@ final class LagLookup {
 
   /** One call of {@link #of} in progress. Only one thread at a time runs it. */
   private final class Run {
-    final CompletableFuture<List<GroupLag>> answer = new CompletableFuture<>();
+    final CompletableFuture<List<GroupLag>> result = new CompletableFuture<>();
 
     private final Iterator<GroupDescription> groups;
     private final List<GroupLag> done = new ArrayList<>();
@@ -89,30 +89,30 @@ final class LagLookup {
       this.groups = groups.iterator();
     }
 
-    void goOn() {
+    void submit() {
       try {
         worker.execute(this::work);
       } catch (RejectedExecutionException e) {
-        answer.completeExceptionally(e);
+        result.completeExceptionally(e);
       }
     }
 
     private void work() {
       try {
         lookups = 0;
-        while (!answer.isDone()) {
+        while (!result.isDone()) {
           if (lookups >= LOOKUPS_AT_ONCE) {
-            goOn();
+            submit();
             return;
           }
           if (readings.hasNext()) {
             partitions.add(lag(readings.next()));
           } else if (!nextGroup()) {
-            answer.complete(List.copyOf(done));
+            result.complete(List.copyOf(done));
           }
         }
       } catch (RuntimeException | Error e) {
-        answer.completeExceptionally(e);
+        result.completeExceptionally(e);
       }
     }
 
@@ -182,7 +182,7 @@ final class LagLookup {
       if (due.offset() >= highWatermark) {
         return new Unread(records, OptionalLong.of(0), outlook(partition, from), nowMs);
       }
-      AppendTimeLookup oldest = appendTimes.known(name, partition, due.offset());
+      AppendTimeLookup oldest = appendTimes.cached(name, partition, due.offset());
       if (oldest == null) {
         lookups++;
         oldest = appendTimes.find(name, partition, due.offset());
