@@ -179,10 +179,10 @@ public record Plan(List<Point> points, List<String> leftOut) {
   private static List<Point> latency(Axes axes, boolean quick) {
     List<Point> points = new ArrayList<>();
     for (int recordBytes : axes.recordBytes()) {
-      if (recordBytes < LatencyRun.LEAST_RECORD_BYTES) {
+      if (recordBytes < LatencyRun.MIN_RECORD_BYTES) {
         throw new IllegalArgumentException(
             "--record-bytes is %d, must be at least %d for latency: each record holds two timestamps"
-                .formatted(recordBytes, LatencyRun.LEAST_RECORD_BYTES));
+                .formatted(recordBytes, LatencyRun.MIN_RECORD_BYTES));
       }
       if (!isAsked(axes)) {
         points.addAll(quick ? quickLatencies(recordBytes) : latencies(recordBytes));
@@ -203,7 +203,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
   }
 
   private static int inFlight(int batchRecords) {
-    return batchRecords == 1 ? ProduceShape.CLIENTS_IN_FLIGHT : FREE_IN_FLIGHT;
+    return batchRecords == 1 ? ProduceShape.DEFAULT_IN_FLIGHT : FREE_IN_FLIGHT;
   }
 
   private static boolean isAsked(Axes axes) {
@@ -219,18 +219,18 @@ public record Plan(List<Point> points, List<String> leftOut) {
 
   private static List<Point> latencies(int recordBytes) {
     return List.of(
-        latency(1_000, recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT, Policy.NONE),
-        latency(10_000, recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT, Policy.NONE),
+        latency(1_000, recordBytes, 1, ProduceShape.DEFAULT_IN_FLIGHT, Policy.NONE),
+        latency(10_000, recordBytes, 1, ProduceShape.DEFAULT_IN_FLIGHT, Policy.NONE),
         latency(50_000, recordBytes, 10, FREE_IN_FLIGHT, Policy.NONE),
-        latency(1_000, recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT, Policy.INTERVAL),
+        latency(1_000, recordBytes, 1, ProduceShape.DEFAULT_IN_FLIGHT, Policy.INTERVAL),
         // With one request in flight, every record needs its own fsync.
         latency(1_000, recordBytes, 1, 1, Policy.COMMIT),
-        latency(200, recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT, Policy.COMMIT));
+        latency(200, recordBytes, 1, ProduceShape.DEFAULT_IN_FLIGHT, Policy.COMMIT));
   }
 
   private static List<Point> quickLatencies(int recordBytes) {
     return List.of(
-        latency(1_000, recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT, Policy.NONE),
+        latency(1_000, recordBytes, 1, ProduceShape.DEFAULT_IN_FLIGHT, Policy.NONE),
         latency(5_000, recordBytes, 10, FREE_IN_FLIGHT, Policy.INTERVAL),
         latency(200, recordBytes, 1, 1, Policy.COMMIT));
   }

@@ -45,15 +45,15 @@ final class KafkaPipe implements Pipe {
   }
 
   @Override
-  public void send(byte[] value, Answer answer) {
+  public void send(byte[] value, Callback callback) {
     var _ =
         producer.send(
             new ProducerRecord<>(topic, RecordValues.key(sent++), value),
             (metadata, why) -> {
               if (why == null) {
-                answer.acknowledged();
+                callback.acknowledged();
               } else {
-                answer.failed(why);
+                callback.failed(why);
               }
             });
   }

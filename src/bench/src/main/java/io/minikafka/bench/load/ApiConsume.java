@@ -29,25 +29,25 @@ public final class ApiConsume implements Load {
 
   private final Consumer consumer;
   private final Lane lane;
-  private final Seats seats;
+  private final AssignmentBarrier barrier;
   private final int recordBytes;
   private final Map<TopicPartition, Long> ends;
 
   /**
    * @param group the group to join; if empty, the consumer reads the lane's partition
-   * @param seats shared by all consumers of the point
+   * @param barrier shared by all consumers of the point
    * @param ends the offset after each partition's last record
    */
   public ApiConsume(
       ClientSettings client,
       Lane lane,
       Optional<String> group,
-      Seats seats,
+      AssignmentBarrier barrier,
       int fetchBytes,
       int recordBytes,
       Map<TopicPartition, Long> ends) {
     this.lane = lane;
-    this.seats = seats;
+    this.barrier = barrier;
     this.recordBytes = recordBytes;
     this.ends = ends;
     this.consumer = Consumer.open(settings(client, fetchBytes));
@@ -74,7 +74,7 @@ public final class ApiConsume implements Load {
   @Override
   public void prepare() throws IOException {
     long deadline = System.nanoTime() + JOIN_LIMIT_NANOS;
-    while (!seats.areTaken(lane.partition(), consumer.assignment().size())) {
+    while (!barrier.allAssigned(lane.partition(), consumer.assignment().size())) {
       consumer.poll(JOIN_POLL);
       if (System.nanoTime() - deadline > 0) {
         throw new IOException("the group did not assign one partition per member within 30 s");

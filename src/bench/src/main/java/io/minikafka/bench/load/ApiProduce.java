@@ -27,7 +27,7 @@ public final class ApiProduce implements Load {
    */
   private static final int LINGER_MS = 1000;
 
-  private static final int LEAST_BUFFERED_BYTES = 16 << 10;
+  private static final int MIN_BUFFERED_BYTES = 16 << 10;
 
   private final Producer producer;
   private final ProducerRecord record;
@@ -61,7 +61,7 @@ public final class ApiProduce implements Load {
    */
   public static long bufferedBytes(ProduceShape shape) {
     long batchBytes = RecordValues.entryBytes(shape.recordBytes()) * shape.batchRecords();
-    return Math.max(LEAST_BUFFERED_BYTES, batchBytes * (2L * shape.inFlight() + 2));
+    return Math.max(MIN_BUFFERED_BYTES, batchBytes * (2L * shape.inFlight() + 2));
   }
 
   @Override

@@ -81,7 +81,7 @@ public final class ClientPipe implements Pipe {
   }
 
   @Override
-  public void send(byte[] value, Answer answer) {
+  public void send(byte[] value, Callback callback) {
     ProducerRecord record =
         keyed
             ? ProducerRecord.of(topic, RecordValues.key(sent++), value)
@@ -92,12 +92,12 @@ public final class ClientPipe implements Pipe {
           @Override
           public void acknowledged(Ack ack) {
             reached = ack.durability();
-            answer.acknowledged();
+            callback.acknowledged();
           }
 
           @Override
           public void failed(MinikafkaException why) {
-            answer.failed(why);
+            callback.failed(why);
           }
         });
   }

@@ -75,7 +75,7 @@ public final class IdleConnections implements AutoCloseable {
         count++;
         link.authenticate(client);
         link.write(hello.rewind());
-        link.answer();
+        link.readResponse();
       } catch (IOException e) {
         String hint = e instanceof EOFException ? " (check minikafka.net.max-connections)" : "";
         throw new IOException(

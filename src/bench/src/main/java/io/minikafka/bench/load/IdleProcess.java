@@ -23,13 +23,13 @@ public final class IdleProcess implements AutoCloseable {
   private static final int STOP_LIMIT_S = 10;
 
   private final Process process;
-  private final PrintWriter say;
-  private final BufferedReader heard;
+  private final PrintWriter toChild;
+  private final BufferedReader fromChild;
 
   private IdleProcess(Process process) {
     this.process = process;
-    this.say = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
-    this.heard = process.inputReader(StandardCharsets.UTF_8);
+    this.toChild = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
+    this.fromChild = process.inputReader(StandardCharsets.UTF_8);
   }
 
   /**
@@ -55,24 +55,24 @@ public final class IdleProcess implements AutoCloseable {
   }
 
   public void open(int count) throws IOException {
-    ask(OPEN + count);
+    call(OPEN + count);
   }
 
   public void closeAll() throws IOException {
-    ask(CLOSE);
+    call(CLOSE);
   }
 
-  private void ask(String line) throws IOException {
-    say.println(line);
-    String answer = heard.readLine();
-    if (!line.equals(answer)) {
-      throw new IOException(answer == null ? "the idle-connection process exited" : answer);
+  private void call(String line) throws IOException {
+    toChild.println(line);
+    String response = fromChild.readLine();
+    if (!line.equals(response)) {
+      throw new IOException(response == null ? "the idle-connection process exited" : response);
     }
   }
 
   @Override
   public void close() {
-    say.close();
+    toChild.close();
     try {
       if (!process.waitFor(STOP_LIMIT_S, TimeUnit.SECONDS)) {
         process.destroyForcibly();
@@ -87,7 +87,7 @@ public final class IdleProcess implements AutoCloseable {
    * The main loop of the child process. It echoes each command after running it, or responds with
    * the error message.
    */
-  public static void run(ClientSettings client, BufferedReader lines, PrintWriter answers)
+  public static void run(ClientSettings client, BufferedReader lines, PrintWriter responses)
       throws IOException {
     try (IdleConnections connections = new IdleConnections(client)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -99,11 +99,11 @@ public final class IdleProcess implements AutoCloseable {
           } else {
             throw new IOException("unknown command: " + line);
           }
-          answers.println(line);
+          responses.println(line);
         } catch (IOException e) {
-          answers.println(String.valueOf(e.getMessage()));
+          responses.println(String.valueOf(e.getMessage()));
         }
-        answers.flush();
+        responses.flush();
       }
     }
   }

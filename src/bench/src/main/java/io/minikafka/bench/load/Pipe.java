@@ -13,7 +13,7 @@ public interface Pipe extends AutoCloseable {
   void open() throws IOException;
 
   /** Sends one record and does not wait. */
-  void send(byte[] value, Answer answer) throws IOException;
+  void send(byte[] value, Callback callback) throws IOException;
 
   /** Waits until every record is acknowledged or has failed. */
   void flush() throws IOException, InterruptedException;
@@ -35,7 +35,7 @@ public interface Pipe extends AutoCloseable {
   void close();
 
   /** Receives the result of a send, on one of the producer's threads. */
-  interface Answer {
+  interface Callback {
     void acknowledged();
 
     void failed(Exception why);

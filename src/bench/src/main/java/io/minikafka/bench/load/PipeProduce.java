@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Sends through a pipe as fast as its producer accepts records. Nothing is consumed. */
-public final class PipeProduce implements Load, Pipe.Answer {
+public final class PipeProduce implements Load, Pipe.Callback {
   private static final int RECORDS_PER_CLOCK_READ = 16;
 
   private final Pipe pipe;

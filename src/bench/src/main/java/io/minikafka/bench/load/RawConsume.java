@@ -50,23 +50,23 @@ public final class RawConsume implements Load {
     long began = System.nanoTime();
     long records = 0;
     long wireBytes = 0;
-    ask(0);
+    sendFetch(0);
     boolean isLast = false;
     while (!isLast) {
-      ByteBuffer body = link.answer();
+      ByteBuffer body = link.readResponse();
       wireBytes += body.remaining();
       ByteBuffer entries = entries(body);
       long next = nextOffset(entries);
       isLast = limit.isReached(began, System.nanoTime(), wireBytes);
       if (!isLast) {
-        ask(next >= endOffset ? 0 : next);
+        sendFetch(next >= endOffset ? 0 : next);
       }
       records += check(entries);
     }
     return new Work(records, records * recordBytes, wireBytes, System.nanoTime() - began);
   }
 
-  private void ask(long offset) throws IOException {
+  private void sendFetch(long offset) throws IOException {
     link.write(request(lane, offset, fetchBytes, MAX_WAIT_MS));
   }
 

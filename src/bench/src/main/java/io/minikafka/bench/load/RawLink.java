@@ -76,7 +76,7 @@ public final class RawLink implements AutoCloseable {
   private <Q, R> R call(Call<Q, R> call, Q request) {
     try {
       write(Frames.request(call, 0, request));
-      return call.response().readAll(answer());
+      return call.response().readAll(readResponse());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -104,7 +104,7 @@ public final class RawLink implements AutoCloseable {
    *
    * @throws IOException if the connection fails or the response has an error code
    */
-  ByteBuffer answer() throws IOException {
+  ByteBuffer readResponse() throws IOException {
     need(Frames.LENGTH_BYTES);
     int length = in.getInt(in.position());
     if (length < Frames.RESPONSE_HEADER_BYTES) {
@@ -123,8 +123,10 @@ public final class RawLink implements AutoCloseable {
     return body;
   }
 
-  /** Whether a whole response is buffered, so that {@link #answer} would not read the socket. */
-  boolean hasAnswer() {
+  /**
+   * Whether a whole response is buffered, so that {@link #readResponse} would not read the socket.
+   */
+  boolean hasResponse() {
     return in.remaining() >= Frames.LENGTH_BYTES
         && in.remaining() - Frames.LENGTH_BYTES >= in.getInt(in.position());
   }

@@ -56,20 +56,20 @@ public final class RawProduce implements Load {
   public Work run(Limit limit) throws IOException {
     long began = System.nanoTime();
     long sent = 0;
-    long answered = 0;
+    long acknowledged = 0;
     while (true) {
       boolean over = sent > 0 && limit.isReached(began, System.nanoTime(), sent * frameBytes);
       if (!over) {
-        long room = shape.inFlight() - (sent - answered);
-        send((int) room);
-        sent += room;
-      } else if (sent == answered) {
+        long freeSlots = shape.inFlight() - (sent - acknowledged);
+        send((int) freeSlots);
+        sent += freeSlots;
+      } else if (sent == acknowledged) {
         break;
       }
       do {
-        take(link.answer());
-        answered++;
-      } while (answered < sent && link.hasAnswer());
+        take(link.readResponse());
+        acknowledged++;
+      } while (acknowledged < sent && link.hasResponse());
     }
     return shape.work(sent, System.nanoTime() - began);
   }
@@ -81,8 +81,8 @@ public final class RawProduce implements Load {
     }
   }
 
-  private void take(ByteBuffer answer) {
-    reached = Produce.V1.response().read(answer).reached();
+  private void take(ByteBuffer response) {
+    reached = Produce.V1.response().read(response).reached();
   }
 
   @Override

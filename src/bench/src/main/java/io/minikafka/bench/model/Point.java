@@ -175,7 +175,7 @@ public sealed interface Point {
   /** Compares end-to-end latency with and without a concurrent reader of old data. */
   record Tail(int recordsPerSecond, int readMegabytesPerSecond) implements Point {
     public Latency latency() {
-      ProduceShape shape = new ProduceShape(100, 1, ProduceShape.CLIENTS_IN_FLIGHT);
+      ProduceShape shape = new ProduceShape(100, 1, ProduceShape.DEFAULT_IN_FLIGHT);
       return new Latency(recordsPerSecond, shape, Policy.NONE);
     }
 
@@ -202,7 +202,7 @@ public sealed interface Point {
     }
 
     public ProduceShape shape() {
-      return new ProduceShape(recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT);
+      return new ProduceShape(recordBytes, 1, ProduceShape.DEFAULT_IN_FLIGHT);
     }
 
     @Override

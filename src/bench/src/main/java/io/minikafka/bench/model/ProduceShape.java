@@ -14,7 +14,7 @@ import java.util.UUID;
  */
 public record ProduceShape(int recordBytes, int batchRecords, int inFlight) {
   /** The Java client's default limit on batches in flight. */
-  public static final int CLIENTS_IN_FLIGHT = 5;
+  public static final int DEFAULT_IN_FLIGHT = 5;
 
   private static final int OVERHEAD_BYTES =
       BatchMarker.BYTES

@@ -141,7 +141,7 @@ public final class ReportPage {
     page.append(
         "Generated from rows.csv. See docs/reference/running-benchmarks.md for the columns.\n\n");
     conditions(page, rows);
-    lines(page, rows);
+    goals(page, rows);
     images.forEach(image -> page.append("![](").append(image).append(")\n\n"));
     Set<String> experiments = new LinkedHashSet<>();
     rows.forEach(row -> experiments.add(row.text(EXPERIMENT)));
@@ -155,11 +155,11 @@ public final class ReportPage {
     return page.toString();
   }
 
-  private static void lines(StringBuilder page, List<Row> rows) {
+  private static void goals(StringBuilder page, List<Row> rows) {
     page.append("## Performance goals\n\n");
     line(page, List.of("goal", "value", "target", "required", "met?"));
     line(page, List.of("---", "---", "---", "---", "---"));
-    for (Line each : Lines.ALL) {
+    for (Goal each : Goals.ALL) {
       line(
           page,
           List.of(

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class IdleMemory {
   private static final int COLLECTION_LIMIT_S = 30;
-  private static final int LOOKS = 30;
-  private static final long BETWEEN_LOOKS_MS = 100;
-  private static final double STILL_BYTES = 256 << 10;
+  private static final int MAX_POLLS = 30;
+  private static final long POLL_MS = 100;
+  private static final double STABLE_BYTES = 256 << 10;
 
   private IdleMemory() {}
 
@@ -23,13 +23,13 @@ public final class IdleMemory {
       throws IOException, InterruptedException {
     collect(process);
     OptionalDouble last = process.residentBytes();
-    for (int i = 0; i < LOOKS && last.isPresent(); i++) {
-      TimeUnit.MILLISECONDS.sleep(BETWEEN_LOOKS_MS);
+    for (int i = 0; i < MAX_POLLS && last.isPresent(); i++) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MS);
       OptionalDouble now = process.residentBytes();
-      boolean isStill =
-          now.isPresent() && Math.abs(now.getAsDouble() - last.getAsDouble()) < STILL_BYTES;
+      boolean isStable =
+          now.isPresent() && Math.abs(now.getAsDouble() - last.getAsDouble()) < STABLE_BYTES;
       last = now;
-      if (isStill) {
+      if (isStable) {
         break;
       }
     }
@@ -49,13 +49,13 @@ public final class IdleMemory {
     if (!canCollect()) {
       return;
     }
-    Process asking =
+    Process command =
         new ProcessBuilder(jcmd().toString(), Long.toString(process.pid()), "GC.run")
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
-    if (!asking.waitFor(COLLECTION_LIMIT_S, TimeUnit.SECONDS)) {
-      asking.destroyForcibly();
+    if (!command.waitFor(COLLECTION_LIMIT_S, TimeUnit.SECONDS)) {
+      command.destroyForcibly();
     }
   }
 }

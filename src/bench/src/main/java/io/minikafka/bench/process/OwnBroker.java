@@ -182,7 +182,7 @@ public final class OwnBroker implements AutoCloseable {
       long bytes = Files.size(log);
       if (ports.http == 0 && bytes > seenBytes) {
         seenBytes = bytes;
-        ports = said().lines().flatMap(OwnBroker::ports).findFirst().orElse(ports);
+        ports = output().lines().flatMap(OwnBroker::ports).findFirst().orElse(ports);
       } else {
         LockSupport.parkNanos(POLL_NANOS);
       }
@@ -201,7 +201,7 @@ public final class OwnBroker implements AutoCloseable {
    * returns the last line.
    */
   private String why() throws IOException {
-    List<String> lines = said().lines().filter(line -> !line.isBlank()).toList();
+    List<String> lines = output().lines().filter(line -> !line.isBlank()).toList();
     if (lines.isEmpty()) {
       return "no output";
     }
@@ -212,7 +212,7 @@ public final class OwnBroker implements AutoCloseable {
   }
 
   /** Returns this broker's output so far. */
-  private String said() throws IOException {
+  private String output() throws IOException {
     try (FileChannel file = FileChannel.open(log)) {
       InputStream in = Channels.newInputStream(file.position(logBytesBefore));
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);

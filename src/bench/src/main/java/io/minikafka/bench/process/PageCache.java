@@ -20,14 +20,14 @@ public final class PageCache {
   private static final int DONT_NEED = 4;
 
   private final MethodHandle open;
-  private final MethodHandle force;
+  private final MethodHandle fsync;
   private final MethodHandle advise;
   private final MethodHandle close;
 
   private PageCache(
-      MethodHandle open, MethodHandle force, MethodHandle advise, MethodHandle close) {
+      MethodHandle open, MethodHandle fsync, MethodHandle advise, MethodHandle close) {
     this.open = open;
-    this.force = force;
+    this.fsync = fsync;
     this.advise = advise;
     this.close = close;
   }
@@ -64,17 +64,17 @@ public final class PageCache {
   /**
    * Evicts a whole file, except for pages that a process has mapped.
    *
-   * @param forced whether the file is known to be on disk already. The fsync is then skipped,
+   * @param synced whether the file is known to be on disk already. The fsync is then skipped,
    *     because it would flush the disk each time
    */
-  public void drop(Path file, boolean forced) throws IOException {
+  public void drop(Path file, boolean synced) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment name = arena.allocateFrom(file.toString());
       int descriptor = (int) open.invokeExact(name, READ_ONLY);
       if (descriptor < 0) {
         throw new IOException(file + " could not be opened");
       }
-      int failed = forced ? 0 : (int) force.invokeExact(descriptor);
+      int failed = synced ? 0 : (int) fsync.invokeExact(descriptor);
       int advised = (int) advise.invokeExact(descriptor, 0L, 0L, DONT_NEED);
       int closed = (int) close.invokeExact(descriptor);
       if (failed != 0 || advised != 0 || closed != 0) {

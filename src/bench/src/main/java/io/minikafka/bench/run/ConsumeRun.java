@@ -1,11 +1,11 @@
 package io.minikafka.bench.run;
 
 import io.minikafka.bench.load.ApiConsume;
+import io.minikafka.bench.load.AssignmentBarrier;
 import io.minikafka.bench.load.Load;
 import io.minikafka.bench.load.LoadThreads;
 import io.minikafka.bench.load.PreloadedPartitions;
 import io.minikafka.bench.load.RawConsume;
-import io.minikafka.bench.load.Seats;
 import io.minikafka.bench.load.Throughput;
 import io.minikafka.bench.model.Effort;
 import io.minikafka.bench.model.Lane;
@@ -74,7 +74,7 @@ public final class ConsumeRun {
         point.group()
             ? Optional.of(data.lanes().getFirst().topic() + "-group-" + groups)
             : Optional.empty();
-    Seats seats = new Seats(point.consumers());
+    AssignmentBarrier barrier = new AssignmentBarrier(point.consumers());
     List<Load> loads = new ArrayList<>();
     for (Lane lane : data.lanes()) {
       loads.add(
@@ -84,7 +84,7 @@ public final class ConsumeRun {
                     target.client(),
                     lane,
                     group,
-                    seats,
+                    barrier,
                     point.fetchBytes(),
                     point.recordBytes(),
                     data.ends());

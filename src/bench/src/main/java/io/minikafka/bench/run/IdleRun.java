@@ -32,7 +32,7 @@ public final class IdleRun {
    * A repetition lasts this many times as long as usual, because its many small requests need more
    * time to give a meaningful ratio.
    */
-  private static final int TIMES_A_REPETITION = 4;
+  private static final int REPETITION_FACTOR = 4;
 
   private static final String CONNECTIONS = "minikafka_connections";
 
@@ -40,7 +40,7 @@ public final class IdleRun {
    * The warm-up lasts this many times as long as usual. With so many connections, more than the
    * code starts cold.
    */
-  private static final int TIMES_A_WARM_UP = 10;
+  private static final int WARM_UP_FACTOR = 10;
 
   private static final double KIB = 1024;
 
@@ -51,13 +51,13 @@ public final class IdleRun {
       throws IOException, InterruptedException {
     List<Lane> lanes = target.createTopic(PARTITIONS, Policy.NONE);
     Limit limit =
-        new Limit(TIMES_A_REPETITION * effort.perRep().nanos(), effort.perRep().wireBytes());
+        new Limit(REPETITION_FACTOR * effort.perRep().nanos(), effort.perRep().wireBytes());
     Throughput alone = new Throughput();
     Throughput beside = new Throughput();
     double kibPerConnection = Double.NaN;
     try (LoadThreads threads = new LoadThreads(loads(point, lanes, target));
         IdleProcess idle = IdleProcess.start(idleProcess, target.client())) {
-      threads.warmUp(effort.warmUp(TIMES_A_WARM_UP));
+      threads.warmUp(effort.warmUp(WARM_UP_FACTOR));
       for (int rep = 0; rep < effort.reps(); rep++) {
         alone.measure(threads, target::usage, limit, 1);
         // Only the first repetition measures memory, because later ones reuse what the broker has

@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class LatencyRun {
   /** A record's value starts with two timestamps. */
-  public static final int LEAST_RECORD_BYTES = 2 * Long.BYTES;
+  public static final int MIN_RECORD_BYTES = 2 * Long.BYTES;
 
   /**
    * A sleeping thread can wake up this much too late. The sender therefore stops sleeping this long
@@ -38,7 +38,7 @@ public final class LatencyRun {
   private static final long SLEEP_MARGIN_NANOS = 80_000;
 
   private static final long LAST_RECORD_LIMIT_NANOS = 60_000_000_000L;
-  private static final long LOOK_NANOS = 1_000_000;
+  private static final long POLL_NANOS = 1_000_000;
   private static final long BEGIN_IN_MS = 10;
 
   private final Pipe pipe;
@@ -116,17 +116,17 @@ public final class LatencyRun {
     check();
     byte[] value = new byte[shape.recordBytes()];
     ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).putLong(dueNanos).putLong(sentNanos);
-    Pipe.Answer answer = new Acknowledged(dueNanos, sentNanos);
+    Pipe.Callback callback = new Acknowledged(dueNanos, sentNanos);
     for (int i = 0; i < shape.batchRecords(); i++) {
-      pipe.send(value, answer);
+      pipe.send(value, callback);
     }
   }
 
   private void read() {
     try {
-      boolean goesOn = true;
-      while (goesOn) {
-        goesOn = pipe.poll(value -> take(value, System.nanoTime()));
+      boolean running = true;
+      while (running) {
+        running = pipe.poll(value -> take(value, System.nanoTime()));
       }
     } catch (RuntimeException e) {
       failure.compareAndSet(null, e);
@@ -152,7 +152,7 @@ public final class LatencyRun {
         throw new IOException(
             "timed out after receiving %d of %d records".formatted(received, count));
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
@@ -175,7 +175,7 @@ public final class LatencyRun {
     }
   }
 
-  private final class Acknowledged implements Pipe.Answer {
+  private final class Acknowledged implements Pipe.Callback {
     private final long dueNanos;
     private final long sentNanos;
 

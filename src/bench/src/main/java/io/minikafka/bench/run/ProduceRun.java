@@ -31,7 +31,7 @@ public final class ProduceRun {
    */
   private static final int LARGE_FRAME_BYTES = 64 << 10;
 
-  private static final int TIMES_A_WARM_UP = 5;
+  private static final int WARM_UP_FACTOR = 5;
 
   private ProduceRun() {}
 
@@ -45,7 +45,7 @@ public final class ProduceRun {
       try (LoadThreads threads = new LoadThreads(loads(point, lanes, target.client()))) {
         if (rep < 0) {
           boolean large = point.shape().frameBytes() >= LARGE_FRAME_BYTES;
-          threads.warmUp(effort.warmUp(large ? TIMES_A_WARM_UP : 1));
+          threads.warmUp(effort.warmUp(large ? WARM_UP_FACTOR : 1));
         } else {
           threads.begin();
           tally.measure(threads, target::usage, effort.perRep(), 1);

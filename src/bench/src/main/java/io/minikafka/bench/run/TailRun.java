@@ -1,6 +1,6 @@
 package io.minikafka.bench.run;
 
-import io.minikafka.bench.load.OldReader;
+import io.minikafka.bench.load.ColdReader;
 import io.minikafka.bench.load.PreloadedPartitions;
 import io.minikafka.bench.model.Column;
 import io.minikafka.bench.model.Effort;
@@ -42,7 +42,7 @@ public final class TailRun {
   private double diskBytes;
 
   /** Whether the old data has been fsynced. Once is enough, because nothing is appended to it. */
-  private boolean isForced;
+  private boolean isSynced;
 
   public TailRun(Effort effort, Target target) {
 
@@ -64,14 +64,14 @@ public final class TailRun {
     long end = preloaded.ends().getOrDefault(old.getFirst().topicPartition(), 0L);
     if (effort.warmUpNanos() > 0) {
       // Include the reader, or its cold start would count against one variant only.
-      try (OldReader _ = startReader(point, old.getFirst(), end)) {
+      try (ColdReader _ = startReader(point, old.getFirst(), end)) {
         WarmUp.latency(point.latency().shape(), effort, target);
       }
     }
     for (int rep = 0; rep < effort.reps(); rep++) {
       LatencyRun.measure(point.latency(), effort, target, alone);
       OptionalDouble before = diskReadBytes();
-      try (OldReader reader = startReader(point, old.getFirst(), end)) {
+      try (ColdReader reader = startReader(point, old.getFirst(), end)) {
         LatencyRun.measure(point.latency(), effort, target, beside);
         readBytes += reader.readBytes();
         readNanos += reader.readNanos();
@@ -85,9 +85,9 @@ public final class TailRun {
     return List.of(row(point, "alone", alone), besideRow(point, alone, beside));
   }
 
-  private OldReader startReader(Point.Tail point, Lane old, long end)
+  private ColdReader startReader(Point.Tail point, Lane old, long end)
       throws IOException, InterruptedException {
-    return OldReader.start(
+    return ColdReader.start(
         target.client(), old, end, point.readMegabytesPerSecond(), () -> drop(old));
   }
 
@@ -106,9 +106,9 @@ public final class TailRun {
       files = all.filter(TailRun::isSegment).toList();
     }
     for (Path file : files) {
-      cache.get().drop(file, isForced);
+      cache.get().drop(file, isSynced);
     }
-    isForced = true;
+    isSynced = true;
   }
 
   private static boolean isSegment(Path file) {

@@ -59,14 +59,14 @@ class RawLinkTest {
         CompletableFuture.runAsync(() -> sendInPieces(all.flip(), random));
 
     for (int i = 0; i < sizes.length; i++) {
-      ByteBuffer body = link.answer();
+      ByteBuffer body = link.readResponse();
       assertEquals(sizes[i], body.remaining());
       for (int at = 0; at < sizes[i]; at++) {
         assertEquals((byte) sizes[i], body.get(at));
       }
     }
     sending.get();
-    assertFalse(link.hasAnswer());
+    assertFalse(link.hasResponse());
   }
 
   @Test
@@ -75,10 +75,10 @@ class RawLinkTest {
     put(two, ErrorCode.NONE, 4);
     put(two, ErrorCode.NONE, 5);
     sendInPieces(two.flip(), new Random(1));
-    link.answer();
+    link.readResponse();
     // Both may have come in one piece or not; asked for the second, there is no third.
-    assertEquals(5, link.answer().remaining());
-    assertFalse(link.hasAnswer());
+    assertEquals(5, link.readResponse().remaining());
+    assertFalse(link.hasResponse());
   }
 
   @Test
@@ -86,14 +86,14 @@ class RawLinkTest {
     ByteBuffer refused = ByteBuffer.allocate(100).order(ByteOrder.LITTLE_ENDIAN);
     put(refused, ErrorCode.UNKNOWN_TOPIC, 4);
     sendInPieces(refused.flip(), new Random(1));
-    IOException failure = assertThrows(IOException.class, link::answer);
+    IOException failure = assertThrows(IOException.class, link::readResponse);
     assertTrue(failure.toString().contains("UNKNOWN_TOPIC"), failure::toString);
   }
 
   @Test
   void brokerThatGoesAwayIsNotWaitedFor() throws Exception {
     socket.close();
-    assertThrows(IOException.class, link::answer);
+    assertThrows(IOException.class, link::readResponse);
   }
 
   /** The body's bytes all say how many they are. */

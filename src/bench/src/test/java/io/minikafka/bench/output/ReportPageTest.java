@@ -71,7 +71,7 @@ class ReportPageTest {
   void everyLineThatMattersStandsOnThePageWithItsBoundsAndWhetherItIsMet() {
     Row row = consume("minikafka").count(Column.FETCH_BYTES, 1 << 20).build();
     String page = ReportPage.render(List.of(row), List.of());
-    for (Line line : Lines.ALL) {
+    for (Goal line : Goals.ALL) {
       assertEquals(
           1, page.lines().filter(l -> l.startsWith("| " + line.inWords() + " | ")).count());
     }

@@ -62,12 +62,12 @@ class LatencyRunTest {
     public void open() {}
 
     @Override
-    public void send(byte[] value, Answer answer) {
+    public void send(byte[] value, Callback callback) {
       if (sent++ >= refusesFrom) {
-        answer.failed(new IOException("the disk is full"));
+        callback.failed(new IOException("the disk is full"));
       } else {
         records.add(value);
-        answer.acknowledged();
+        callback.acknowledged();
       }
     }
 

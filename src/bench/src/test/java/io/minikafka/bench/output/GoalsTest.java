@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class LinesTest {
+class GoalsTest {
   private static final String PIPELINE = "batch 1 with 64 in flight, vs. one in flight";
 
   @Test
@@ -42,9 +42,9 @@ class LinesTest {
 
   @Test
   void lessIsBetterWhereALineSaysAtMost() {
-    String line = "p99 at the tail at 1,000/s with a cold reader, vs. without";
-    assertEquals("1.5 met", told(line, List.of(tail(1.5))));
-    assertEquals("2.01 NOT MET", told(line, List.of(tail(2.01))));
+    String goal = "p99 at the tail at 1,000/s with a cold reader, vs. without";
+    assertEquals("1.5 met", told(goal, List.of(tail(1.5))));
+    assertEquals("2.01 NOT MET", told(goal, List.of(tail(2.01))));
   }
 
   @Test
@@ -68,14 +68,14 @@ class LinesTest {
 
   @Test
   void memoryCountsOnlyWhereTheHeapWasSmall() {
-    String line = "peak resident memory, whole run with -Xmx128m";
+    String goal = "peak resident memory, whole run with -Xmx128m";
     Row.Builder row =
         Row.builder()
             .text(Column.EXPERIMENT, "process")
             .text(Column.SYSTEM, "minikafka")
             .measured(Column.BROKER_PEAK_RSS_MB, 314.57);
-    assertEquals(" not measured", told(line, List.of(row.build())));
-    assertEquals("300 MiB met", told(line, List.of(row.text(Column.VARIANT, "-Xmx128m").build())));
+    assertEquals(" not measured", told(goal, List.of(row.build())));
+    assertEquals("300 MiB met", told(goal, List.of(row.text(Column.VARIANT, "-Xmx128m").build())));
   }
 
   @Test
@@ -87,14 +87,14 @@ class LinesTest {
 
   @Test
   void noTwoLinesHaveTheSameName() {
-    Set<String> names = Lines.ALL.stream().map(Line::inWords).collect(Collectors.toSet());
-    assertEquals(Lines.ALL.size(), names.size());
+    Set<String> names = Goals.ALL.stream().map(Goal::inWords).collect(Collectors.toSet());
+    assertEquals(Goals.ALL.size(), names.size());
   }
 
   private static String told(String inWords, List<Row> rows) {
-    Line line =
-        Lines.ALL.stream().filter(each -> each.inWords().equals(inWords)).findFirst().orElseThrow();
-    return line.value(rows) + " " + line.verdict(rows);
+    Goal goal =
+        Goals.ALL.stream().filter(each -> each.inWords().equals(inWords)).findFirst().orElseThrow();
+    return goal.value(rows) + " " + goal.verdict(rows);
   }
 
   private static Row tail(double ratio) {

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>The reader has its own thread and connection from {@link #start} to {@link #close}. If it
  * failed in between, {@code close} throws the error.
  */
-public final class OldReader implements AutoCloseable {
+public final class ColdReader implements AutoCloseable {
   private static final int FETCH_BYTES = 1 << 20;
 
   /**
@@ -37,7 +37,7 @@ public final class OldReader implements AutoCloseable {
   private final CountDownLatch reads = new CountDownLatch(1);
   private final AtomicReference<Exception> failure = new AtomicReference<>();
 
-  private volatile boolean isOver;
+  private volatile boolean closed;
 
   /** Only the reader's thread writes this field and the next. */
   private volatile long readBytes;
@@ -49,7 +49,7 @@ public final class OldReader implements AutoCloseable {
     void drop() throws IOException;
   }
 
-  private OldReader(RawLink link, Lane lane, long endOffset, int megabytesPerSecond, Drop drop) {
+  private ColdReader(RawLink link, Lane lane, long endOffset, int megabytesPerSecond, Drop drop) {
     this.link = link;
     this.lane = lane;
     this.endOffset = endOffset;
@@ -59,11 +59,11 @@ public final class OldReader implements AutoCloseable {
   }
 
   /** Starts a reader, and returns once its first fetch has completed. */
-  public static OldReader start(
+  public static ColdReader start(
       ClientSettings client, Lane lane, long endOffset, int megabytesPerSecond, Drop drop)
       throws IOException, InterruptedException {
-    OldReader reader =
-        new OldReader(RawLink.connect(client), lane, endOffset, megabytesPerSecond, drop);
+    ColdReader reader =
+        new ColdReader(RawLink.connect(client), lane, endOffset, megabytesPerSecond, drop);
     reader.thread.start();
     boolean began = reader.reads.await(READS_LIMIT_S, TimeUnit.SECONDS);
     if (!began || reader.failure.get() != null) {
@@ -81,9 +81,9 @@ public final class OldReader implements AutoCloseable {
       long offset = 0;
       long bytes = 0;
       long dropped = 0;
-      while (!isOver) {
+      while (!closed) {
         link.write(RawConsume.request(lane, offset, FETCH_BYTES, RawConsume.MAX_WAIT_MS));
-        ByteBuffer entries = RawConsume.entries(link.answer());
+        ByteBuffer entries = RawConsume.entries(link.readResponse());
         bytes += entries.remaining();
         offset = RawConsume.nextOffset(entries);
         if (offset >= endOffset) {
@@ -106,7 +106,7 @@ public final class OldReader implements AutoCloseable {
 
   private void waitUntil(long nanos) {
     for (long left = nanos - System.nanoTime();
-        left > 0 && !isOver;
+        left > 0 && !closed;
         left = nanos - System.nanoTime()) {
       LockSupport.parkNanos(left);
     }
@@ -122,7 +122,7 @@ public final class OldReader implements AutoCloseable {
 
   @Override
   public void close() throws IOException, InterruptedException {
-    isOver = true;
+    closed = true;
     LockSupport.unpark(thread);
     thread.join();
     link.close();

@@ -11,23 +11,23 @@ import java.util.OptionalDouble;
  * @param required the worst value that still meets the goal
  * @param isAtLeast whether higher values are better
  */
-record Line(
+record Goal(
     String inWords, Figure figure, String unit, double target, double required, boolean isAtLeast) {
   /** Extracts the goal's value from the rows; empty if the rows that it needs were not measured. */
   interface Figure {
     OptionalDouble of(List<Row> rows);
   }
 
-  static Line atLeast(String inWords, double target, double required, Figure figure) {
-    return new Line(inWords, figure, "", target, required, true);
+  static Goal atLeast(String inWords, double target, double required, Figure figure) {
+    return new Goal(inWords, figure, "", target, required, true);
   }
 
-  static Line atMost(String inWords, double target, double required, Figure figure) {
-    return new Line(inWords, figure, "", target, required, false);
+  static Goal atMost(String inWords, double target, double required, Figure figure) {
+    return new Goal(inWords, figure, "", target, required, false);
   }
 
-  Line in(String unitOfAll) {
-    return new Line(inWords, figure, unitOfAll, target, required, isAtLeast);
+  Goal in(String unitOfAll) {
+    return new Goal(inWords, figure, unitOfAll, target, required, isAtLeast);
   }
 
   /** Returns the text that says whether the rows meet the goal. */

@@ -10,61 +10,61 @@ import java.util.function.Predicate;
  * Lists all performance goals that a release must meet. If the rows come from several runs, a goal
  * uses the first matching rows. Stateless.
  */
-final class Lines {
+final class Goals {
   private static final double SOURCE_MB_PER_S = 3_500;
   private static final double MEBIBYTE = 1 << 20;
 
-  private Lines() {}
+  private Goals() {}
 
-  static final List<Line> ALL =
+  static final List<Goal> ALL =
       List.of(
-          Line.atLeast(
+          Goal.atLeast(
               "produce 100 B × 1000, five in flight, vs. sink baseline",
               0.8,
               0.65,
               rows -> of(rows, raw(100, 1_000, 5), Column.FLOOR_RATIO)),
-          Line.atLeast(
+          Goal.atLeast(
               "produce 100 B × 1000, one in flight, vs. sink baseline",
               1,
               0.8,
               rows -> of(rows, raw(100, 1_000, 1), Column.FLOOR_RATIO)),
-          Line.atLeast(
+          Goal.atLeast(
               "produce 1 KB × 1000, five in flight, vs. sink baseline",
               1,
               0.8,
               rows -> of(rows, raw(1_000, 1_000, 5), Column.FLOOR_RATIO)),
-          Line.atLeast(
+          Goal.atLeast(
               "produce 1 KB × 1000, one in flight, vs. sink baseline",
               1,
               0.8,
               rows -> of(rows, raw(1_000, 1_000, 1), Column.FLOOR_RATIO)),
-          Line.atLeast(
+          Goal.atLeast(
               "consume 1 KB at 1 MiB, vs. source baseline",
               0.5,
               0.35,
               rows -> of(rows, rawConsume(1_000), Column.FLOOR_RATIO)),
-          Line.atLeast(
+          Goal.atLeast(
                   "consume 100 B at 1 MiB, scaled to a 3.5 GB/s baseline",
                   10,
                   7,
-                  Lines::consumedAtTheSource)
+                  Goals::consumedAtTheSource)
               .in(" M records/s"),
-          Line.atMost(
+          Goal.atMost(
               "produce to consume, p50 at 10,000/s, vs. ping baseline",
               1.3,
               1.6,
               rows -> of(rows, latency(10_000), Column.FLOOR_RATIO)),
-          Line.atMost(
+          Goal.atMost(
               "produce to consume, p99 at 10,000/s, vs. ping baseline",
               2,
               3,
               rows -> of(rows, latency(10_000), Column.FLOOR_P99_RATIO)),
-          Line.atLeast(
+          Goal.atLeast(
               "batch 1 with 64 in flight, vs. one in flight",
               15,
               10,
               rows -> ratio(rows, raw(100, 1, 64), raw(100, 1, 1), Column.RECORDS_PER_S)),
-          Line.atLeast(
+          Goal.atLeast(
               "single records under commit, 16 producers vs. one",
               8,
               8,
@@ -74,43 +74,43 @@ final class Lines {
                       durable(16).and(is(Column.PARTITIONS, 1)),
                       durable(1),
                       Column.RECORDS_PER_S)),
-          Line.atMost(
+          Goal.atMost(
               "p99 at the tail at 1,000/s with a cold reader, vs. without",
               2,
               2,
               rows -> of(rows, is(Column.EXPERIMENT, "tail"), Column.PEER_P99_RATIO)),
-          Line.atMost(
+          Goal.atMost(
                   "allocation in the broker, produce 100 B × 1000",
                   4,
                   4,
                   rows -> of(rows, raw(100, 1_000, 5), Column.BROKER_ALLOCATED_BYTES))
               .in(" B/record"),
-          Line.atMost(
+          Goal.atMost(
                   "allocation in the broker, fetch of 100 B at 1 MiB",
                   4,
                   4,
                   rows -> of(rows, rawConsume(100), Column.BROKER_ALLOCATED_BYTES))
               .in(" B/record"),
-          Line.atMost(
-                  "peak resident memory, whole run with -Xmx128m", 300, 300, Lines::smallPeakMib)
+          Goal.atMost(
+                  "peak resident memory, whole run with -Xmx128m", 300, 300, Goals::smallPeakMib)
               .in(" MiB"),
-          Line.atLeast(
+          Goal.atLeast(
               "100 busy connections with idle ones, vs. without",
               0.9,
               0.9,
               rows -> of(rows, is(Column.EXPERIMENT, "idle"), Column.PEER_RATIO)),
-          Line.atMost(
+          Goal.atMost(
                   "memory of an idle connection",
                   20,
                   20,
                   rows -> of(rows, is(Column.EXPERIMENT, "idle"), Column.KIB_PER_CONNECTION))
               .in(" KiB"),
-          Line.atMost(
+          Goal.atMost(
               "start with an AOT cache, vs. without",
               0.6,
               0.6,
               rows -> of(rows, is(Column.VARIANT, "AOT cache"), Column.PEER_RATIO)),
-          Line.atMost(
+          Goal.atMost(
                   "start with an AOT cache, best",
                   1_000,
                   1_000,
