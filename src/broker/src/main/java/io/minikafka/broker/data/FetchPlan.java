@@ -22,11 +22,18 @@ interface FetchPlan<R> {
     return 0;
   }
 
-  /** Whether a read may now block on the disk, or take too long for an event loop. */
+  /**
+   * Whether a read may now block on the disk, or take too long for an event loop. It also selects
+   * what the next {@link #read} covers, so call it first, on the connection's thread.
+   */
   boolean mayBlock();
 
-  /** Reads the available records. A partition's failure is reported in its part of the response. */
-  Attempt<R> read();
+  /**
+   * Reads the available records. A partition's failure is reported in its part of the response.
+   *
+   * @param onWorker whether the calling thread is a worker, which may block
+   */
+  Attempt<R> read(boolean onWorker);
 
   /** Makes {@link #read} return only errors and offsets, for a client over its quota. */
   void omitRecords();

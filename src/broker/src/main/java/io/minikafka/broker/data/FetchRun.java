@@ -171,20 +171,19 @@ final class FetchRun<R> {
       visibleWhenRead = visible();
     }
     if (!plan.mayBlock()) {
-      Optional<FetchPlan.Attempt<R>> attempt = tryRead();
+      Optional<FetchPlan.Attempt<R>> attempt = tryRead(/* onWorker= */ false);
       if (attempt.isEmpty() || !plan.isForWorker()) {
         afterRead(attempt);
         return;
       }
       plan.discard(attempt.get().response());
-      plan.mayBlock();
     }
     session.workerReadBegins();
     try {
       data.reader()
           .execute(
               () -> {
-                Optional<FetchPlan.Attempt<R>> attempt = tryRead();
+                Optional<FetchPlan.Attempt<R>> attempt = tryRead(/* onWorker= */ true);
                 session.peer().execute(() -> afterWorkerRead(attempt));
               });
     } catch (RejectedExecutionException e) {
@@ -213,9 +212,9 @@ final class FetchRun<R> {
     }
   }
 
-  private Optional<FetchPlan.Attempt<R>> tryRead() {
+  private Optional<FetchPlan.Attempt<R>> tryRead(boolean onWorker) {
     try {
-      return Optional.of(plan.read());
+      return Optional.of(plan.read(onWorker));
     } catch (RuntimeException e) {
       LOG.log(Level.ERROR, "Fetch failed", e);
       return Optional.empty();

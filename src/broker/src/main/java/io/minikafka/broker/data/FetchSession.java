@@ -390,8 +390,8 @@ public final class FetchSession {
     }
 
     @Override
-    public Attempt<List<PartitionData>> read() {
-      return fetcher.read();
+    public Attempt<List<PartitionData>> read(boolean onWorker) {
+      return fetcher.read(onWorker);
     }
 
     @Override

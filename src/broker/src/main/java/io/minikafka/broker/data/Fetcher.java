@@ -269,22 +269,22 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       mayAdopt = false;
       adopting = session.readAhead.onFetch(this).orElse(null);
     }
-    onWorker = needsWorker || positions.size() > MANY_PARTITIONS;
+    boolean slow = positions.size() > MANY_PARTITIONS;
     long copied = 0;
-    for (int i = 0; i < positions.size() && !onWorker; i++) {
+    for (int i = 0; i < positions.size() && !slow; i++) {
       Position at = positions.get(i);
       if (at.partition != null
           && at.offset < limits.isolation.end(at.partition)
           && (adopting == null || !adopting.replacesRead(cursor(at, at.offset)))) {
         boolean tailing = limits.isolation.end(at.partition) - at.offset <= TAIL_OFFSETS;
         copied += converts && !tailing ? at.maxBytes(budget) : 0;
-        onWorker =
+        slow =
             copied > MANY_BYTES
                 || expands(at.partition)
                 || at.partition.readMayBlock(at.offset, at.maxBytes(budget));
       }
     }
-    return onWorker;
+    return slow;
   }
 
   @Override
@@ -338,11 +338,12 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   }
 
   @Override
-  public Attempt<List<PartitionData>> read() {
-    return read(onWorker || converts ? room() : budget);
+  public Attempt<List<PartitionData>> read(boolean onWorker) {
+    this.onWorker = onWorker;
+    return readUpTo(onWorker || converts ? room() : budget);
   }
 
-  private Attempt<List<PartitionData>> read(int maxBytes) {
+  private Attempt<List<PartitionData>> readUpTo(int maxBytes) {
     left = maxBytes;
     needsWorker = false;
     complete = false;
@@ -786,7 +787,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   List<Part> readAhead(PreparedFetch target, int maxBytes) {
     preparing = target;
     onWorker = true;
-    List<PartitionData> read = read(maxBytes).response();
+    List<PartitionData> read = readUpTo(maxBytes).response();
     return IntStream.range(0, read.size())
         .mapToObj(i -> new Part(read.get(i), positions.get(i).records))
         .toList();

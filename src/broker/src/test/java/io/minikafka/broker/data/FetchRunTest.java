@@ -65,6 +65,7 @@ class FetchRunTest {
   /** Always thinks that reading again is worth it. */
   private class EagerPlan implements FetchPlan<String> {
     final int enoughReads;
+    final List<Boolean> readOnWorker = new ArrayList<>();
     int reads;
 
     EagerPlan(int enoughReads) {
@@ -87,7 +88,8 @@ class FetchRunTest {
     }
 
     @Override
-    public Attempt<String> read() {
+    public Attempt<String> read(boolean onWorker) {
+      readOnWorker.add(onWorker);
       reads++;
       return new Attempt<>("read " + reads, reads >= enoughReads, 10, 1000);
     }
@@ -110,7 +112,7 @@ class FetchRunTest {
   @Test
   void whatAnEventLoopMayNotLookAtIsReadOnceMoreOnTheWorkerAndOnlyThatIsAnswered() {
     List<String> discarded = new ArrayList<>();
-    run(
+    EagerPlan plan =
         new EagerPlan(1) {
           @Override
           public boolean isForWorker() {
@@ -118,15 +120,12 @@ class FetchRunTest {
           }
 
           @Override
-          public boolean mayBlock() {
-            return reads == 1;
-          }
-
-          @Override
           public void discard(String response) {
             discarded.add(response);
           }
-        });
+        };
+    run(plan);
+    assertEquals(List.of(false, true), plan.readOnWorker);
     assertEquals(List.of(Reply.answer("read 2")), replies);
     assertEquals(List.of("read 1"), discarded);
     assertEquals(List.of("10 records, 1000 bytes"), fetched);
@@ -170,9 +169,9 @@ class FetchRunTest {
     run(
         new EagerPlan(20_000) {
           @Override
-          public Attempt<String> read() {
+          public Attempt<String> read(boolean onWorker) {
             Entries.append(partition, Entries.batch("a"));
-            return super.read();
+            return super.read(onWorker);
           }
         });
     assertEquals(List.of(Reply.answer("read 20000")), replies);
