@@ -124,7 +124,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
   }
 
   private void onNewEnd() {
-    log.setAppendMarks(log.appendMarks());
+    log.dropMarksBeyondEnd();
     ProducerReplay.run(log);
     log.transactions().onNewEnd();
   }

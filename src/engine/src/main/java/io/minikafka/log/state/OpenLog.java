@@ -163,15 +163,20 @@ public final class OpenLog {
     return appendMarks;
   }
 
-  /**
-   * Sets the marks. Marks beyond the log end are dropped, because new records will reuse those
-   * offsets.
-   */
+  /** Sets the marks, except those beyond the log end. */
   public void setAppendMarks(List<AppendMark> marks) {
-    appendMarks =
-        marks.isEmpty()
-            ? List.of()
-            : marks.stream().filter(mark -> mark.offset() <= state.end()).toList();
+    appendMarks = upToEnd(marks);
+  }
+
+  /** Call it after a truncation, because new records will reuse the offsets beyond the log end. */
+  public void dropMarksBeyondEnd() {
+    appendMarks = upToEnd(appendMarks);
+  }
+
+  private List<AppendMark> upToEnd(List<AppendMark> marks) {
+    return marks.isEmpty()
+        ? List.of()
+        : marks.stream().filter(mark -> mark.offset() <= state.end()).toList();
   }
 
   /**
