@@ -297,7 +297,7 @@ public final class Coordinator {
    * uses its own clock, which follows a wall-clock jump only after a delay.
    */
   public CompletableFuture<Long> heldOffsets() {
-    var sweep = new GroupEvent.Sweep(dependencies::logStart, dependencies::logEnd);
+    var sweep = new GroupEvent.Sweep(dependencies::logStart, dependencies::highWatermark);
     return query(
         groups ->
             groups.expiredOffsets(sweep, dependencies.wallClock().millis())
@@ -318,7 +318,7 @@ public final class Coordinator {
     return new LogEnds() {
       @Override
       public OptionalLong end(PartitionId partition) {
-        return dependencies.logEnd(partition);
+        return dependencies.highWatermark(partition);
       }
 
       @Override

@@ -60,7 +60,7 @@ public record Dependencies(
   }
 
   /** Returns the high watermark; empty if the partition is unknown or offline. */
-  OptionalLong logEnd(PartitionId id) {
+  OptionalLong highWatermark(PartitionId id) {
     return topics
         .partition(id)
         .filter(partition -> !partition.snapshot().isOffline())

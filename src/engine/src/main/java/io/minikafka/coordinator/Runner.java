@@ -239,7 +239,7 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
       case CoordinatorEvent.Sweep due -> {
         if (isServing()) {
           sweep.markFired();
-          step(new GroupEvent.Sweep(dependencies::logStart, dependencies::logEnd), atNanos, round);
+          step(new GroupEvent.Sweep(dependencies::logStart, dependencies::highWatermark), atNanos, round);
           step(partitions.findOpen(), atNanos, round);
           sweepLater();
         }

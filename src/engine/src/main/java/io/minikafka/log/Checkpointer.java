@@ -146,7 +146,7 @@ final class Checkpointer implements LogContext.Checkpoints {
   }
 
   @Override
-  public void write() throws IOException {
+  public void writeDurably() throws IOException {
     writeOrdered();
     if (file.defersFsync()) {
       force();
@@ -183,7 +183,7 @@ final class Checkpointer implements LogContext.Checkpoints {
         throw new IOException("the data directory is closed for writes");
       }
       long covered = requests.get();
-      write(false);
+      writeUnshared(false);
       coveredRequests = covered;
     }
   }
@@ -205,7 +205,7 @@ final class Checkpointer implements LogContext.Checkpoints {
   synchronized void requireJournal() throws IOException {
     file.setJournalInUse(true);
     while (file.hasStaleVersion()) {
-      write();
+      writeDurably();
     }
   }
 
@@ -216,7 +216,7 @@ final class Checkpointer implements LogContext.Checkpoints {
   synchronized void releaseJournal() throws IOException {
     file.setJournalInUse(false);
     if (file.hasStaleVersion()) {
-      write(false);
+      writeUnshared(false);
     }
   }
 
@@ -231,7 +231,7 @@ final class Checkpointer implements LogContext.Checkpoints {
    * @param clean whether every log is fsynced and closed
    */
   synchronized void writeLast(boolean clean) throws IOException {
-    write(clean);
+    writeUnshared(clean);
     if (file.defersFsync()) {
       force();
     }
@@ -244,8 +244,8 @@ final class Checkpointer implements LogContext.Checkpoints {
    */
   synchronized void raiseFormat(int version) throws IOException {
     file.raiseFormat(version);
-    write();
-    write();
+    writeDurably();
+    writeDurably();
   }
 
   boolean hasEndedClean() {
@@ -260,12 +260,16 @@ final class Checkpointer implements LogContext.Checkpoints {
   /** Clears the clean-shutdown flag. Call before any log is written. */
   synchronized void begin(boolean wasClean) throws IOException {
     if (wasClean) {
-      write(false);
+      writeUnshared(false);
     }
     keepReserve();
   }
 
-  private void write(boolean clean) throws IOException {
+  /**
+   * Gives the guarantee of {@link #writeOrdered}, but always writes, and never shares a write with
+   * another caller. The caller holds this object's lock.
+   */
+  private void writeUnshared(boolean clean) throws IOException {
     Map<PartitionId, CheckpointEntry> now = new HashMap<>(entries);
     Collection<OpenLog> open = logs.get();
     for (OpenLog log : open) {

@@ -77,7 +77,7 @@ final class Housekeeper {
       return;
     }
     try {
-      context.checkpoints().write();
+      context.checkpoints().writeDurably();
       for (PartitionLog log : due) {
         log.applyTrim();
       }

@@ -285,7 +285,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
   private void retain() {
     try {
       if (trimmer.announce()) {
-        log.context().checkpoints().write();
+        log.context().checkpoints().writeDurably();
         trimmer.apply();
       }
     } catch (IOException e) {

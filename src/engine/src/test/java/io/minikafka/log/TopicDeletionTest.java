@@ -24,7 +24,7 @@ class TopicDeletionTest {
       bench.worker.hold();
       bench.millis += 2000;
       assertTrue(log.housekeep(bench.millis));
-      log.openLog().context().checkpoints().write();
+      log.openLog().context().checkpoints().writeDurably();
       log.close();
       bench.directory.deleteTopic(LogBench.ID.topicId());
 

@@ -200,7 +200,7 @@ final class JournalTrimmer {
         attempt(
             () -> {
               // The frames may be the only evidence of their logs' durable offsets.
-              context.checkpoints().write();
+              context.checkpoints().writeDurably();
               journal.trim(endSequence);
               olderBytes = 0;
             });

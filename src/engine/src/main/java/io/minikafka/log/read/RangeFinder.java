@@ -35,9 +35,6 @@ import java.util.Optional;
  * <p>Each scan is short, because it stops at about the next index pair. Not thread-safe.
  */
 final class RangeFinder {
-  /** The distance from the start of a batch to its first record. */
-  private static final int NEWEST_BYTES = BatchMarker.BYTES;
-
   private static final int NOWHERE = -1;
 
   private final long baseOffset;
@@ -138,8 +135,8 @@ final class RangeFinder {
   /** The cursor must be on the range's first entry that is not a batch header. */
   private First first(int start, long offset) {
     boolean hasMarker = start < cursor.position();
-    boolean isBehind = (hasMarker ? markerOffset : cursor.offset()) > offset;
-    if (isBehind || (cursor.isGap() && !cursor.checkGap())) {
+    boolean startsAfterOffset = (hasMarker ? markerOffset : cursor.offset()) > offset;
+    if (startsAfterOffset || (cursor.isGap() && !cursor.checkGap())) {
       return First.UNSURE;
     }
     return hasMarker && isCompacted ? First.COMPACTED : First.AS_ASKED;
@@ -162,7 +159,8 @@ final class RangeFinder {
   private int seekTo(long offset, int stop) throws IOException {
     int position = segment.positionOfNewest(offset);
     long expected = offset;
-    int toWalk = NEWEST_BYTES;
+    // If one of the newest batches starts at the offset, only its header precedes the entry.
+    int toWalk = BatchMarker.BYTES;
     if (position < 0) {
       int floor = index.floorByOffset(offset);
       position = index.positionOrZero(floor);

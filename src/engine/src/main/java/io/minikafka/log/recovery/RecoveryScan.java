@@ -340,7 +340,7 @@ final class RecoveryScan {
   }
 
   private SegmentReport report(SegmentScan scan, long base) throws IOException {
-    boolean lost = false;
+    boolean endUnknown = false;
     long lastTime = Long.MIN_VALUE;
     long fingerprint = 0;
     while (!scan.isDone()) {
@@ -352,10 +352,11 @@ final class RecoveryScan {
         }
         case ScanItem.Gap gap -> raiseDurableOffset(gap, scan.lastEpoch());
         case ScanItem.BadBatch batch -> {
-          lost = batch.marker().bytes() > batch.toPosition() - batch.position() - BatchMarker.BYTES;
+          endUnknown =
+              batch.marker().bytes() > batch.toPosition() - batch.position() - BatchMarker.BYTES;
           raiseDurableOffset(batch.marker());
         }
-        case ScanItem.BadRange range -> lost = range.to() == ScanItem.BadRange.UNKNOWN;
+        case ScanItem.BadRange range -> endUnknown = range.to() == ScanItem.BadRange.UNKNOWN;
         case ScanItem.NewerVersion _, ScanItem.End _ -> {}
       }
     }
@@ -364,7 +365,7 @@ final class RecoveryScan {
         window.size(),
         scan.bad(),
         scan.nextOffset(),
-        lost,
+        endUnknown,
         scan.lastGoodPosition(),
         scan.lastMarkerCrc(),
         lastTime,

@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param bad the invalid ranges in position order. A range with an unknown end extends to the next
  *     segment. In the last segment, such a range covers no offset.
  * @param endOffset the offset after the last batch or gap whose end is known
- * @param lost whether the file ends inside an invalid range, so that its true end offset is unknown
+ * @param endUnknown whether the file ends inside an invalid range, so that its true end offset is
+ *     unknown
  * @param lastGoodPosition the position of the last valid batch or gap; −1 if there is none or the
  *     segment was not scanned
  * @param lastMarkerCrc the last valid batch's header checksum; 0 if there is none
@@ -28,7 +29,7 @@ record SegmentReport(
     int bytes,
     List<DamageRange> bad,
     long endOffset,
-    boolean lost,
+    boolean endUnknown,
     int lastGoodPosition,
     int lastMarkerCrc,
     long lastAppendTime,
@@ -38,7 +39,7 @@ record SegmentReport(
 
   /** Returns a position up to which the file was fsynced, given the log's durable offset. */
   int durableBytes(long durable) {
-    if (!lost && endOffset <= durable) {
+    if (!endUnknown && endOffset <= durable) {
       return bytes;
     }
     if (durable <= baseOffset || indexes.isEmpty()) {
@@ -118,7 +119,7 @@ record SegmentReport(
         bytes,
         bad,
         endOffset,
-        lost,
+        endUnknown,
         lastGoodPosition,
         lastMarkerCrc,
         lastAppendTime,

@@ -153,12 +153,12 @@ record Verdict(long start, long end, Optional<Cut> cut, List<DamageRange> damage
   private static Verdict uncut(
       SegmentReport last, long start, List<DamageRange> damage, Known known) {
     long end = last.endOffset();
-    if (!last.lost() && end >= known.durable) {
+    if (!last.endUnknown() && end >= known.durable) {
       return new Verdict(start, end, Optional.empty(), withoutEmptyRanges(damage), "");
     }
     long assigned = Math.max(end, Math.max(known.durable, known.assigned));
     DamageRange tail;
-    if (last.lost()) {
+    if (last.endUnknown()) {
       DamageRange bad = damage.removeLast();
       tail = withEnd(bad, assigned);
     } else {
@@ -187,7 +187,7 @@ record Verdict(long start, long end, Optional<Cut> cut, List<DamageRange> damage
     }
     long next = segments.get(ordinal + 1).baseOffset();
     long end =
-        segment.lost() && !segment.bad().isEmpty()
+        segment.endUnknown() && !segment.bad().isEmpty()
             ? segment.bad().getLast().to()
             : segment.endOffset();
     if (end >= next) {

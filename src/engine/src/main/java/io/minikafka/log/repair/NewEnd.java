@@ -144,7 +144,7 @@ final class NewEnd {
                     last.map(Last::bytes).orElse(0),
                     last.map(l -> l.check.lastMarkerCrc()).orElse(0))));
     try {
-      log.context().checkpoints().write();
+      log.context().checkpoints().writeDurably();
     } catch (DiskFullException | OpenFileLimitException e) {
       log.checkpoint().override(Optional.empty());
       if (before.endRefused()) {

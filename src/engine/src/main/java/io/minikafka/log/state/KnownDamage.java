@@ -167,7 +167,7 @@ public final class KnownDamage {
     try {
       // Write the checkpoint before saving the corrupt ranges. Only the checkpoint proves to
       // recovery that the records after a corrupt range were durable.
-      log.context().checkpoints().write();
+      log.context().checkpoints().writeDurably();
       saveIfPossible();
     } catch (DiskFullException | OpenFileLimitException e) {
       warnNotSaved(e);

@@ -146,7 +146,7 @@ public record LogContext(
      *
      * @throws IOException if the write fails; it may be retried if the disk was full
      */
-    void write() throws IOException;
+    void writeDurably() throws IOException;
 
     /**
      * Writes a checkpoint with the log's epoch (a counter in batch headers), which must be stored

@@ -45,7 +45,7 @@ public final class LogTrimmer {
   public void trimTo(long offset) throws IOException {
     prepare(offset);
     if (offset > Math.max(log.state().start(), log.checkpoint().durableStart())) {
-      log.context().checkpoints().write();
+      log.context().checkpoints().writeDurably();
     }
     apply();
   }
@@ -105,7 +105,7 @@ public final class LogTrimmer {
       return false;
     }
     if (start > seen.start()) {
-      log.context().checkpoints().write();
+      log.context().checkpoints().writeDurably();
       apply();
     }
     return true;

@@ -91,7 +91,7 @@ public final class TopicFiles implements Closeable {
       // recovery point, and its next batch would be dropped as a duplicate.
       context.producers().of(id).moveTo(old.end());
     }
-    context.checkpoints().write();
+    context.checkpoints().writeDurably();
     if (context.producers().hasSnapshot()) {
       context.producers().saveIfPossible();
     }
