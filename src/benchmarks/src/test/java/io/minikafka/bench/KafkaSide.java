@@ -86,7 +86,7 @@ final class KafkaSide implements Side {
 
   @Override
   public Usage usage() {
-    return Usage.ofProcess(node.handle().pid());
+    return ProcessUsage.of(node.handle().pid());
   }
 
   @Override

@@ -69,7 +69,7 @@ abstract class LocalCluster implements AutoCloseable {
   }
 
   final Usage usage() {
-    return servers.stream().map(s -> Usage.ofProcess(s.pid())).reduce(Usage.none(), Usage::plus);
+    return servers.stream().map(s -> ProcessUsage.of(s.pid())).reduce(Usage.none(), Usage::plus);
   }
 
   /** In the order of launch. */

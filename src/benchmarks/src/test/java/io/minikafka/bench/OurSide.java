@@ -41,7 +41,7 @@ record OurSide(String system, OwnBroker broker) implements Side {
 
   @Override
   public Usage usage() {
-    return Usage.ofProcess(broker.pid());
+    return ProcessUsage.of(broker.pid());
   }
 
   @Override

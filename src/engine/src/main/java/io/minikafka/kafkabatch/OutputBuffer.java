@@ -23,10 +23,6 @@ public final class OutputBuffer implements AutoCloseable, KafkaRecords.ByteSink 
     return buffer;
   }
 
-  public ByteBuffer toHeap() {
-    return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN).put(0, buffer, 0, size);
-  }
-
   public int size() {
     return size;
   }

@@ -216,7 +216,7 @@ class BatchValidatorTest {
       BatchFilter.retain(
           batch.buffer(), batch.entriesAt(), BitSet.valueOf(new byte[] {0b101}), out);
 
-      RecordBatch filtered = decode(out.toHeap(), 0);
+      RecordBatch filtered = decode(KafkaBatches.toHeap(out), 0);
       Map<Long, SimpleRecord> left = new HashMap<>();
       filtered.forEach(record -> left.put(record.offset(), new SimpleRecord(record)));
       assertEquals(Map.of(0L, RECORDS[0], 2L, RECORDS[2]), left);

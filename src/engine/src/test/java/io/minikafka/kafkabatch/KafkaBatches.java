@@ -44,7 +44,7 @@ public final class KafkaBatches {
   public static ByteBuffer expand(ByteBuffer entries, long from, int maxBytes) throws IOException {
     try (OutputBuffer out = new OutputBuffer(16)) {
       BatchExpansion.expand(entries, from, maxBytes, true, _ -> false, out);
-      return out.toHeap();
+      return toHeap(out);
     }
   }
 
@@ -66,5 +66,12 @@ public final class KafkaBatches {
     byte[] body = new byte[batch.limit() - KafkaBatch.RECORDS];
     batch.get(KafkaBatch.RECORDS, body);
     return body;
+  }
+
+  /** Copies the content, so that it outlives the buffer. */
+  static ByteBuffer toHeap(OutputBuffer out) {
+    return ByteBuffer.allocate(out.size())
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .put(0, out.buffer(), 0, out.size());
   }
 }

@@ -3,7 +3,6 @@ package io.minikafka.bench.model;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
 import java.util.OptionalDouble;
 
 /**
@@ -49,16 +48,6 @@ public record Usage(OptionalDouble cpuNanos, OptionalDouble allocatedBytes) {
     return later.isPresent() && earlier.isPresent()
         ? OptionalDouble.of(later.getAsDouble() - earlier.getAsDouble())
         : OptionalDouble.empty();
-  }
-
-  /** The CPU time of another process on this machine. */
-  public static Usage ofProcess(long pid) {
-    long nanos =
-        ProcessHandle.of(pid)
-            .flatMap(process -> process.info().totalCpuDuration())
-            .map(Duration::toNanos)
-            .orElse(-1L);
-    return new Usage(known(nanos), OptionalDouble.empty());
   }
 
   public static Usage ofThisProcess() {
