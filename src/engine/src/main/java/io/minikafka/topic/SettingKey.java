@@ -11,6 +11,9 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.result.Echo;
 import io.minikafka.text.UnknownConfig;
+import io.minikafka.topic.SettingSpec.Import;
+import io.minikafka.topic.SettingSpec.Kafka;
+import io.minikafka.topic.SettingSpec.Unit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -327,53 +330,6 @@ public enum SettingKey {
       range(Unit.TOPIC, 0, 0).imported(Import.NEVER).kafka(Kafka.EXTENSION),
       "Makes a new topic a schedule, which copies each record to this topic at the record's"
           + " timestamp. An empty value pauses a schedule.");
-
-  /** Whether {@code minikafka import} copies a config. */
-  public enum Import {
-    /**
-     * Copies the value even if it is only the source cluster's default, because the config decides
-     * which records are accepted and kept.
-     */
-    ALWAYS,
-    IF_SET,
-    NEVER
-  }
-
-  /** Whether Apache Kafka accepts a config, and how the Kafka API shows it. */
-  public enum Kafka {
-    STANDARD,
-    /** Accepted by Kafka, and listed only if set. */
-    INTERNAL,
-    /** Unknown to Kafka. It is listed only if set, and keeps its value if AlterConfigs omits it. */
-    EXTENSION,
-    /** Unknown to Kafka, but listed and reset like a standard config. */
-    LISTED_EXTENSION
-  }
-
-  /** The type of a setting's value. */
-  public enum Unit {
-    BYTES("bytes"),
-    MS("ms"),
-    COUNT(""),
-    /** A list of partition:broker pairs. */
-    REPLICAS(""),
-    /** A topic's name, or empty. */
-    TOPIC(""),
-    /** A decimal number. */
-    RATIO(""),
-    /** One of a few words. */
-    CHOICE("");
-
-    private final String text;
-
-    Unit(String text) {
-      this.text = text;
-    }
-
-    public String text() {
-      return text;
-    }
-  }
 
   private static final String TOPIC_NAME_STRATEGY =
       "io.confluent.kafka.serializers.subject.TopicNameStrategy";

@@ -1,9 +1,6 @@
 package io.minikafka.topic;
 
 import io.minikafka.partition.PartitionSettings;
-import io.minikafka.topic.SettingKey.Import;
-import io.minikafka.topic.SettingKey.Kafka;
-import io.minikafka.topic.SettingKey.Unit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,7 +10,54 @@ import java.util.function.Function;
  * The properties of a {@link SettingKey}. They are set where the enum constant is declared, and
  * never change afterwards.
  */
-final class SettingSpec {
+public final class SettingSpec {
+  /** Whether {@code minikafka import} copies a config. */
+  public enum Import {
+    /**
+     * Copies the value even if it is only the source cluster's default, because the config decides
+     * which records are accepted and kept.
+     */
+    ALWAYS,
+    IF_SET,
+    NEVER
+  }
+
+  /** Whether Apache Kafka accepts a config, and how the Kafka API shows it. */
+  public enum Kafka {
+    STANDARD,
+    /** Accepted by Kafka, and listed only if set. */
+    INTERNAL,
+    /** Unknown to Kafka. It is listed only if set, and keeps its value if AlterConfigs omits it. */
+    EXTENSION,
+    /** Unknown to Kafka, but listed and reset like a standard config. */
+    LISTED_EXTENSION
+  }
+
+  /** The type of a setting's value. */
+  public enum Unit {
+    BYTES("bytes"),
+    MS("ms"),
+    COUNT(""),
+    /** A list of partition:broker pairs. */
+    REPLICAS(""),
+    /** A topic's name, or empty. */
+    TOPIC(""),
+    /** A decimal number. */
+    RATIO(""),
+    /** One of a few words. */
+    CHOICE("");
+
+    private final String text;
+
+    Unit(String text) {
+      this.text = text;
+    }
+
+    public String text() {
+      return text;
+    }
+  }
+
   Unit unit = Unit.CHOICE;
   long min;
   long max;
@@ -25,6 +69,8 @@ final class SettingSpec {
   boolean hasEffect = true;
   Import imported = Import.IF_SET;
   Kafka kafka = Kafka.STANDARD;
+
+  private SettingSpec() {}
 
   static SettingSpec range(Unit unit, long min, long max) {
     var spec = new SettingSpec();

@@ -17,7 +17,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Refusal.FieldError;
 import io.minikafka.text.Units;
-import io.minikafka.topic.SettingKey.Unit;
+import io.minikafka.topic.SettingSpec.Unit;
 import io.minikafka.topic.TopicSettings.EffectiveSetting;
 import io.minikafka.topic.TopicSettings.Source;
 import java.util.Arrays;

@@ -92,7 +92,7 @@ final class LayerRules {
 
   /** Declarations and decoders, which no ban covers. */
   private static final Pattern NEVER_BANNED =
-      Pattern.compile(".*\\.topic\\.(SettingKey.*|SavedCatalog)");
+      Pattern.compile(".*\\.topic\\.(SettingKey.*|SettingSpec.*|SavedCatalog)");
 
   /** These receive their threads and clocks through constructors. */
   private static final String ENGINE =

@@ -1,7 +1,7 @@
 package io.minikafka.cli.importer;
 
 import io.minikafka.topic.SettingKey;
-import io.minikafka.topic.SettingKey.Import;
+import io.minikafka.topic.SettingSpec.Import;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

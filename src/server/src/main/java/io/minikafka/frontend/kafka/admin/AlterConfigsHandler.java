@@ -10,6 +10,7 @@ import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingChange.Operation;
 import io.minikafka.topic.SettingKey;
+import io.minikafka.topic.SettingSpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -239,7 +240,7 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
       Set<String> given = changes.stream().map(SettingChange::key).collect(Collectors.toSet());
       Arrays.stream(SettingKey.values())
           // A tool that does not know these configs must not remove them by omission.
-          .filter(key -> key.kafka() != SettingKey.Kafka.EXTENSION)
+          .filter(key -> key.kafka() != SettingSpec.Kafka.EXTENSION)
           .map(SettingKey::key)
           .filter(key -> !given.contains(key))
           .forEach(key -> changes.add(SettingChange.reset(key)));

@@ -6,7 +6,7 @@ import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingKey;
-import io.minikafka.topic.SettingKey.Kafka;
+import io.minikafka.topic.SettingSpec.Kafka;
 import io.minikafka.topic.TopicSettings;
 import io.minikafka.topic.Topics;
 import java.util.ArrayList;
