@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
   private static final int READ_BUFFER_BYTES = 64 << 10;
 
-  private static final int WRITE_BURST_BYTES = 256 << 10;
+  private static final int MAX_WRITE_BYTES = 256 << 10;
   private static final int ANSWER_HEAD_BYTES = Frames.LENGTH_BYTES + Frames.RESPONSE_HEADER_BYTES;
 
   // Constant after construction.
@@ -238,15 +238,15 @@ final class Connection {
   }
 
   private void writeUntilClosed() {
-    List<Exchange<?>> burst = new ArrayList<>();
-    while (takeBurst(burst)) {
-      write(burst);
-      burst.clear();
+    List<Exchange<?>> exchanges = new ArrayList<>();
+    while (takeForWrite(exchanges)) {
+      write(exchanges);
+      exchanges.clear();
     }
   }
 
   /** Waits for something to write; false when the connection is closed. */
-  private boolean takeBurst(List<Exchange<?>> burst) {
+  private boolean takeForWrite(List<Exchange<?>> exchanges) {
     lock.lock();
     try {
       while (closedBy == null && (writing || queued.isEmpty())) {
@@ -261,8 +261,8 @@ final class Connection {
         Exchange<?> next = queued.remove();
         next.begin(timers.nanoTime());
         bytes += next.bytes;
-        burst.add(next);
-      } while (!queued.isEmpty() && bytes + queued.element().bytes <= WRITE_BURST_BYTES);
+        exchanges.add(next);
+      } while (!queued.isEmpty() && bytes + queued.element().bytes <= MAX_WRITE_BYTES);
       return true;
     } finally {
       lock.unlock();
@@ -270,9 +270,9 @@ final class Connection {
   }
 
   /** Called only by the thread that set {@link #writing}. */
-  private void write(List<Exchange<?>> burst) {
+  private void write(List<Exchange<?>> exchanges) {
     try {
-      for (Exchange<?> exchange : burst) {
+      for (Exchange<?> exchange : exchanges) {
         Frame frame = exchange.frame;
         exchange.frame = null;
         if (frame != null) {

@@ -45,8 +45,8 @@ import java.util.function.LongFunction;
  * the offsets log.
  *
  * <p><b>Threads.</b> Events are queued for a worker thread, which handles them in batches called
- * <em>bursts</em>. A burst's records form one append. The next burst waits for that write but not
- * for its fsync, so many bursts share an fsync. Responses arrive on any thread. All methods are
+ * <em>rounds</em>. A round's records form one append. The next round waits for that write but not
+ * for its fsync, so many rounds share an fsync. Responses arrive on any thread. All methods are
  * thread-safe, and do not block unless the worker has shut down.
  *
  * <p><b>Limits.</b> {@link io.minikafka.group.GroupLimits} applies. Requests are refused while the

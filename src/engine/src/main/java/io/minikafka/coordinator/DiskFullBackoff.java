@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * Runner#RETRY_MS} after the failure, write requests are refused at once, because another failed
  * append would reload the whole log and fail pending requests again.
  *
- * <p>Only the current burst (batch of events) of the {@link Runner} accesses this class.
+ * <p>Only the current round (batch of events) of the {@link Runner} accesses this class.
  */
 final class DiskFullBackoff {
   private final List<CoordinatorEvent> deferred = new ArrayList<>();
@@ -108,7 +108,7 @@ final class DiskFullBackoff {
    * Whether the request had no part in the refused append: it is a read, or a native heartbeat that
    * was already waiting.
    *
-   * @param asked the request IDs of the burst whose append failed
+   * @param asked the request IDs of the round whose append failed
    */
   static boolean isBystander(CoordinatorEvent.Ask ask, Set<Long> asked) {
     return ask.event().effect() == Effect.READ

@@ -9,10 +9,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that delivers events to one handler in arrival order, in batches called <em>bursts</em>.
- * Bursts never overlap, so the handler needs no lock, whichever threads it runs on.
+ * A queue that delivers events to one handler in arrival order, in <em>rounds</em>. Rounds never
+ * overlap, so the handler needs no lock, whichever threads it runs on.
  *
- * <p>Each event carries the time when it was posted. If a slow burst delays a heartbeat, the
+ * <p>Each event carries the time when it was posted. If a slow round delays a heartbeat, the
  * handler therefore still sees its arrival time.
  *
  * <p>{@link #post} is thread-safe, and does not block while the worker accepts tasks. After the
@@ -43,18 +43,18 @@ final class Mailbox<E> {
     /**
      * Handles one or more queued events.
      *
-     * @param ended must be run once, on any thread, when the next burst may begin
+     * @param ended must be run once, on any thread, when the next round may begin
      */
-    void handle(Burst<E> burst, Runnable ended);
+    void handle(Events<E> queued, Runnable ended);
   }
 
-  /** The events that were queued when the burst began. Valid until the handler ends the burst. */
-  static final class Burst<E> {
+  /** The events that were queued when the round began. Valid until the handler ends the round. */
+  static final class Events<E> {
     private final Mailbox<E> from;
     private int left;
     private int taken;
 
-    private Burst(Mailbox<E> from) {
+    private Events(Mailbox<E> from) {
       this.from = from;
       this.left = from.pending.get();
     }
@@ -101,12 +101,12 @@ final class Mailbox<E> {
   }
 
   private void handle() {
-    Burst<E> burst = new Burst<>(this);
-    handler.handle(burst, () -> ended(burst));
+    Events<E> queued = new Events<>(this);
+    handler.handle(queued, () -> ended(queued));
   }
 
-  private void ended(Burst<E> burst) {
-    if (pending.addAndGet(-burst.taken) > 0) {
+  private void ended(Events<E> queued) {
+    if (pending.addAndGet(-queued.taken) > 0) {
       handOver();
     }
   }

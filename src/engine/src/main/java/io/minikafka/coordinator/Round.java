@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The responses and other effects of one burst (a batch of events), which are released after its
+ * The responses and other effects of one round (a batch of events), which are released after its
  * fsync.
  */
 final class Round {
@@ -38,15 +38,15 @@ final class Round {
   final CompletableFuture<Optional<GroupReply.Failed>> flushed = new CompletableFuture<>();
 
   /**
-   * The size of the first record batch that the burst appends to the offsets log. Only a very large
-   * burst appends more than one.
+   * The size of the first record batch that the round appends to the offsets log. Only a very large
+   * round appends more than one.
    */
   int bytes;
 
-  /** Set if a shutdown request has ended the burst. */
+  /** Set if a shutdown request has ended the round. */
   CoordinatorEvent.@Nullable Stop stop;
 
-  /** The IDs of this burst's requests. */
+  /** The IDs of this round's requests. */
   final Set<Long> asked = new HashSet<>();
 
   /** The number of offset commit records. */
@@ -64,13 +64,13 @@ final class Round {
    */
   boolean usesDeadLetters;
 
-  /** Whether the state machines ran in this burst. */
+  /** Whether the state machines ran in this round. */
   boolean stepped;
 
   /** The next deadline, as of the state machines' last step. */
   long nextDeadlineMs = Long.MAX_VALUE;
 
-  /** Set if this burst loaded the offsets log. Loading ends the burst. */
+  /** Set if this round loaded the offsets log. Loading ends the round. */
   Status.@Nullable Loaded loaded;
 
   boolean hasFailed() {

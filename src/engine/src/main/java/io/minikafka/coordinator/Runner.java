@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
  * Runs the coordinator's events through the state machines of groups and transactions, and appends
  * the resulting records to the offsets log.
  *
- * <p>The {@link Mailbox} delivers events in batches called bursts, one burst at a time. A burst
- * starts on the coordinator's thread and may end on any thread. Its records become one append. The
- * next burst can begin once that append is written, before its fsync.
+ * <p>The {@link Mailbox} delivers events in rounds, one round at a time. A round starts on the
+ * coordinator's thread and may end on any thread. Its records become one append. The next round can
+ * begin once that append is written, before its fsync.
  *
- * <p>A burst's responses, notifications, tasks and query results wait in a {@link Round}. Rounds
+ * <p>A round's responses, notifications, tasks and query results wait in a {@link Round}. Rounds
  * are released in order, each when its own and all earlier records are durable. So, apart from
  * {@link EarlyResponses}, no client sees state that a crash could lose.
  *
@@ -74,13 +74,13 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
   /** The connections from which the broker has paused reading. */
   private final Set<Long> held = new HashSet<>();
 
-  // Only the current burst accesses these fields.
+  // Only the current round accesses these fields.
   private Groups groups;
   private @Nullable OffsetsLog log;
   private Failed refusal = LOADING;
   private long lastMs;
 
-  /** Written only by the current burst. */
+  /** Written only by the current round. */
   private volatile Status status = new Status.Loading();
 
   private volatile boolean hasServed;
@@ -145,11 +145,11 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
   }
 
   @Override
-  public void handle(Mailbox.Burst<CoordinatorEvent> burst, Runnable ended) {
+  public void handle(Mailbox.Events<CoordinatorEvent> events, Runnable ended) {
     Round round = new Round();
     try {
       releaseFlushed();
-      for (var next = burst.next(); next != null; next = isFull(round) ? null : burst.next()) {
+      for (var next = events.next(); next != null; next = isFull(round) ? null : events.next()) {
         take(next.event(), next.atNanos(), round);
       }
     } catch (RuntimeException | Error bug) {
@@ -239,7 +239,10 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
       case CoordinatorEvent.Sweep due -> {
         if (isServing()) {
           sweep.markFired();
-          step(new GroupEvent.Sweep(dependencies::logStart, dependencies::highWatermark), atNanos, round);
+          step(
+              new GroupEvent.Sweep(dependencies::logStart, dependencies::highWatermark),
+              atNanos,
+              round);
           step(partitions.findOpen(), atNanos, round);
           sweepLater();
         }
@@ -373,7 +376,7 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     if (!round.isEmpty()) {
       pending.add(round);
     }
-    // For safety, the next burst must wait in two cases. After a refused append, nothing more may
+    // For safety, the next round must wait in two cases. After a refused append, nothing more may
     // be appended. Loading can itself append records, and nothing may be served until they are
     // durable.
     if (isDurable || round.hasFailed() || round.loaded != null || pending.isFull()) {
@@ -390,7 +393,7 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     }
   }
 
-  /** Ends the burst only when every round has been released. */
+  /** Lets the next round begin only when every round has been released. */
   private void afterPending(Runnable then, Runnable ended) {
     var _ =
         pending

@@ -130,7 +130,7 @@ public sealed interface GroupEvent {
   /** Where logs end, asked while a commit is checked. */
   @FunctionalInterface
   interface LogEnds {
-    /** The log end offset; empty if it is not known now because the partition is offline. */
+    /** The high watermark; empty if it is not known now because the partition is offline. */
     OptionalLong end(PartitionId partition);
 
     /** After a loss, offsets beyond the end are valid up to and including this one. */

@@ -32,26 +32,26 @@ import org.jspecify.annotations.Nullable;
  * Writes one partition's batches to its log (the store) in arrival order, without a lock. The
  * queue's items are batches, and tasks that run between batches. The thread that adds an item to an
  * idle queue becomes the queue's only <em>writer</em>. The writer combines consecutive batches into
- * a <em>burst</em>, which is one append to the store.
+ * one append to the store.
  *
  * <p>The writer continues until the queue is empty or a worker thread takes over. A writer that
  * must not block, such as an event loop, hands over when a write may block, after reaching {@link
- * #BURST_BATCHES} or {@link #BURST_BYTES}, or while writes are slow.
+ * #APPEND_BATCHES} or {@link #APPEND_BYTES}, or while writes are slow.
  *
  * <p>A callback's exception is only logged ({@link Callbacks}). A bug in this package or the store
  * takes the partition offline: all waiting and future appends fail, and {@link #broken} gives the
  * reason.
  */
 final class AppendQueue {
-  /** The most batches that a non-blocking writer handles before handing over. */
-  static final int BURST_BATCHES = 8;
+  /** The most batches that are combined, and that a non-blocking writer handles in one turn. */
+  static final int APPEND_BATCHES = 8;
 
-  static final int BURST_BYTES = 1 << 20;
+  static final int APPEND_BYTES = 1 << 20;
 
   /** The most batches that the worker handles before yielding to other partitions. */
-  static final int WORKER_BATCHES = 8 * BURST_BATCHES;
+  static final int WORKER_BATCHES = 8 * APPEND_BATCHES;
 
-  static final long WORKER_BYTES = 8L * BURST_BYTES;
+  static final long WORKER_BYTES = 8L * APPEND_BYTES;
 
   /** A batch above this size goes to the worker if more items are queued. */
   static final int LARGE_BATCH_BYTES = 256 << 10;
@@ -86,10 +86,10 @@ final class AppendQueue {
   private final AtomicInteger pending = new AtomicInteger();
 
   // Only the current writer accesses these fields.
-  private final ArrayList<Batch> burst = new ArrayList<>(BURST_BATCHES);
-  private final ArrayList<StampedBatch> stamped = new ArrayList<>(BURST_BATCHES);
+  private final ArrayList<Batch> combined = new ArrayList<>(APPEND_BATCHES);
+  private final ArrayList<StampedBatch> stamped = new ArrayList<>(APPEND_BATCHES);
 
-  /** How many of the burst's batches were completed or passed to {@link Acknowledgements}. */
+  /** How many of the combined batches were completed or passed to {@link Acknowledgements}. */
   private int dispatchedBatches;
 
   private int slowWrites;
@@ -201,7 +201,7 @@ final class AppendQueue {
 
   /** Processes queued items on a thread that must not block. Only the writer calls this. */
   void drain() {
-    if (!work(true, BURST_BATCHES, BURST_BYTES)) {
+    if (!work(true, APPEND_BATCHES, APPEND_BYTES)) {
       handToWorker();
     }
   }
@@ -266,17 +266,17 @@ final class AppendQueue {
         }
         case Batch first -> {
           Check check = check(first);
-          // A control batch, a duplicate or a refused batch forms a burst of its own.
+          // A control batch, a duplicate or a refused batch is not combined with others.
           boolean isData =
               check instanceof Check.Accepted
                   && !TransactionFlags.isControl(TransactionFlags.of(first.batch));
-          long sum = takeBurst(first, mustNotBlock, isData ? batches : 1, bytes);
-          taken = burst.size();
+          long sum = takeForAppend(first, mustNotBlock, isData ? batches : 1, bytes);
+          taken = combined.size();
           bytes -= sum;
           if (isData) {
             prependGap(first.offeredNanos);
           }
-          writeBurst(check, sum, mustNotBlock);
+          appendCombined(check, sum, mustNotBlock);
         }
       }
       batches -= taken;
@@ -313,23 +313,23 @@ final class AppendQueue {
   }
 
   /**
-   * Moves one or more batches from the head of the queue into the burst, and returns their size in
-   * bytes.
+   * Moves one or more batches from the head of the queue to {@link #combined}, and returns their
+   * size in bytes.
    */
-  private long takeBurst(Batch first, boolean mustNotBlock, int shareBatches, long shareBytes) {
-    int mostBatches = Math.min(Math.min(shareBatches, BURST_BATCHES), pending.get());
-    long mostBytes = Math.min(shareBytes, BURST_BYTES);
+  private long takeForAppend(Batch first, boolean mustNotBlock, int shareBatches, long shareBytes) {
+    int mostBatches = Math.min(Math.min(shareBatches, APPEND_BATCHES), pending.get());
+    long mostBytes = Math.min(shareBytes, APPEND_BYTES);
     items.remove();
-    burst.add(first);
+    combined.add(first);
     long bytes = first.batch.bytes();
-    while (burst.size() < mostBatches
+    while (combined.size() < mostBatches
         && items.peek() instanceof Batch next
         && bytes + next.batch.bytes() <= mostBytes
         && next.unlessDuplicate == null
         && isInSequence(next.batch)
         && !(mustNotBlock && (next.isLarge() || appendMayBlock(next.batch, (int) bytes)))) {
       items.remove();
-      burst.add(next);
+      combined.add(next);
       bytes += next.batch.bytes();
     }
     return bytes;
@@ -340,14 +340,14 @@ final class AppendQueue {
   }
 
   /**
-   * Starts the burst with gap batches, which occupy offsets but hold no records. After data loss,
+   * Starts the append with gap batches, which occupy offsets but hold no records. After data loss,
    * the log uses them to skip the lost records' offsets. Gap batches are written together with the
    * next records, so that the log never ends in this gap.
    */
   private void prependGap(long offeredNanos) {
     for (long left = pendingGap(); left > 0; left -= Integer.MAX_VALUE) {
       CheckedBatch gap = GapBatch.of((int) Math.min(left, Integer.MAX_VALUE));
-      burst.addFirst(new Batch(gap, Durability.WRITTEN, _ -> {}, offeredNanos, null));
+      combined.addFirst(new Batch(gap, Durability.WRITTEN, _ -> {}, offeredNanos, null));
     }
   }
 
@@ -388,7 +388,7 @@ final class AppendQueue {
   }
 
   /**
-   * Whether the batch may join the burst. If the burst already has batches of the same producer,
+   * Whether the batch may join the append. If the append already has batches of the same producer,
    * this batch's sequence number must follow the last of them. The log's producer state cannot
    * check that, because it is updated only after a successful write.
    */
@@ -397,7 +397,7 @@ final class AppendQueue {
       if (TransactionFlags.isControl(TransactionFlags.of(batch))) {
         return false;
       }
-      for (Batch earlier : burst.reversed()) {
+      for (Batch earlier : combined.reversed()) {
         if (earlier.batch.producerId() == batch.producerId()) {
           return TransactionFlags.of(batch) == TransactionFlags.of(earlier.batch)
               && ProducerSequence.of(batch).follows(ProducerSequence.of(earlier.batch));
@@ -434,17 +434,17 @@ final class AppendQueue {
     } else {
       long now = dependencies.nanoTime().getAsLong();
       for (CheckedBatch batch : batches.subList(0, batches.size() - 1)) {
-        burst.add(new Batch(batch, Durability.WRITTEN, _ -> {}, now, null));
+        combined.add(new Batch(batch, Durability.WRITTEN, _ -> {}, now, null));
       }
       Consumer<AppendResult> done =
           result ->
               durable.accept(result instanceof Refused why ? Optional.of(why) : Optional.empty());
-      burst.add(new Batch(batches.getLast(), Durability.FLUSHED, done, now, null));
-      writeBurst(
+      combined.add(new Batch(batches.getLast(), Durability.FLUSHED, done, now, null));
+      appendCombined(
           ProducerStates.ACCEPTED, batches.stream().mapToLong(CheckedBatch::bytes).sum(), false);
-      // This burst may have been long. Shrink the lists, so that thousands of partitions do not
+      // This append may have been long. Shrink the lists, so that thousands of partitions do not
       // each keep that memory.
-      burst.trimToSize();
+      combined.trimToSize();
       stamped.trimToSize();
     }
   }
@@ -459,7 +459,7 @@ final class AppendQueue {
     return Entry.kind(Entry.kword(in, entryAt)) == Entry.KIND_GAP;
   }
 
-  private void writeBurst(Check check, long bytes, boolean mustNotBlock) {
+  private void appendCombined(Check check, long bytes, boolean mustNotBlock) {
     try {
       if (ended.isEmpty()) {
         switch (check) {
@@ -472,7 +472,7 @@ final class AppendQueue {
       takeOffline(bug);
     } finally {
       ended.ifPresent(this::refuseRest);
-      burst.clear();
+      combined.clear();
       stamped.clear();
       dispatchedBatches = 0;
     }
@@ -517,7 +517,7 @@ final class AppendQueue {
     long now = Math.max(dependencies.wallClock().millis(), before.lastAppendTime());
     long base = before.end();
     boolean logAppendTime = settings.get().timestamps().logAppendTime();
-    for (Batch next : burst) {
+    for (Batch next : combined) {
       CheckedBatch batch = next.batch;
       if (base > Long.MAX_VALUE - batch.span()) {
         throw new IOException("the partition has used up its 2^63-1 offsets");
@@ -584,7 +584,7 @@ final class AppendQueue {
 
   /** Returns whether the acknowledgement waits for an fsync. */
   private boolean acknowledgeNext(Position position) {
-    Batch offered = burst.get(dispatchedBatches++);
+    Batch offered = combined.get(dispatchedBatches++);
     boolean waits =
         switch (offered.wanted) {
           case TOPIC -> commits();
@@ -610,8 +610,8 @@ final class AppendQueue {
   }
 
   private void refuseRest(Refused refused) {
-    while (dispatchedBatches < burst.size()) {
-      Batch offered = burst.get(dispatchedBatches++);
+    while (dispatchedBatches < combined.size()) {
+      Batch offered = combined.get(dispatchedBatches++);
       failed(ProducerSequence.of(offered.batch));
       Callbacks.run(id, () -> offered.done.accept(refused));
     }

@@ -28,7 +28,7 @@ class MailboxTest {
 
   private final Mailbox<String> mailbox = new Mailbox<>(worker, () -> now, this::keep);
 
-  private void keep(Mailbox.Burst<String> burst, Runnable ended) {
+  private void keep(Mailbox.Events<String> burst, Runnable ended) {
     StringBuilder line = new StringBuilder();
     for (var next = burst.next(); next != null; next = burst.next()) {
       line.append(next.event()).append('@').append(next.atNanos()).append(' ');
