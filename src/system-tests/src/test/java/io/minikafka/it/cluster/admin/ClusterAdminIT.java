@@ -19,14 +19,25 @@ import io.minikafka.suite.Chaos;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator watches one cluster while its nodes are lost, replaced, added and removed. */
 @Chaos
 class ClusterAdminIT {
-  /** Many small ledgers, so that every node gets some. */
-  private static final String[] SNAPSHOTS = {"-Dminikafka.cluster.snapshot-interval-ms=1000"};
+  /**
+   * The test causes each snapshot by writing this much. A timer would also take snapshots while a
+   * node's failure stalls the standby, and a standby that misses two of them exits for a restart.
+   */
+  private static final int SNAPSHOT_BYTES = 8 << 20;
+
+  private static final String SNAPSHOTS = "-Dminikafka.cluster.snapshot-bytes=" + SNAPSHOT_BYTES;
+  private static final String FILLER_TOPIC = "filler";
+  private static final int FILLER_RECORD_BYTES = 512 << 10;
 
   @TempDir Path root;
   private TestCluster cluster;
@@ -60,6 +71,9 @@ class ClusterAdminIT {
   }
 
   private void bothBrokersReportAHealthyCluster() throws Exception {
+    // Small segments are archived once, instead of being copied by every snapshot.
+    atLeader.run(0, "topic create " + FILLER_TOPIC + " --partitions 1 --config segment.bytes=1MiB");
+    takeSnapshot();
     var status = atStandby.await("a snapshot", s -> s.getHealthy() && s.hasSnapshotAt());
     assertEquals(
         List.of(leader.adminAddress(), standby.adminAddress()),
@@ -82,7 +96,7 @@ class ClusterAdminIT {
   private void aWipedNodeCountsOnlyOnceItHasRefilled() throws Exception {
     String address = cluster.voters().get(2).toString();
     Node wiped = cluster.storage().get(2);
-    awaitLedgersOnEveryNode();
+    putLedgersOnEveryNode();
     wiped.wipe();
     assertFalse(atLeader.status().getHealthy(), "known before the node's session expires");
     var status = atLeader.await("ZooKeeper", s -> s.getStorageNodesCount() > 0);
@@ -120,7 +134,7 @@ class ClusterAdminIT {
             .getAddress();
     assertTrue(atLeader.run(1, "cluster decommission " + address).contains("still running"));
     atLeader.run(0, "cluster decommission --dry-run " + address);
-    awaitLedgersOnEveryNode();
+    putLedgersOnEveryNode();
 
     added.terminate();
     assertTrue(node(atLeader.status(), address).getUnderReplicated().getLedgerCount() > 0);
@@ -151,11 +165,26 @@ class ClusterAdminIT {
   }
 
   /** Each snapshot creates two ledgers, and each of them avoids a node at most half of the time. */
-  private void awaitLedgersOnEveryNode() throws Exception {
+  private void putLedgersOnEveryNode() throws Exception {
     for (int i = 0; i < 7; i++) {
-      var last = atLeader.status().getSnapshotAt();
-      atLeader.await("another snapshot", s -> !s.getSnapshotAt().equals(last));
+      takeSnapshot();
     }
+  }
+
+  /** Returns once the standby knows the new snapshot. */
+  private void takeSnapshot() throws Exception {
+    var last = atLeader.status().getSnapshotAt();
+    try (var producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.dataAddresses()),
+            new ByteArraySerializer(),
+            new ByteArraySerializer())) {
+      for (int bytes = 0; bytes < SNAPSHOT_BYTES; bytes += FILLER_RECORD_BYTES) {
+        producer.send(new ProducerRecord<>(FILLER_TOPIC, new byte[FILLER_RECORD_BYTES])).get();
+      }
+    }
+    var taken = atLeader.await("a snapshot", s -> !s.getSnapshotAt().equals(last)).getSnapshotAt();
+    atStandby.await("the leader's snapshot", s -> s.getSnapshotAt().equals(taken));
   }
 
   private static StorageNode node(ClusterServiceDescribeResponse status, String address) {
