@@ -19,7 +19,7 @@ class PlanTest {
   private static final List<Integer> NONE = List.of();
 
   @Test
-  void everyExperimentMeasuresItsWholeAxes() {
+  void everyExperimentMeasuresAllPointsOfItsAxes() {
     // Sizes × batches × in flight × clients, but for one window that is too large, with each
     // client.
     assertEquals(3 * 4 * 3 * 2 - 2, full(Experiment.PRODUCE).size());
@@ -37,7 +37,7 @@ class PlanTest {
   }
 
   @Test
-  void windowTooLargeForBothEndsIsLeftOutAndToldSo() {
+  void pointWithAnOversizedWindowIsSkippedAndReported() {
     Plan plan = Plan.of(Experiment.PRODUCE, Experiment.PRODUCE.full(), false);
     assertEquals(2, plan.leftOut().size());
     assertTrue(
@@ -49,7 +49,7 @@ class PlanTest {
   }
 
   @Test
-  void quickHasEveryKindOfPoint() {
+  void quickPlanHasEveryKindOfPoint() {
     List<Point> quick =
         Stream.of(Experiment.values())
             .flatMap(experiment -> Plan.of(experiment, experiment.quick(), true).points().stream())
@@ -70,7 +70,7 @@ class PlanTest {
   }
 
   @Test
-  void whatHasNoBrokerOrOneOfItsOwnNeedsNone() {
+  void experimentsWithNoBrokerOrTheirOwnNeedNoSharedBroker() {
     assertEquals(false, Plan.of(Experiment.FLOOR, Experiment.FLOOR.full(), false).needsBroker());
     Plan idle = Plan.of(Experiment.IDLE, Experiment.IDLE.full(), false);
     assertEquals(false, idle.needsBroker());
@@ -79,7 +79,7 @@ class PlanTest {
   }
 
   @Test
-  void singleRecordsOfManyProducersAreMeasuredBesideThoseOfOne() {
+  void flushExperimentAddsSingleRecordsOfManyProducers() {
     ProduceShape single = new ProduceShape(1_000, 1, 1);
     List<Point> flush = full(Experiment.FLUSH);
     assertEquals(
@@ -98,7 +98,7 @@ class PlanTest {
   }
 
   @Test
-  void whatIsGivenTakesThePlaceOfAnAxis() {
+  void givenValuesReplaceTheDefaultAxis() {
     Axes axes = Experiment.PRODUCE.full().or(axes(List.of(7), List.of(3)));
     assertEquals(3 * 2, Plan.of(Experiment.PRODUCE, axes, false).points().size());
   }
@@ -112,7 +112,7 @@ class PlanTest {
   }
 
   @Test
-  void whatIsOutOfBoundsIsRefusedByTheNameOfItsOption() {
+  void valueOutOfRangeIsRefusedWithTheNameOfItsOption() {
     assertRefused("--record-bytes is 0, must be 1 to 10000000", () -> axes(List.of(0), NONE));
     assertRefused("--batch is 1000001, must be 1 to 1000000", () -> axes(NONE, List.of(1_000_001)));
     assertRefused(

@@ -45,7 +45,7 @@ class IdleConnectionsTest {
   }
 
   @Test
-  void eachHasSaidHelloWhenAllAreOpen() throws Exception {
+  void openCompletesTheHandshakeOfEveryConnection() throws Exception {
     CompletableFuture<Integer> hellos = serve(ErrorCode.NONE);
     try (IdleConnections connections = new IdleConnections(ClientSettings.of(address))) {
       connections.open(2);
@@ -56,7 +56,7 @@ class IdleConnectionsTest {
   }
 
   @Test
-  void connectionThatTheBrokerClosesIsToldByItsNumber() throws Exception {
+  void connectionThatTheBrokerClosesIsReportedByItsNumber() throws Exception {
     serve(ErrorCode.NONE);
     try (IdleConnections connections = new IdleConnections(ClientSettings.of(address))) {
       IOException failure = assertThrows(IOException.class, () -> connections.open(LIMIT + 1));
@@ -65,7 +65,7 @@ class IdleConnectionsTest {
   }
 
   @Test
-  void refusedHelloIsToldByTheNameOfTheError() throws Exception {
+  void refusedHandshakeIsReportedWithTheErrorName() throws Exception {
     serve(ErrorCode.UNKNOWN_API);
     try (IdleConnections connections = new IdleConnections(ClientSettings.of(address))) {
       IOException failure = assertThrows(IOException.class, () -> connections.open(1));
@@ -74,7 +74,7 @@ class IdleConnectionsTest {
   }
 
   @Test
-  void noMoreAreOpenedThanTheProcessMayHaveWithAThousandToSpare() {
+  void connectionCountStaysAThousandBelowTheDescriptorLimit() {
     assertEquals(10_000, IdleConnections.most(10_000, 20_000));
     assertEquals(9_001, IdleConnections.most(10_000, 10_001));
     assertEquals(1, IdleConnections.most(10_000, 256));
@@ -82,7 +82,7 @@ class IdleConnectionsTest {
   }
 
   @Test
-  void processDoesWhatItsLinesSayAndTellsWhatItDidOrWhyNot() throws Exception {
+  void processRunsEachCommandAndPrintsItsResultOrError() throws Exception {
     CompletableFuture<Integer> hellos = serve(ErrorCode.NONE);
     StringWriter answers = new StringWriter();
 

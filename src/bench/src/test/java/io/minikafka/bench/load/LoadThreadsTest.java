@@ -63,7 +63,7 @@ class LoadThreadsTest {
   }
 
   @Test
-  void loadThatIsNeverAnsweredIsTold() throws Exception {
+  void loadWithoutAResponseTimesOut() throws Exception {
     CountDownLatch never = new CountDownLatch(1);
     Load stuck =
         new Part() {

@@ -48,7 +48,7 @@ class RawLinkTest {
   }
 
   @Test
-  void answersOfEverySizeComeWholeHoweverTheyAreCut() throws Exception {
+  void responsesOfEverySizeAreReassembledFromAnyFragments() throws Exception {
     Random random = new Random(5);
     int[] sizes = {0, 1, 48, 300_000, 7, 262_138, 2_000_000, 3};
     ByteBuffer all = ByteBuffer.allocate(3_000_000).order(ByteOrder.LITTLE_ENDIAN);
@@ -70,7 +70,7 @@ class RawLinkTest {
   }
 
   @Test
-  void answersThatCameTogetherAreThereWithoutAsking() throws Exception {
+  void responsesSentTogetherAreReadOneByOne() throws Exception {
     ByteBuffer two = ByteBuffer.allocate(100).order(ByteOrder.LITTLE_ENDIAN);
     put(two, ErrorCode.NONE, 4);
     put(two, ErrorCode.NONE, 5);
@@ -82,7 +82,7 @@ class RawLinkTest {
   }
 
   @Test
-  void errorOfTheBrokerIsToldByItsName() throws Exception {
+  void brokerErrorIsReportedByName() throws Exception {
     ByteBuffer refused = ByteBuffer.allocate(100).order(ByteOrder.LITTLE_ENDIAN);
     put(refused, ErrorCode.UNKNOWN_TOPIC, 4);
     sendInPieces(refused.flip(), new Random(1));
@@ -91,7 +91,7 @@ class RawLinkTest {
   }
 
   @Test
-  void brokerThatGoesAwayIsNotWaitedFor() throws Exception {
+  void readFailsWhenTheBrokerDisconnects() throws Exception {
     socket.close();
     assertThrows(IOException.class, link::readResponse);
   }

@@ -9,7 +9,7 @@ class LatenciesTest {
   private final Latencies latencies = new Latencies();
 
   @Test
-  void percentilesGoIntoTheSixColumnsFromTheFirstOn() {
+  void percentilesFillSixConsecutiveColumns() {
     for (int us = 1; us <= 100_000; us++) {
       latencies.add(us * 1_000L);
     }
@@ -37,7 +37,7 @@ class LatenciesTest {
   }
 
   @Test
-  void whatTakesLongerThanAMinuteCountsAsOne() {
+  void latencyIsCappedAtOneMinute() {
     latencies.add(Long.MAX_VALUE);
     assertEquals(60_000_000, latencies.percentileUs(100), 60_000);
     assertEquals(1, latencies.count());

@@ -7,17 +7,17 @@ import org.junit.jupiter.api.Test;
 
 class SpreadTest {
   @Test
-  void oddNumberHasItsMiddle() {
+  void medianOfAnOddCountIsTheMiddleValue() {
     assertEquals(new Spread(3, 1, 9), Spread.of(9, 1, 3));
   }
 
   @Test
-  void evenNumberHasTheMeanOfItsTwoMiddles() {
+  void medianOfAnEvenCountIsTheMeanOfTheMiddleValues() {
     assertEquals(new Spread(2.5, 1, 9), Spread.of(2, 9, 1, 3));
   }
 
   @Test
-  void nothingHasNoMiddle() {
+  void emptySampleIsRefused() {
     assertThrows(IllegalArgumentException.class, Spread::of);
   }
 }

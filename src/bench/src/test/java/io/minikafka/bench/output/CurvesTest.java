@@ -37,7 +37,7 @@ class CurvesTest {
   }
 
   @Test
-  void latencyOfOneInMoreRecordsThanThereWereIsNotDrawn() {
+  void percentileWithTooFewSamplesIsNotDrawn() {
     Row.Builder row =
         Row.builder()
             .text(Column.EXPERIMENT, "latency")
@@ -83,7 +83,7 @@ class CurvesTest {
   }
 
   @Test
-  void groupsAreNoPointOfACurve() {
+  void groupRowsAreNotPlotted() {
     Row group =
         Row.builder()
             .text(Column.EXPERIMENT, "consume")

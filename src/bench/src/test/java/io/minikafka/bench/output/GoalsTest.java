@@ -13,42 +13,42 @@ class GoalsTest {
   private static final String PIPELINE = "batch 1 with 64 in flight, vs. one in flight";
 
   @Test
-  void lineThatReachesItsTargetIsMet() {
+  void goalThatReachesItsTargetIsMet() {
     assertEquals("15.1 met", told(PIPELINE, List.of(produce(1, 10_000), produce(64, 151_000))));
   }
 
   @Test
-  void lineBetweenItsTwoBoundsIsMetBelowItsTarget() {
+  void goalBetweenRequirementAndTargetIsMetBelowTheTarget() {
     assertEquals(
         "10 met, below the target",
         told(PIPELINE, List.of(produce(1, 10_000), produce(64, 100_000))));
   }
 
   @Test
-  void lineThatMissesWhatIsRequiredSaysSo() {
+  void goalBelowItsRequirementIsNotMet() {
     assertEquals("9.9 NOT MET", told(PIPELINE, List.of(produce(1, 10_000), produce(64, 99_000))));
   }
 
   @Test
-  void lineWithoutAllItsRowsIsNotMeasured() {
+  void goalWithoutAllItsRowsIsNotMeasured() {
     assertEquals(" not measured", told(PIPELINE, List.of(produce(64, 99_000))));
   }
 
   @Test
-  void rowsOfKafkaAreNotOurs() {
+  void kafkaRowsDoNotCountForAGoal() {
     Row kafka = produce(64, 200_000).with().text(Column.SYSTEM, "kafka").build();
     assertEquals(" not measured", told(PIPELINE, List.of(produce(1, 10_000), kafka)));
   }
 
   @Test
-  void lessIsBetterWhereALineSaysAtMost() {
+  void goalWithAnUpperLimitIsMetByLowerValues() {
     String goal = "p99 at the tail at 1,000/s with a cold reader, vs. without";
     assertEquals("1.5 met", told(goal, List.of(tail(1.5))));
     assertEquals("2.01 NOT MET", told(goal, List.of(tail(2.01))));
   }
 
   @Test
-  void consumedRecordsAreThoseOfASourceOfAGivenSpeed() {
+  void consumeRateIsScaledToAFixedBaseline() {
     Row row =
         Row.builder()
             .text(Column.EXPERIMENT, "consume")
@@ -67,7 +67,7 @@ class GoalsTest {
   }
 
   @Test
-  void memoryCountsOnlyWhereTheHeapWasSmall() {
+  void memoryGoalCountsOnlyRunsWithASmallHeap() {
     String goal = "peak resident memory, whole run with -Xmx128m";
     Row.Builder row =
         Row.builder()
@@ -79,14 +79,14 @@ class GoalsTest {
   }
 
   @Test
-  void ofSeveralRunsTheFirstThatHasALineTellsIt() {
+  void goalIsTakenFromTheFirstRunThatMeasuredIt() {
     List<Row> rows =
         List.of(produce(1, 10_000), produce(64, 150_000), produce(1, 5_000), produce(64, 25_000));
     assertEquals("15 met", told(PIPELINE, rows));
   }
 
   @Test
-  void noTwoLinesHaveTheSameName() {
+  void noTwoGoalsHaveTheSameName() {
     Set<String> names = Goals.ALL.stream().map(Goal::inWords).collect(Collectors.toSet());
     assertEquals(Goals.ALL.size(), names.size());
   }

@@ -14,7 +14,7 @@ class HistogramFileTest {
   @TempDir Path dir;
 
   @Test
-  void runWithoutHistogramsLeavesWhatWasThere() throws Exception {
+  void runWithoutHistogramsLeavesTheFileUnchanged() throws Exception {
     Path file = dir.resolve("latencies.hlog");
     HistogramFile.open(dir).close();
     assertFalse(Files.exists(file));
@@ -32,7 +32,7 @@ class HistogramFileTest {
   }
 
   @Test
-  void eachRunBeginsWithOneHead() throws Exception {
+  void eachRunWritesOneHeader() throws Exception {
     write("one", "two");
     write("three");
     List<String> lines = Files.readAllLines(dir.resolve("latencies.hlog"));

@@ -68,7 +68,7 @@ class ReportPageTest {
   }
 
   @Test
-  void everyLineThatMattersStandsOnThePageWithItsBoundsAndWhetherItIsMet() {
+  void pageListsEveryGoalWithItsTargetRequirementAndVerdict() {
     Row row = consume("minikafka").count(Column.FETCH_BYTES, 1 << 20).build();
     String page = ReportPage.render(List.of(row), List.of());
     for (Goal line : Goals.ALL) {

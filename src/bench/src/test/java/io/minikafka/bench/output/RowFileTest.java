@@ -22,7 +22,7 @@ class RowFileTest {
   @TempDir Path dir;
 
   @Test
-  void rowsOfAKilledRunAreThere() throws Exception {
+  void rowsSurviveAKilledRun() throws Exception {
     Process run =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -65,7 +65,7 @@ class RowFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"2026-01-31T12:00", "2026,\"1 x 50 ms, 8", "\n"})
-  void lineThatWasCutOffIsPassedOverAndSpoilsNoOther(String partial) throws IOException {
+  void truncatedLineIsSkippedAndOtherRowsAreKept(String partial) throws IOException {
     write("produce");
     Files.writeString(dir.resolve("rows.csv"), partial, StandardOpenOption.APPEND);
     write("flush");
@@ -73,7 +73,7 @@ class RowFileTest {
   }
 
   @Test
-  void rowsOfOtherColumnsAreNotMixedIn() throws IOException {
+  void fileWithOtherColumnsIsRefused() throws IOException {
     Files.writeString(dir.resolve("rows.csv"), "run,colour\n");
     IOException refusal = assertThrows(IOException.class, () -> RowFile.open(dir));
     assertTrue(refusal.toString().contains("--out"), refusal::toString);
@@ -87,7 +87,7 @@ class RowFileTest {
   }
 
   @Test
-  void directoryWithoutRowsIsToldSo() {
+  void directoryWithoutRowsIsAnError() {
     IOException refusal = assertThrows(IOException.class, () -> RowFile.read(dir));
     assertTrue(refusal.toString().contains("no rows: "), refusal::toString);
   }

@@ -24,12 +24,12 @@ class RowFormatTest {
           + "floor_p99_ratio,kafka_ratio,kafka_p99_ratio,note,load1,cores,effort,revision,jdk,kernel";
 
   @Test
-  void headIsTheSameInEveryRunOfThisVersion() {
+  void csvHeaderIsStable() {
     assertEquals(HEAD, RowFormat.csvHead());
   }
 
   @Test
-  void rowAsCsvHasEveryColumnAndQuotesWhatNeedsIt() throws IOException {
+  void csvRowHasEveryColumnAndQuotesSpecialCharacters() throws IOException {
     assertEquals(
         "2026-01-31T12:00:00Z,,produce,,raw,,100,1000,128135,,1,,,,,5,,none,written,3,6000000,"
             + "2.5,1.25,1234567,0.00012346,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,\"a, \"\"b\"\"\",0.8,,,,,,"
@@ -39,7 +39,7 @@ class RowFormatTest {
   }
 
   @Test
-  void rowAsJsonHasWhatThereIsWithNumbersAsNumbers() {
+  void jsonRowOmitsEmptyColumnsAndWritesNumbersUnquoted() {
     assertEquals(
         "{\"run\":\"2026-01-31T12:00:00Z\",\"experiment\":\"produce\",\"client\":\"raw\","
             + "\"record_bytes\":100,\"batch_records\":1000,\"frame_bytes\":128135,"
@@ -52,7 +52,7 @@ class RowFormatTest {
   }
 
   @Test
-  void whatIsNoNumberIsLeftEmpty() {
+  void nanAndInfinityAreLeftEmpty() {
     Row row =
         Row.builder()
             .measured(Column.MB_PER_S, Double.NaN)
@@ -62,7 +62,7 @@ class RowFormatTest {
   }
 
   @Test
-  void rowReadFromCsvIsWrittenTheSame() throws IOException {
+  void csvRowRoundTrips() throws IOException {
     String line = RowFormat.csv(row());
     Row read = RowFormat.parse(RowFormat.cells(RowFormat.csvHead()), line);
     assertEquals(line, RowFormat.csv(read));
@@ -70,7 +70,7 @@ class RowFormatTest {
   }
 
   @Test
-  void rowOfAnotherVersionKeepsWhatBothKnow() {
+  void rowOfAnotherVersionKeepsTheKnownColumns() {
     Row read = RowFormat.parse(List.of("experiment", "colour", "records"), "flush,red,7");
     assertEquals("{\"experiment\":\"flush\",\"records\":7}", RowFormat.json(read));
   }

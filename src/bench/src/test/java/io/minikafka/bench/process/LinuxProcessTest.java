@@ -14,7 +14,7 @@ class LinuxProcessTest {
       List.of("Name:\tjava", "VmHWM:\t  307200 kB", "VmRSS:\t  204800 kB", "Threads:\t37");
 
   @Test
-  void numberStandsBehindItsName() {
+  void parsesTheNumberAfterAFieldName() {
     assertEquals(OptionalDouble.of(204_800), LinuxProcess.number(STATUS, "VmRSS:"));
     assertEquals(OptionalDouble.of(37), LinuxProcess.number(STATUS, "Threads:"));
     assertEquals(OptionalDouble.empty(), LinuxProcess.number(STATUS, "VmSwap:"));
@@ -22,7 +22,7 @@ class LinuxProcessTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void ownProcessIsKnown() {
+  void readsTheResidentMemoryOfThisProcess() {
     LinuxProcess self = new LinuxProcess(ProcessHandle.current().pid());
     double resident = self.residentBytes().orElseThrow();
     assertTrue(resident > 1 << 20, () -> resident + " bytes");
@@ -30,7 +30,7 @@ class LinuxProcessTest {
   }
 
   @Test
-  void whatIsNoProcessHasNoFigures() {
+  void unknownProcessHasNoFigures() {
     LinuxProcess nobody = new LinuxProcess(-1);
     assertEquals(OptionalDouble.empty(), nobody.residentBytes());
     assertEquals(OptionalDouble.empty(), nobody.diskReadBytes());

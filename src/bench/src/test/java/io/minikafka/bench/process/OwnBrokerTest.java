@@ -20,7 +20,7 @@ class OwnBrokerTest {
   @TempDir Path dir;
 
   @Test
-  void portsAreThoseThatTheBrokerSaysItTook() throws Exception {
+  void portsAreReadFromTheBrokersReadyLine() throws Exception {
     HttpServer ready =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     ready.createContext("/q/health/ready", exchange -> exchange.sendResponseHeaders(200, -1));
@@ -45,7 +45,7 @@ class OwnBrokerTest {
   }
 
   @Test
-  void firstErrorOfABrokerThatEndsIsTold() {
+  void brokerExitIsReportedWithItsFirstError() {
     assertEquals(
         "the broker exited with code 1: minikafka serve: the disk is full (see %s)"
             .formatted(log()),
@@ -63,7 +63,7 @@ class OwnBrokerTest {
   }
 
   @Test
-  void brokerThatEndsWithoutAnErrorIsToldWithItsLastLine() {
+  void brokerExitWithoutAnErrorIsReportedWithItsLastLine() {
     assertEquals(
         "the broker exited with code 137: two (see %s)".formatted(log()),
         failure("echo one", "echo two", "echo", "exit 137"));

@@ -16,14 +16,14 @@ class PageCacheTest {
   @TempDir Path dir;
 
   @Test
-  void fileOutOfTheCacheHasTheSameBytes() throws IOException {
+  void evictionLeavesTheFileUnchanged() throws IOException {
     Path file = Files.writeString(dir.resolve("a file"), "some bytes");
     PageCache.ofThisSystem().orElseThrow().drop(file, false);
     assertEquals("some bytes", Files.readString(file));
   }
 
   @Test
-  void fileThatIsNotThereIsNamed() {
+  void missingFileIsNamed() {
     PageCache cache = PageCache.ofThisSystem().orElseThrow();
     Path file = dir.resolve("none");
     IOException failure = assertThrows(IOException.class, () -> cache.drop(file, false));

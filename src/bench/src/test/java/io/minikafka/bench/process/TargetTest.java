@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class TargetTest {
   @Test
-  void brokerThatDoesNotRunIsToldOfAtOnce() {
+  void unreachableBrokerIsReportedAtOnce() {
     // Nobody listens there.
     ServerAddress nowhere = new ServerAddress("127.0.0.1", 1);
     assertEquals(
@@ -26,7 +26,7 @@ class TargetTest {
   }
 
   @Test
-  void brokerThatRunsIsTakenAsItIs() throws Exception {
+  void runningBrokerIsUsedWithoutStartingAnother() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       ServerAddress there =
           new ServerAddress(server.getInetAddress().getHostAddress(), server.getLocalPort());

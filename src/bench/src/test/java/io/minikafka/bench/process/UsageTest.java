@@ -20,14 +20,14 @@ class UsageTest {
       """;
 
   @Test
-  void brokersUsageStandsInItsMetrics() {
+  void brokerUsageIsReadFromItsMetrics() {
     assertEquals(
         new Usage(OptionalDouble.of(2_240_000_000.0), OptionalDouble.of(15_000_000)),
         Scrape.usage(METRICS));
   }
 
   @Test
-  void whatABrokerDoesNotTellStaysUnknown() {
+  void usageWithoutMetricsIsUnknown() {
     assertEquals(Usage.unknown(), Scrape.usage("something_else 1\n"));
     Row.Builder row = Row.builder();
     Usage.unknown()
@@ -37,7 +37,7 @@ class UsageTest {
   }
 
   @Test
-  void usageIsOfOneRecord() {
+  void usageIsReportedPerRecord() {
     Usage before = new Usage(OptionalDouble.of(1_000), OptionalDouble.of(100));
     Usage after = new Usage(OptionalDouble.of(51_000), OptionalDouble.of(500));
     Row.Builder row = Row.builder();

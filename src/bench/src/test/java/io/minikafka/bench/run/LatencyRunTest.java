@@ -22,7 +22,7 @@ class LatencyRunTest {
   private final LatencySamples samples = new LatencySamples();
 
   @Test
-  void everyRecordBehindTheWarmUpIsCountedOnBothSides() throws Exception {
+  void everyRecordAfterTheWarmUpIsCountedOnBothSides() throws Exception {
     LatencyRun run =
         new LatencyRun(new Loop(Integer.MAX_VALUE), new ProduceShape(100, 10, 1), samples);
 

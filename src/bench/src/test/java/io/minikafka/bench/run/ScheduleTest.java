@@ -17,7 +17,7 @@ class ScheduleTest {
   private long nowNanos = BEGIN;
 
   @Test
-  void sendsAreDueAtEqualDistances() throws Exception {
+  void sendsAreDueAtEqualIntervals() throws Exception {
     Schedule schedule = Schedule.of(BEGIN, 1_000, 1, 4 * MS);
     List<Long> sent = new ArrayList<>();
 
@@ -32,7 +32,7 @@ class ScheduleTest {
   }
 
   @Test
-  void aStallIsSeenByEveryRecordItDelayed() throws Exception {
+  void stallCountsInTheLatencyOfEveryDelayedRecord() throws Exception {
     // 1,000 a second for a second; the broker stands still for 100 ms when it gets number 500.
     Latencies scheduled = new Latencies();
     Latencies sent = new Latencies();
@@ -57,7 +57,7 @@ class ScheduleTest {
   }
 
   @Test
-  void whatIsOverdueGoesAtOnceAndKeepsItsDueTime() throws Exception {
+  void overdueSendRunsAtOnceAndKeepsItsDueTime() throws Exception {
     List<String> sends = new ArrayList<>();
 
     new Schedule(0, 10, 4)
