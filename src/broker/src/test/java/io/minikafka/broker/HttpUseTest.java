@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class HttpUseTest {
   @Test
-  void aQuarterOfTheConnectionsAndOneAtLeastIsKeptFromStreams() {
+  void streamLimitReservesAQuarterOfTheConnectionsAndAtLeastOne() {
     assertEquals(192, new HttpUse(0, 0, 256).streamLimit());
     assertEquals(3, new HttpUse(0, 0, 4).streamLimit());
     assertTrue(new HttpUse(200, 191, 256).hasRoomForStream());

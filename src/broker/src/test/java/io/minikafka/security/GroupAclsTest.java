@@ -237,7 +237,7 @@ class GroupAclsTest {
   }
 
   @Test
-  void aDenialTellsThatTheGroupsAreUnknown() {
+  void aDenialReportsThatTheGroupsAreUnknown() {
     set(security, "allow Group:a read topic pay");
     String error =
         security.access(caller("bob/?")).check(READ, TOPIC, "pay").orElseThrow().message();

@@ -14,7 +14,7 @@ class GroupClientsTest {
   }
 
   @Test
-  void memberOutlivesItsConnectionAndSoDoesWhatIsKnownOfIt() {
+  void clientIsRememberedAfterItsConnectionCloses() {
     Caller caller = caller(1, "billing");
     clients.onGroupRequest(caller);
     assertEquals(Optional.of(caller), clients.on(1));
@@ -24,14 +24,14 @@ class GroupClientsTest {
   }
 
   @Test
-  void nameThatComesLaterIsTaken() {
+  void laterClientNameReplacesAnEmptyOne() {
     clients.onGroupRequest(caller(1, ""));
     clients.onGroupRequest(caller(1, "billing"));
     assertEquals("billing", clients.on(1).orElseThrow().clientName());
   }
 
   @Test
-  void ofClosedConnectionsTheOldestAreForgotten() {
+  void oldestClosedConnectionsAreForgottenAtTheLimit() {
     for (int i = 1; i <= GroupClients.MAX_CLOSED + 2; i++) {
       clients.onGroupRequest(caller(i, ""));
       clients.onDisconnect(caller(i, ""));

@@ -11,7 +11,7 @@ class StopSignalTest {
   private final List<String> told = new ArrayList<>();
 
   @Test
-  void whoWaitsIsToldOnce() {
+  void stopNotifiesEachListenerOnce() {
     signal.whenStopping(() -> told.add("one"));
     signal.whenStopping(() -> told.add("two"));
     signal.stop();
@@ -20,14 +20,14 @@ class StopSignalTest {
   }
 
   @Test
-  void whoComesTooLateIsToldAtOnce() {
+  void listenerAddedAfterTheStopIsNotifiedAtOnce() {
     signal.stop();
     signal.whenStopping(() -> told.add("late")).run();
     assertEquals(List.of("late"), told);
   }
 
   @Test
-  void whoHasLostInterestIsForgotten() {
+  void removedListenerIsNotNotified() {
     Runnable same = () -> told.add("one");
     Runnable forget = signal.whenStopping(same);
     signal.whenStopping(same);

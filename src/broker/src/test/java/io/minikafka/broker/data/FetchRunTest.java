@@ -110,7 +110,7 @@ class FetchRunTest {
   }
 
   @Test
-  void whatAnEventLoopMayNotLookAtIsReadOnceMoreOnTheWorkerAndOnlyThatIsAnswered() {
+  void readThatMayBlockIsRepeatedOnTheWorkerAndTheFirstResultDiscarded() {
     List<String> discarded = new ArrayList<>();
     EagerPlan plan =
         new EagerPlan(1) {
@@ -132,7 +132,7 @@ class FetchRunTest {
   }
 
   @Test
-  void readingThatFoundNothingIsNotRepeatedBeforeSomethingBecameVisible() {
+  void emptyReadIsNotRepeatedUntilNewRecordsAreVisible() {
     EagerPlan plan = new EagerPlan(Integer.MAX_VALUE);
     run(plan);
     broker.parkedFetches.wake(partition);
@@ -148,7 +148,7 @@ class FetchRunTest {
   }
 
   @Test
-  void whatWasReadAgainAndAgainIsCountedOnceWhenItIsAnswered() {
+  void repeatedlyReadFetchIsCountedOnce() {
     EagerPlan plan = new EagerPlan(3);
     run(plan);
     assertEquals(1, broker.parkedFetches.count());

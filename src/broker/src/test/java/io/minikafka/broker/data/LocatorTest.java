@@ -46,7 +46,7 @@ class LocatorTest {
   }
 
   @Test
-  void readingThatFailsIsOneLineWithTheNameOfTheTopic() {
+  void failedReadIsLoggedInOneLineWithTheTopicName() {
     Topics topics = Fixtures.started(new FakeStores());
     UUID id = Fixtures.done(topics.create("orders", 2, List.of(), false)).id();
     IOException failure = new IOException("Input/output error");
@@ -57,7 +57,7 @@ class LocatorTest {
   }
 
   @Test
-  void topicThatIsGoneMeanwhileIsToldByItsId() {
+  void deletedTopicIsLoggedByItsId() {
     Topics topics = Fixtures.started(new FakeStores());
     UUID id = new UUID(1, 2);
 

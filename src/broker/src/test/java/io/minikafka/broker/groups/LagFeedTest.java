@@ -96,7 +96,7 @@ class LagFeedTest {
   }
 
   @Test
-  void firstComesAtOnceAndTheNextAnIntervalAfterItBegan() {
+  void firstReportIsImmediateAndTheNextFollowsAfterTheInterval() {
     assertEquals(Instant.EPOCH, report(feed.next()).at());
     timers.advanceMs(300);
     var next = feed.next();
@@ -108,7 +108,7 @@ class LagFeedTest {
   }
 
   @Test
-  void whoAsksLateIsToldAtOnceAndNothingOfWhatItMissed() {
+  void lateRequestGetsACurrentReportAndSkipsMissedOnes() {
     feed.next();
     timers.advanceMs(10 * INTERVAL_MS + 5);
     assertEquals(Instant.ofEpochSecond(10, 5_000_000), report(feed.next()).at());
@@ -117,7 +117,7 @@ class LagFeedTest {
   }
 
   @Test
-  void lookAtManyGroupsGoesOnBehindTheLastWithoutWaiting() {
+  void scanOfManyGroupsContinuesWithTheNextPageWithoutWaiting() {
     page = page("g1", 1, 1);
     assertEquals("[g0:1, g1:1] more", inWords(report(feed.next())));
     page = page("", 3);
@@ -129,7 +129,7 @@ class LagFeedTest {
   }
 
   @Test
-  void noReportHasMorePartitionsThanTheBound() {
+  void reportsAreSplitAtThePartitionLimit() {
     page = page("", 4_999, 2, 10_000, 0, 1);
     assertEquals("[g0:4999, g1:1] more", inWords(report(feed.next())));
     assertEquals("[g1:1, g2:4999] more", inWords(report(feed.next())));
@@ -139,13 +139,13 @@ class LagFeedTest {
   }
 
   @Test
-  void lookAtNothingIsToldToo() {
+  void scanWithoutGroupsGivesAnEmptyReport() {
     page = page("");
     assertEquals("[]", inWords(report(feed.next())));
   }
 
   @Test
-  void closeLeavesNoTimerAndNoAnswerOpen() {
+  void closeCancelsTheTimerAndThePendingReport() {
     feed.next();
     var waits = feed.next();
     assertEquals(1, timers.waiting());
@@ -158,7 +158,7 @@ class LagFeedTest {
   }
 
   @Test
-  void closeDuringALookCancelsIt() {
+  void closeCancelsARunningScan() {
     page = new CompletableFuture<>();
     var waits = feed.next();
     feed.close();

@@ -34,7 +34,7 @@ class LagHistoryTest {
   }
 
   @Test
-  void aGroupOverTheLimitTakesThePlaceOfADeletedOne() {
+  void aGroupOverTheLimitReplacesADeletedOne() {
     round("a", "b", "c");
     round("b", "c");
     assertEquals(List.of(), history.of("c"));
@@ -46,7 +46,7 @@ class LagHistoryTest {
   }
 
   @Test
-  void aGroupTakesOnlyThePlaceOfOneThatWasUsedWellBefore() {
+  void aGroupEvictsOnlyOneThatWasLastUsedMuchEarlier() {
     round("a", "b");
     history.add("similar", 60_000, 1, 1);
     history.add("recent", 3_600_000, 1, 1);

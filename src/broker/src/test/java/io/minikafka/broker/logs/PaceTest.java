@@ -12,7 +12,7 @@ class PaceTest {
   private final HandTimers timers = new HandTimers();
 
   @Test
-  void aPaceLetsThroughAsMuchAsItsRateAndALittleAtOnce() {
+  void paceEnforcesItsRateAndAllowsASmallBurst() {
     Pace pace = new Pace(timers::nanoTime, 1000);
     assertTrue(pace.after(100) > 0, "nothing was saved up yet");
     timers.advanceMs(10_000);
@@ -24,7 +24,7 @@ class PaceTest {
   }
 
   @Test
-  void noRateIsNoWait() {
+  void aRateOfZeroNeverWaits() {
     Pace pace = new Pace(timers::nanoTime, 0);
     assertEquals(0, pace.after(Long.MAX_VALUE));
   }

@@ -81,7 +81,7 @@ class VerifyFeedTest {
   }
 
   @Test
-  void aPartitionThatIsOfflineIsAFindingAlsoIfNothingIsWrongWithItsBytes() {
+  void anOfflinePartitionIsAFindingEvenWithoutCorruption() {
     assertEquals(
         List.of(new Finding.Offline("its end was refused")), verified("", "its end was refused"));
   }

@@ -106,7 +106,7 @@ class OffsetResetsTest {
   }
 
   @Test
-  void timeBetweenTwoRecordsIsTheLaterOne() throws Exception {
+  void timeBetweenTwoRecordsResolvesToTheLaterOne() throws Exception {
     for (Instant time :
         List.of(
             FIRST.plusMillis(3_001), FIRST.plusMillis(3_999), FIRST.plusNanos(3_000_000_001L))) {
@@ -117,14 +117,14 @@ class OffsetResetsTest {
   }
 
   @Test
-  void timeOfARecordIsThatRecord() throws Exception {
+  void timeOfARecordResolvesToThatRecord() throws Exception {
     assertEquals(OptionalLong.of(3), planned(at(FIRST.plusSeconds(3))).newOffset());
     assertEquals(OptionalLong.of(0), planned(at(Instant.EPOCH)).newOffset());
     assertEquals(OptionalLong.of(0), planned(at(Instant.EPOCH.minusSeconds(1))).newOffset());
   }
 
   @Test
-  void timeBeyondTheLastRecordIsTheEndAndThatIsSaid() throws Exception {
+  void timeAfterTheLastRecordResolvesToTheEndWithAWarning() throws Exception {
     PartitionReset reset = planned(at(FIRST.plusMillis(9_001)));
     assertEquals(OptionalLong.of(10), reset.newOffset());
     assertEquals(
@@ -161,7 +161,7 @@ class OffsetResetsTest {
   }
 
   @Test
-  void planThatFoundNoRoomOnTheDiskCanBeAppliedWhenThereIsSome() throws Exception {
+  void planRefusedOnAFullDiskCanBeAppliedOnceSpaceIsFree() throws Exception {
     OffsetPlan plan = plan(new ResetTarget.Offset(3));
     Topic log = broker.topics.topic(GroupTopics.OFFSETS_LOG.topic()).orElseThrow();
     FakeStore store = broker.store(log, 0);
@@ -191,7 +191,7 @@ class OffsetResetsTest {
   }
 
   @Test
-  void whatAResetReplacedIsKnownToTheNextBroker() throws Exception {
+  void resetCanBeUndoneAfterARestart() throws Exception {
     get(resets.apply(Caller.BROKER, plan(new ResetTarget.Offset(3)).token(), false, false));
     get(resets.apply(Caller.BROKER, plan(new ResetTarget.Offset(7)).token(), false, false));
     Coordinator next =
