@@ -13,7 +13,7 @@ class ProgramFileTest {
   @TempDir Path dir;
 
   @Test
-  void programLiesBesideTheDirectoryOfItsJar() throws Exception {
+  void launcherIsFoundBesideTheJarsDirectory() throws Exception {
     Path program = Files.createFile(dir.resolve("minikafka"));
     assertTrue(program.toFile().setExecutable(true));
     String jar = dir.resolve("quarkus-app").resolve("quarkus-run.jar").toString();
@@ -21,7 +21,7 @@ class ProgramFileTest {
   }
 
   @Test
-  void withoutAProgramThereOrWithAnotherClassPathThereIsNone() {
+  void nothingIsFoundWithoutALauncherOrWithAnotherClassPath() {
     String jar = dir.resolve("quarkus-app").resolve("quarkus-run.jar").toString();
     assertEquals(Optional.empty(), ProgramFile.find(jar));
     assertEquals(Optional.empty(), ProgramFile.find("target/classes:lib/a.jar"));

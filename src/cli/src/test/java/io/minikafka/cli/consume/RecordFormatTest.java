@@ -42,7 +42,7 @@ class RecordFormatTest {
   }
 
   @Test
-  void aLetterThatMeansNothingIsNamedWithItsPlace() {
+  void anUnknownPlaceholderIsReportedWithItsIndex() {
     IllegalArgumentException e =
         assertThrows(IllegalArgumentException.class, () -> template("%o %x"));
     assertEquals(
@@ -51,13 +51,13 @@ class RecordFormatTest {
   }
 
   @Test
-  void aLoneSignAtTheEndIsRefused() {
+  void aTrailingPercentOrBackslashIsRefused() {
     assertThrows(IllegalArgumentException.class, () -> template("%v%"));
     assertThrows(IllegalArgumentException.class, () -> template("%v\\"));
   }
 
   @Test
-  void anEscapeThatMeansNothingIsRefused() {
+  void anUnknownEscapeIsRefused() {
     assertThrows(IllegalArgumentException.class, () -> template("\\q"));
   }
 

@@ -37,7 +37,7 @@ class RecordOutputTest {
   }
 
   @Test
-  void everythingComesOutInOrder() throws IOException {
+  void allBytesAreWrittenInOrder() throws IOException {
     byte[] bytes = new byte[300_000];
     new Random(5).nextBytes(bytes);
     Pipe pipe = new Pipe(Integer.MAX_VALUE);
@@ -59,7 +59,7 @@ class RecordOutputTest {
   }
 
   @Test
-  void whatABrokenPipeHasTakenIsKnown() throws IOException {
+  void countsTheBytesWrittenBeforeABrokenPipe() throws IOException {
     Pipe pipe = new Pipe(10_000);
     RecordOutput out = new RecordOutput(pipe);
     out.write(new byte[50_000]);

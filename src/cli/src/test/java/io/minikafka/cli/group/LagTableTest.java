@@ -27,7 +27,7 @@ class LagTableTest {
   }
 
   @Test
-  void recordsAreAddedUpAndTheOldestOfThemCounts() {
+  void totalSumsTheLagAndShowsTheLongestTime() {
     row(1_200, 20);
     row(3, 900);
     row(0, 0);
@@ -38,7 +38,7 @@ class LagTableTest {
   }
 
   @Test
-  void whatIsNotKnownIsCountedApart() {
+  void partitionsWithUnknownLagAreCountedSeparately() {
     row(5, 10);
     table.row(PartitionLag.getDefaultInstance(), "u", "-");
     assertEquals(
@@ -47,7 +47,7 @@ class LagTableTest {
   }
 
   @Test
-  void whereAllIsReadTheTimeHasItsDigitsToo() {
+  void zeroLagKeepsItsDecimals() {
     row(0, 0);
     row(0, 0);
     assertEquals(
@@ -64,7 +64,7 @@ class LagTableTest {
   }
 
   @Test
-  void oneRowIsItsOwnTotal() {
+  void singleRowHasNoTotalLine() {
     row(5, 10);
     assertEquals(2, printed().lines().count());
   }

@@ -42,7 +42,7 @@ class OffsetFileTest {
   }
 
   @Test
-  void whatAResetPrintsIsReadBack() throws IOException {
+  void jsonOutputOfAResetIsReadBack() throws IOException {
 
     PartitionReset.Builder reset =
         PartitionReset.newBuilder().setTopic("t").setPartition(1).setOldOffset(5);
@@ -56,7 +56,7 @@ class OffsetFileTest {
   }
 
   @Test
-  void objectsWithAnOffsetAreFoundWhereverTheyStand() throws IOException {
+  void objectsWithAnOffsetAreFoundAtAnyDepth() throws IOException {
     assertEquals(
         List.of("t 0 7", "t 1 9223372036854775807", "u 0 3", "v 0 1"),
         read(
@@ -71,13 +71,13 @@ class OffsetFileTest {
   }
 
   @Test
-  void largeNumbersMayStandInQuotes() throws IOException {
+  void offsetsMayBeQuoted() throws IOException {
     assertEquals(
         List.of("t 0 7"), read("{\"topic\":\"t\",\"partition\":0,\"committedOffset\":\"7\"}"));
   }
 
   @Test
-  void objectWithAnOffsetThatIsNoneIsRefused() {
+  void objectWithAnInvalidOffsetOrNoPartitionIsRefused() {
     assertEquals(
         "f: newOffset of t-0 is '1.5', must be an integer of 0 or more, in plain digits",
         refused("{\"topic\":\"t\",\"partition\":0,\"newOffset\":1.5}"));
@@ -90,23 +90,23 @@ class OffsetFileTest {
   }
 
   @Test
-  void nestingWithoutEndIsRefusedInWords() {
+  void deepNestingIsRefusedWithAMessage() {
     assertTrue(refused("[".repeat(5000)).startsWith("f"), () -> refused("[".repeat(5000)));
   }
 
   @Test
-  void commasMayStandBetweenAsInFilesOfKafka() throws IOException {
+  void readsKafkasCommaSeparatedFormat() throws IOException {
     assertEquals(List.of("t 0 17", "u 1 0"), read("t,0,17\nu, 1, 0\n"));
   }
 
   @Test
-  void twoOffsetsOfAPartitionAreRefusedAndOneThatIsSaidTwiceIsNot() throws IOException {
+  void conflictingOffsetsAreRefusedAndDuplicatesAreAccepted() throws IOException {
     assertEquals(List.of("t 0 1"), read("t 0 1\nt 0 1\n"));
     assertEquals("f has two offsets for t-0: 1 and 2", refused("t 0 1\nu 0 1\nt 0 2\n"));
   }
 
   @Test
-  void ofOffsetsOfSeveralGroupsThoseOfTheGroupCount() throws IOException {
+  void fileWithSeveralGroupsYieldsTheOffsetsOfTheNamedGroup() throws IOException {
     String two =
         """
         {"group":"f","partitions":[{"topic":"t","partition":0,"committedOffset":1}]}
@@ -144,14 +144,14 @@ class OffsetFileTest {
   }
 
   @Test
-  void missingFileIsSaidToBeMissing() {
+  void missingFileIsReported() {
     assertThrows(
         NoSuchFileException.class,
         () -> OffsetFile.read(dir.resolve("nowhere"), "g", warning -> {}));
   }
 
   @Test
-  void whatIsNeitherIsRefusedByTheLine() {
+  void malformedOrEmptyFileIsRefusedWithItsLocation() {
     assertEquals("f, line 2: 't 0' is not 'topic partition offset'", refused("t 0 1\nt 0\n"));
     assertEquals(
         "f, line 1: offset of t-0 is '-1', must be an integer of 0 or more, in plain digits",

@@ -15,14 +15,14 @@ class ResetOutputTest {
       THERE.toBuilder().addWarnings("group other has committed nothing here").build();
 
   @Test
-  void aGroupIsSaidToBeThereAlreadyOnlyIfAllOfItIs() {
+  void groupIsReportedAsAlreadyAtTheOffsetsOnlyIfAllPartitionsAre() {
     assertEquals(": group g is already at these offsets", why(THERE, THERE));
     assertEquals("", why(THERE, NOT_COMMITTED));
     assertEquals("", why(THERE, LEFT));
   }
 
   @Test
-  void aGroupWithoutCommitsIsNotSaidToBeThere() {
+  void groupWithoutCommitsIsReportedAsHavingNoOffsets() {
     assertEquals(
         ": group g has no offsets for these partitions", why(NOT_COMMITTED, NOT_COMMITTED));
   }

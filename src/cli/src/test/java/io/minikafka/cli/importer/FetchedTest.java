@@ -83,7 +83,7 @@ class FetchedTest {
   }
 
   @Test
-  void aBatchThatTheTargetHasPartOfIsCut() throws IOException {
+  void aPartlyImportedBatchIsTrimmed() throws IOException {
     Fetched fetched = Fetched.of(response(sparse("lz4", 0, 9, 1, 4, 6)), 3, 3);
     assertEquals(List.of("4@4", "6@6"), appended(fetched, 3));
   }

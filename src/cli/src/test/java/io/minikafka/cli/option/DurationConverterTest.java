@@ -11,14 +11,14 @@ class DurationConverterTest {
   private final DurationConverter converter = new DurationConverter();
 
   @Test
-  void aNumberAloneIsSecondsAlsoWithAFraction() {
+  void aNumberWithoutAUnitIsSecondsAndMayHaveAFraction() {
     assertEquals(Duration.ofSeconds(10), converter.convert("10"));
     assertEquals(Duration.ofMillis(10), converter.convert("0.01"));
     assertEquals(Duration.ofMillis(2500), converter.convert("2.5"));
   }
 
   @Test
-  void aUnitMayStandBehind() {
+  void acceptsAUnitSuffix() {
     assertEquals(Duration.ofMillis(500), converter.convert("500ms"));
     assertEquals(Duration.ofMillis(1500), converter.convert("1.5s"));
     assertEquals(Duration.ofMinutes(30), converter.convert("30m"));
@@ -27,20 +27,20 @@ class DurationConverterTest {
   }
 
   @Test
-  void unitsMayFollowEachOtherTheLargerFirst() {
+  void unitsCombineFromLargestToSmallest() {
     assertEquals(Duration.ofMinutes(90), converter.convert("1h30m"));
     assertEquals(Duration.ofMillis(93_784_005), converter.convert("1d2h3m4s5ms"));
   }
 
   @Test
-  void durationOfIso8601IsTakenToo() {
+  void acceptsIso8601() {
     assertEquals(Duration.ofHours(1), converter.convert("PT1H"));
     assertEquals(Duration.ofDays(7), converter.convert("P7D"));
     assertEquals(Duration.ofMillis(1500), converter.convert("PT1.5S"));
   }
 
   @Test
-  void whatIsNoDurationIsRefusedWithExamples() {
+  void anInvalidDurationIsRefusedWithExamples() {
     for (String wrong :
         new String[] {
           "",

@@ -19,7 +19,7 @@ class KeyValuesTest {
   }
 
   @Test
-  void whatHasNoneOrIsNeitherIsLeftToTheBroker() {
+  void valuesWithoutAMatchingUnitArePassedOnUnchanged() {
     Map<String, String> values =
         Map.of("retention.ms", "-1", "retention.bytes", "7d", "cleanup.policy", "7d");
     assertEquals(values, read("retention.ms=-1", "retention.bytes=7d", "cleanup.policy=7d"));

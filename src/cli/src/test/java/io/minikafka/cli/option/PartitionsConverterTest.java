@@ -11,13 +11,13 @@ class PartitionsConverterTest {
   private final PartitionsConverter converter = new PartitionsConverter();
 
   @Test
-  void aTopicAloneIsAllOfIt() {
+  void aTopicAloneSelectsAllItsPartitions() {
     assertEquals("a.b", converter.convert("a.b").getTopic());
     assertEquals(List.of(), converter.convert("a.b").getPartitionsList());
   }
 
   @Test
-  void numbersStandBehindAColon() {
+  void partitionNumbersFollowAColon() {
     assertEquals("a", converter.convert("a:0,12,3").getTopic());
     assertEquals(List.of(0, 12, 3), converter.convert("a:0,12,3").getPartitionsList());
   }
@@ -32,7 +32,7 @@ class PartitionsConverterTest {
   }
 
   @Test
-  void whatIsNeitherIsRefused() {
+  void malformedSelectionIsRefused() {
     for (String wrong : List.of("", ":1", "a:", "a:x", "a:1,", "a:-1", "a:1:2", "a:9999999999")) {
       assertThrows(TypeConversionException.class, () -> converter.convert(wrong), wrong);
     }

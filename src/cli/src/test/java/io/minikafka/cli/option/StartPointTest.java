@@ -14,7 +14,7 @@ class StartPointTest {
   private final StartPoint.Converter converter = new StartPoint.Converter();
 
   @Test
-  void wordsOffsetsAndTimesAreTold() {
+  void parsesKeywordsOffsetsAndTimes() {
     assertEquals(new StartPoint.Beginning(), converter.convert("beginning"));
     assertEquals(new StartPoint.End(), converter.convert("end"));
     assertEquals(new StartPoint.Offset(42), converter.convert("42"));
@@ -24,7 +24,7 @@ class StartPointTest {
   }
 
   @Test
-  void aNumberBelowZeroIsSoManyOfTheNewest() {
+  void aNegativeNumberSelectsTheNewestRecords() {
     assertEquals(new StartPoint.Newest(10), converter.convert("-10"));
   }
 
@@ -38,7 +38,7 @@ class StartPointTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "-", "yesterday", "2026-01-31T12:00:00", "5w", "9223372036854775808"})
-  void whatMeansNothingIsRefused(String text) {
+  void anInvalidStartPointIsRefused(String text) {
     assertThrows(TypeConversionException.class, () -> converter.convert(text));
   }
 }

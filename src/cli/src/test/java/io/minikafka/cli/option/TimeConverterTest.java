@@ -15,7 +15,7 @@ class TimeConverterTest {
   private final TimeConverter converter = new TimeConverter();
 
   @Test
-  void aTimeHasAZone() {
+  void parsesTimesWithAZone() {
     Instant noon = Instant.parse("2026-01-31T12:00:00Z");
     assertEquals(noon, converter.convert("2026-01-31T12:00:00Z"));
     assertEquals(noon, converter.convert("2026-01-31T13:00:00+01:00"));
@@ -25,7 +25,7 @@ class TimeConverterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"90m", "1h30m", "-1h30m", "PT1H30M", "-PT90M"})
-  void howLongAgoCountsBackFromNow(String text) {
+  void aDurationCountsBackFromNow(String text) {
     Instant before = Instant.now().minusSeconds(5_400);
     Instant time = converter.convert(text);
     Instant after = Instant.now().minusSeconds(5_400);
@@ -33,7 +33,7 @@ class TimeConverterTest {
   }
 
   @Test
-  void whatIsLongerAgoThanThereWereClocksIsTheirFirstMoment() {
+  void aTimeBeforeTheEpochIsClampedToIt() {
     assertEquals(Instant.EPOCH, converter.convert("999999999d"));
     assertEquals(Instant.EPOCH, converter.convert("1800-01-01T00:00:00Z"));
   }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class FormatsTest {
   @Test
-  void bytesAreToldInTheUnitPeopleWouldUse() {
+  void sizesUseTheLargestFittingUnit() {
     assertEquals("0 B", Formats.size(0));
     assertEquals("1023 B", Formats.size(1023));
     assertEquals("1.0 KiB", Formats.size(1024));
@@ -15,7 +15,7 @@ class FormatsTest {
   }
 
   @Test
-  void whatWouldBeRoundedToTheNextUnitIsOfThat() {
+  void sizeThatRoundsUpUsesTheNextUnit() {
     assertEquals("1023.9 KiB", Formats.size(1_048_479));
     assertEquals("1.0 MiB", Formats.size(1_048_575));
   }

@@ -39,14 +39,14 @@ class StandardOutputTest {
   }
 
   @Test
-  void itFailsWithTheReason() {
+  void failedWriteExitsWithTheReason() {
     assertEquals(1, run("No space left on device", "--dry-run"));
     assertEquals(
         "look: standard output cannot be written: No space left on device\n", err.toString());
   }
 
   @Test
-  void aChangeThatWasMadeIsSaidToBe() {
+  void failedWriteReportsThatTheChangeWasApplied() {
     assertEquals(1, run("No space left on device"));
     assertEquals(
         "look: standard output cannot be written: No space left on device;"
@@ -55,13 +55,13 @@ class StandardOutputTest {
   }
 
   @Test
-  void itIsDoneIfTheReaderHadEnough() {
+  void brokenPipeIsASuccess() {
     assertEquals(0, run("Broken pipe"));
     assertEquals("", err.toString());
   }
 
   @Test
-  void helpThatIsLostIsNoChange() {
+  void failedWriteOfTheHelpReportsNoChange() {
     assertEquals(1, run("No space left on device", "--help"));
     assertEquals(
         "look: standard output cannot be written: No space left on device\n", err.toString());

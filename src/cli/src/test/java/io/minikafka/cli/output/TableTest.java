@@ -15,7 +15,7 @@ class TableTest {
   }
 
   @Test
-  void columnsAreAsWideAsTheirWidestCellAndNumbersStandToTheRight() {
+  void columnsFitTheirWidestCellAndNumbersAreRightAligned() {
     StringWriter text = new StringWriter();
     new Table("TOPIC", "RECORDS", "NOTE")
         .row("a", 1, "x")

@@ -41,7 +41,7 @@ class EditingSinkTest {
   }
 
   @Test
-  void whatCannotBeSetIsAnError() {
+  void invalidAssignmentPathOrJsonIsAnError() {
     for (String wrong :
         List.of("note", "=1", "note=", "note=gift", "a=1,\"b\":2", "a[]=1", "a..b=1")) {
       assertThrows(TypeConversionException.class, () -> edit(ORDER, wrong), wrong);

@@ -21,7 +21,7 @@ class LineSourceTest {
   }
 
   @Test
-  void rawLinesPutTogetherAreTheStreamAgain() throws IOException {
+  void concatenatedRawLinesEqualTheInput() throws IOException {
     Random random = new Random(7);
     byte[] bytes = new byte[300_000];
     random.nextBytes(bytes);
@@ -40,7 +40,7 @@ class LineSourceTest {
   }
 
   @Test
-  void aLineOverTheBoundIsNamedByItsNumberAndTheBound() {
+  void anOversizedLineIsReportedWithItsNumberAndTheLimit() {
     IOException e = assertThrows(IOException.class, () -> lines("ok\n123456\n", false, 5));
     assertEquals(
         "line 2 is longer than 5 bytes; a record with its overhead is limited to 16777216 (16 MiB)",
