@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class CountedTest {
   @Test
-  void oneIsNotSeveral() {
+  void onlyACountOfOneIsSingular() {
     assertEquals("0 records", Counted.of(0, "record"));
     assertEquals("1 record", Counted.of(1, "record"));
     assertEquals("1000 records", Counted.of(1000, "record"));

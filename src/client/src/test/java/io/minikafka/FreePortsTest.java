@@ -17,7 +17,7 @@ class FreePortsTest {
   private static final int MORE_THAN_TWO_BLOCKS = 250;
 
   @Test
-  void noPortIsOneOfThoseTheKernelChoosesFrom() {
+  void portsLieBelowTheEphemeralRange() {
     Set<Integer> ports = take(new FreePorts(), MORE_THAN_TWO_BLOCKS);
 
     int least = FreePorts.leastOfTheKernel();
@@ -25,7 +25,7 @@ class FreePortsTest {
   }
 
   @Test
-  void nobodyIsGivenAPortOfAnother() {
+  void twoAllocatorsNeverReturnTheSamePort() {
     FreePorts one = new FreePorts();
     FreePorts other = new FreePorts();
 
@@ -39,7 +39,7 @@ class FreePortsTest {
   }
 
   @Test
-  void aPortThatIsOpenIsPassedOver() throws IOException {
+  void aPortInUseIsSkipped() throws IOException {
     FreePorts ports = new FreePorts();
     int next = ports.take() + 1;
 

@@ -20,7 +20,7 @@ class NamesTest {
   }
 
   @Test
-  void anIllegalNameIsToldWhatIsWrong() {
+  void anIllegalNameIsReportedWithTheReason() {
     assertError("topic name is empty", "");
     assertError("topic name has 250 characters; the limit is 249", "x".repeat(250));
     assertError("topic name must not be '.' or '..'", ".");
@@ -41,7 +41,7 @@ class NamesTest {
   }
 
   @Test
-  void partitionCountsHaveBothBounds() {
+  void partitionCountsHaveALowerAndAnUpperLimit() {
     assertEquals(Optional.empty(), Names.partitionCountError(1));
     assertEquals(Optional.empty(), Names.partitionCountError(10_000));
     assertEquals(
@@ -54,13 +54,13 @@ class NamesTest {
   }
 
   @Test
-  void theBrokersOwnTopicsAreToldByTheirName() {
+  void internalTopicsAreRecognizedByName() {
     assertTrue(Names.isInternal("__consumer_offsets"));
     assertFalse(Names.isInternal("_consumer_offsets"));
   }
 
   @Test
-  void partitionsAreWrittenAsPeopleReadThem() {
+  void partitionsHaveAReadableString() {
     assertEquals("orders-3", new TopicPartition("orders", 3).toString());
     assertEquals("orders-4294967295", new TopicPartition("orders", -1).toString());
     assertEquals(
@@ -68,7 +68,7 @@ class NamesTest {
   }
 
   @Test
-  void withoutABoundNothingIsEverFull() {
+  void pressureWithoutALimitIsNeverExceeded() {
     int[] ran = {0};
     assertFalse(Pressure.NONE.exceeded());
     Pressure.NONE.whenRelieved(() -> ran[0]++);

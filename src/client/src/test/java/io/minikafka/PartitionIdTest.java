@@ -12,7 +12,7 @@ class PartitionIdTest {
   private static final UUID OTHER = UUID.fromString("7a6c2f4e-0000-4000-8000-000000000002");
 
   @Test
-  void isTheSameByTopicAndNumber() {
+  void equalityDependsOnTopicAndPartition() {
     PartitionId id = new PartitionId(TOPIC, 3);
     PartitionId same = new PartitionId(UUID.fromString(TOPIC.toString()), 3);
     assertEquals(id, same);
@@ -24,7 +24,7 @@ class PartitionIdTest {
   }
 
   @Test
-  void numbersOfOneTopicHashApart() {
+  void partitionsOfOneTopicHaveDistinctHashCodes() {
     long hashes =
         IntStream.range(0, 1_000)
             .map(partition -> new PartitionId(TOPIC, partition).hashCode())

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class TopicPartitionTest {
   @Test
-  void partitionsAreInTheOrderOfTheirTopicsAndThenOfTheirNumbers() {
+  void partitionsSortByTopicAndThenByNumber() {
     TopicPartition a2 = new TopicPartition("a", 2);
     TopicPartition a10 = new TopicPartition("a", 10);
     TopicPartition b0 = new TopicPartition("b", 0);

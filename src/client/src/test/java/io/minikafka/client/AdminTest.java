@@ -42,7 +42,7 @@ class AdminTest {
   }
 
   @Test
-  void aRefusalIsToldInTheServersWords() throws Exception {
+  void aRefusalCarriesTheServersErrorAndMessage() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Admin admin = Admin.open(server.client().build())) {
 
@@ -55,7 +55,7 @@ class AdminTest {
   }
 
   @Test
-  void version0CreatesAndDescribesButNoMore() throws Exception {
+  void version0OnlyCreatesAndDescribesTopics() throws Exception {
     try (FakeServer server = FakeServer.version0();
         Admin admin = Admin.open(server.client().build())) {
 

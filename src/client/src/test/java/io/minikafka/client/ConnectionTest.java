@@ -54,7 +54,7 @@ class ConnectionTest {
   }
 
   @Test
-  void answersFindTheirQuestionsInWhateverOrderTheyCome() throws Exception {
+  void responsesAreMatchedToTheirRequestsInAnyOrder() throws Exception {
     List<FakeServer.Request> held = new ArrayList<>();
     try (FakeServer server = FakeServer.version1()) {
       server.next(
@@ -79,7 +79,7 @@ class ConnectionTest {
   }
 
   @Test
-  void closingFailsEverythingUnansweredInTheOrderItWasAsked() throws Exception {
+  void closingFailsPendingRequestsInOrder() throws Exception {
     try (FakeServer server = FakeServer.version1()) {
       server.next(Api.METADATA, request -> {}, request -> {}, request -> {});
       Connection connection = connect(server, new HandTimers());
@@ -101,7 +101,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aClosedConnectionTakesNothingAndSaysThatNothingWasSent() throws Exception {
+  void aClosedConnectionFailsNewRequestsAsNotSent() throws Exception {
     try (FakeServer server = FakeServer.version1()) {
       Connection connection = connect(server, new HandTimers());
       connection.close(new ConnectionException("over", null));
@@ -115,7 +115,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aQuestionWithoutAnAnswerInTimeEndsTheConnectionAndIsNamed() throws Exception {
+  void aRequestTimeoutClosesTheConnectionAndNamesTheRequest() throws Exception {
     HandTimers timers = new HandTimers();
     try (FakeServer server = FakeServer.version1()) {
       server.next(Api.METADATA, request -> {}, request -> {});
@@ -137,7 +137,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anAnswerBeforeTheDeadlineLeavesTheConnectionOpen() throws Exception {
+  void aResponseBeforeTheDeadlineLeavesTheConnectionOpen() throws Exception {
     HandTimers timers = new HandTimers();
     try (FakeServer server = FakeServer.version1().topic("t", 3)) {
       Connection connection = connect(server, timers);
@@ -151,7 +151,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aServerThatTakesOneAfterTheOtherHasTimeForEach() throws Exception {
+  void eachPipelinedRequestGetsTheFullTimeoutFromASequentialServer() throws Exception {
     HandTimers timers = new HandTimers();
     Semaphore turn = new Semaphore(0);
     FakeServer.Behaviour inTurn =
@@ -181,7 +181,7 @@ class ConnectionTest {
   }
 
   @Test
-  void answersToWhatWasAskedLaterAreNoReasonToWaitForOne() throws Exception {
+  void responsesToLaterRequestsDoNotExtendATimeout() throws Exception {
     HandTimers timers = new HandTimers();
     try (FakeServer server = FakeServer.version1().topic("t", 3)) {
       server.next(Api.METADATA, request -> {});
@@ -200,7 +200,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anAnswerThatIsComingIsWaitedFor() throws Exception {
+  void aResponseThatKeepsArrivingDoesNotTimeOut() throws Exception {
     HandTimers clock = new HandTimers();
     AtomicInteger looks = new AtomicInteger();
     Timers timers =
@@ -253,7 +253,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anErrorWhileAnAnswerIsReadEndsTheConnectionAndAllThatWaits() throws Exception {
+  void anErrorWhileDecodingClosesTheConnectionAndFailsPendingRequests() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 3)) {
       Codec<Metadata.ResponseV0> tooLarge =
           new Codec<>() {
@@ -293,7 +293,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anAnswerThatAnnouncesTooMuchIsRefusedWithTheBound() throws Exception {
+  void anOversizedResponseIsRefusedWithTheLimit() throws Exception {
     try (FakeServer server = FakeServer.version1()) {
       server.next(
           Api.METADATA,
@@ -314,7 +314,7 @@ class ConnectionTest {
   }
 
   @Test
-  void somethingThatIsNoMinikafkaIsRecognised() throws Exception {
+  void aServerOfAnotherProtocolIsRecognised() throws Exception {
     try (FakeServer server = FakeServer.version1()) {
       server.next(
           Api.METADATA,
@@ -334,7 +334,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anAnswerToNothingEndsTheConnection() throws Exception {
+  void anUnknownCorrelationIdClosesTheConnection() throws Exception {
     try (FakeServer server = FakeServer.version1()) {
       server.next(
           Api.METADATA,
@@ -350,7 +350,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anAnswerOfManyMegabytesArrivesWhole() throws Exception {
+  void aResponseOfManyMegabytesArrivesWhole() throws Exception {
     byte[] large = new byte[19 << 20];
     for (int i = 0; i < large.length; i++) {
       large[i] = (byte) (i * 31 >> 7);

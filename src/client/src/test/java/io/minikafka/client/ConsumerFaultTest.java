@@ -100,7 +100,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void whatWasNotGoodIsAskedForAloneSoThatTheServerChecksItAndTheRestAsBefore() throws Exception {
+  void aCorruptRecordIsRefetchedAloneAndThenFetchesReturnToFullSize() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
@@ -135,7 +135,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void whereTheMarkerIsNotGoodNobodyKnowsWhereTheBatchEnds() throws Exception {
+  void aCorruptBatchHeaderGivesNoOffsetToResumeAt() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
@@ -150,7 +150,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void aHoleInsideAnAnswerIsFoundAndBothOffsetsAreNamed() throws Exception {
+  void aHoleInsideAResponseIsFoundAndBothOffsetsAreNamed() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
@@ -174,7 +174,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void aHoleBetweenTwoAnswersIsFound() throws Exception {
+  void aHoleBetweenTwoResponsesIsFound() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server, s -> s.partitionMaxBytes(1))) {
       // Inside a batch compaction may have made it; between two batches nothing can.
@@ -257,7 +257,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void bytesWithoutARecordAreAnErrorAndNoEndlessLoop() throws Exception {
+  void aResponseWithoutACompleteRecordIsAnError() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
@@ -271,7 +271,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void aDamagedRangeIsNamedAndCanBeSkipped() throws Exception {
+  void aCorruptRangeIsNamedAndCanBeSkipped() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
@@ -288,7 +288,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void aTruncatedLogIsToldWithTheOffsetThatIsStillGood() throws Exception {
+  void aTruncatedLogIsReportedWithItsValidEnd() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
@@ -325,7 +325,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void aLostConnectionCostsNothingAndRepeatsNothing() throws Exception {
+  void aLostConnectionNeitherSkipsNorRepeatsRecords() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server, s -> s.partitionMaxBytes(300))) {
       fill(server, T0, 0, 200);
@@ -346,7 +346,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void aRestartedServerIsFoundAgainAtThePosition() throws Exception {
+  void readingResumesAtThePositionAfterAServerRestart() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 5);
@@ -363,7 +363,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void anOutageThatLastsIsToldAndTheNextPollTriesAgain() throws Exception {
+  void aLastingOutageFailsThePollAndTheNextPollRetries() throws Exception {
     FakeServer server = FakeServer.version1().topic("t", 1);
     ClientSettings client = server.client().outageMs(1).build();
     try (server;
@@ -381,7 +381,7 @@ class ConsumerFaultTest {
   }
 
   @Test
-  void anAnswerForOtherPartitionsIsNotTakenForThisOne() throws Exception {
+  void aResponseWithoutTheRequestedPartitionIsIgnored() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 5);

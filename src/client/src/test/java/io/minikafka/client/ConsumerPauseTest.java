@@ -38,7 +38,7 @@ class ConsumerPauseTest {
   }
 
   @Test
-  void pausingEverythingKeepsWhatWasFetched() throws Exception {
+  void pausingAllPartitionsKeepsFetchedRecords() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = Clients.consumer(server, s -> s.maxPollRecords(5).fetchMaxWaitMs(0))) {
       fill(server, T0, 0, 20);

@@ -88,7 +88,7 @@ class ConsumerRecoveryTest {
   }
 
   @Test
-  void unansweredAutoCommitDoesNotFailPoll() throws Exception {
+  void autoCommitWithoutAResponseDoesNotFailPoll() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member =
             GroupReading.of(

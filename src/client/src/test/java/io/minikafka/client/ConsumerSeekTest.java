@@ -22,7 +22,7 @@ class ConsumerSeekTest {
   private static final Duration LONG = Duration.ofSeconds(10);
 
   @Test
-  void seekGoesToAnOffset() throws Exception {
+  void seekMovesToAnOffset() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 20);
@@ -34,7 +34,7 @@ class ConsumerSeekTest {
   }
 
   @Test
-  void seekDropsWhatWasFetchedAhead() throws Exception {
+  void seekDropsPrefetchedRecords() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.maxPollRecords(3).partitionMaxBytes(200))) {
       fill(server, T0, 0, 40);
@@ -108,7 +108,7 @@ class ConsumerSeekTest {
   }
 
   @Test
-  void seekToEndSkipsWhatIsThere() throws Exception {
+  void seekToEndSkipsExistingRecords() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 5);
@@ -123,7 +123,7 @@ class ConsumerSeekTest {
   }
 
   @Test
-  void seekToBeginningGoesToTheLogStart() throws Exception {
+  void seekToBeginningMovesToTheLogStart() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
@@ -138,7 +138,7 @@ class ConsumerSeekTest {
   }
 
   @Test
-  void seekToTimeGoesToTheFirstThatIsNotOlderOrElseTheEnd() throws Exception {
+  void seekToTimeMovesToTheFirstRecordAtOrAfterItOrToTheEnd() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = Clients.producer(server);
         Consumer consumer = consumer(server)) {
@@ -156,7 +156,7 @@ class ConsumerSeekTest {
   }
 
   @Test
-  void withoutASeekTheResetPolicySaysWhereToBegin() throws Exception {
+  void withoutASeekTheResetPolicyChoosesTheStart() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer earliest = consumer(server, s -> s.reset(ResetPolicy.EARLIEST));
         Consumer latest = consumer(server, s -> s.reset(ResetPolicy.LATEST));
@@ -172,7 +172,7 @@ class ConsumerSeekTest {
   }
 
   @Test
-  void outOfRangeGoesWhereTheResetPolicySaysAndWhatWasDeletedUnreadIsTold() throws Exception {
+  void offsetOutOfRangeFollowsTheResetPolicyAndReportsDeletedRecords() throws Exception {
     List<String> lost = new ArrayList<>();
     LossListener losses = (partition, from, to) -> lost.add(partition + " " + from + "-" + to);
     try (FakeServer server = FakeServer.version1().topic("t", 1);
@@ -210,7 +210,7 @@ class ConsumerSeekTest {
   }
 
   @Test
-  void aTopicCreatedAgainIsReadAsTheResetPolicySays() throws Exception {
+  void aRecreatedTopicFollowsTheResetPolicy() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer earliest = consumer(server, s -> s.fetchMaxWaitMs(20));
         Consumer fail = consumer(server, s -> s.reset(ResetPolicy.FAIL).fetchMaxWaitMs(20))) {
@@ -232,7 +232,7 @@ class ConsumerSeekTest {
   }
 
   @Test
-  void whatIsNotAssignedCannotBeSought() throws Exception {
+  void seekOnAnUnassignedPartitionIsRefused() throws Exception {
     try (FakeServer server = FakeServer.version1();
         Consumer consumer = consumer(server)) {
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class ConsumerTest {
   @Test
-  void aPollMayWaitForEver() throws Exception {
+  void pollAcceptsExtremeTimeouts() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 3);
@@ -44,7 +44,7 @@ class ConsumerTest {
   }
 
   @Test
-  void whatWasProducedIsConsumedInOrder() throws Exception {
+  void producedRecordsAreConsumedInOrder() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.partitionMaxBytes(300))) {
       fill(server, T0, 0, 100);
@@ -57,7 +57,7 @@ class ConsumerTest {
   }
 
   @Test
-  void version0IsSpokenWithAServerThatKnowsNoMore() throws Exception {
+  void fallsBackToVersion0WithAnOldServer() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.partitionMaxBytes(300))) {
       fill(server, T0, 0, 100);
@@ -69,7 +69,7 @@ class ConsumerTest {
   }
 
   @Test
-  void everyPartOfARecordComesBackAsItWasSent() throws Exception {
+  void everyFieldOfARecordRoundTrips() throws Exception {
     List<Header> headers =
         List.of(
             Header.of("h", bytes("1")),
@@ -105,7 +105,7 @@ class ConsumerTest {
   }
 
   @Test
-  void allPartitionsAreAskedForInOneFetch() throws Exception {
+  void oneFetchRequestsAllPartitions() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 2);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 5);
@@ -120,7 +120,7 @@ class ConsumerTest {
   }
 
   @Test
-  void aPollReturnsAtMostSoManyAndTheRestLaterWithoutAsking() throws Exception {
+  void aPollReturnsAtMostMaxPollRecordsAndBuffersTheRest() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.maxPollRecords(4))) {
       fill(server, T0, 0, 10);
@@ -272,7 +272,7 @@ class ConsumerTest {
   }
 
   @Test
-  void aTopicCreatedAgainIsFoundByLookUps() throws Exception {
+  void lookupsFindARecreatedTopic() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 3);
@@ -285,7 +285,7 @@ class ConsumerTest {
   }
 
   @Test
-  void aClosedConsumerIsClosed() throws Exception {
+  void closeIsIdempotentAndLaterPollsFail() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       Consumer consumer = consumer(server);
       consumer.assign(List.of(T0));

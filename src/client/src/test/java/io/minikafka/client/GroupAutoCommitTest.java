@@ -36,7 +36,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void byItselfAMemberCommitsWhatEarlierPollsReturnedAndNoMore() throws Exception {
+  void autoCommitCoversOnlyRecordsOfEarlierPolls() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s.autoCommitIntervalMs(0))) {
@@ -56,7 +56,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void noTimerCommitsWhatIsStillInTheCallersHands() throws Exception {
+  void autoCommitDoesNotRunBetweenPolls() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       GroupReading member =
@@ -75,7 +75,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void commitsByItselfHaveAnInterval() throws Exception {
+  void autoCommitWaitsForItsInterval() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       GroupReading member =
@@ -95,7 +95,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void beforeItLetsGoAMemberCommitsWhateverTheInterval() throws Exception {
+  void revocationAutoCommitsRegardlessOfTheInterval() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s)) {
@@ -112,7 +112,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void withoutCommittingByItselfNothingIsCommitted() throws Exception {
+  void withoutAutoCommitNothingIsCommitted() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s.autoCommit(false).autoCommitIntervalMs(0))) {
@@ -124,7 +124,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void aCommitByItselfThatCannotBeStoredComesOutOfPollAndIsTriedAgain() throws Exception {
+  void aRefusedAutoCommitFailsThePollAndIsRetried() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s.autoCommitIntervalMs(0))) {
@@ -141,7 +141,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void closingTellsThatTheLastCommitWasRefusedAndClosesAllTheSame() throws Exception {
+  void closeReportsARefusedLastCommitAndStillCloses() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 5);
       GroupReading member = GroupReading.of(server, s -> s).pollUntilRead(5);
@@ -157,7 +157,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void anInterruptedOrWokenUnsubscribeRestsUntilItsCommitIsStored() throws Exception {
+  void anInterruptedOrWokenUnsubscribeWaitsForItsCommitWithoutSpinning() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 5);
       CountDownLatch committing = new CountDownLatch(1);
@@ -204,7 +204,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void closingCommitsWhatACommitLeftUndoneThatNobodyWaitedFor() throws Exception {
+  void closeRetriesACommitThatFailedAfterAWakeup() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 5);
       CountDownLatch woken = new CountDownLatch(1);
@@ -225,7 +225,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void closingCommitsWhatWasRefusedWhileACallbackThrew() throws Exception {
+  void closeRetriesACommitThatWasRefusedWhileACallbackThrew() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 5);
       CommitCallback throwing =
@@ -272,7 +272,7 @@ class GroupAutoCommitTest {
   }
 
   @Test
-  void whereNothingIsCommittedTheResetPolicyDecides() throws Exception {
+  void withoutACommitTheResetPolicyDecides() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 5);
       Consumer late = consumer(server, s -> s.reset(ResetPolicy.LATEST));

@@ -39,7 +39,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void aProcessThatStoodStillReturnsNothingOfWhatItHadFetched() throws Exception {
+  void aStalledProcessDropsItsFetchedRecords() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
@@ -57,7 +57,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void aProcessThatStoodStillCommitsNothing() throws Exception {
+  void aStalledProcessCommitsNothing() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
@@ -79,7 +79,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void whatWasLostIsLetGoAndReadAgainFromWhatIsCommitted() throws Exception {
+  void aLostPartitionIsReleasedAndReadAgainFromTheCommit() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
@@ -100,7 +100,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void aZombieIsRefusedAndJoinsAgainAsSomebodyElse() throws Exception {
+  void anExpelledMemberRejoinsWithANewIdAndResumesAtTheCommit() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
@@ -122,7 +122,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void theSessionIsCountedFromTheSendingOfTheLastAnsweredHeartbeat() throws Exception {
+  void theSessionCountsFromTheSendTimeOfTheLastAcknowledgedHeartbeat() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member = member(server)) {
       member.lookUntil(() -> member.heard.contains("assigned t-0"));
@@ -147,7 +147,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void anEndThatNobodyNoticedIsNoneIfThePartitionsWereNobodyElses() throws Exception {
+  void aSessionThatLapsesAndIsRenewedBetweenPollsKeepsItsPartitions() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
@@ -171,7 +171,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void aMemberIsNoMoreWhenItIsPutOut() throws Exception {
+  void anExpelledMemberCannotCommitAndRejoins() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 5);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(5)) {
@@ -191,7 +191,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void anApplicationThatIsStuckLetsGoAndIsToldWhenItComesBack() throws Exception {
+  void aMemberPastItsPollIntervalLeavesAndReportsTheLossAtTheNextPoll() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       GroupReading member =
           GroupReading.of(
@@ -234,7 +234,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void aHeartbeatDoesNotWaitAtTheServerUntilTheLeaseIsOver() throws Exception {
+  void aHeartbeatsWaitIsShorterThanTheRemainingLease() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member = member(server)) {
       member.lookUntil(() -> member.heard.contains("assigned t-0"));
@@ -270,7 +270,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void aJoinWhoseAnswerWasLostIsSentAgainAsTheSameMember() throws Exception {
+  void aJoinWhoseResponseWasLostIsRetriedAsTheSameMember() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       server.next(
           Api.JOIN_GROUP,
@@ -297,7 +297,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void whatJoiningMeetsComesOutOfPollAndIsTriedAgain() throws Exception {
+  void aJoinErrorFailsThePollAndIsRetried() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member = GroupReading.of(server)) {
       // More often than once: what is mended before anybody looks is not told.
@@ -322,7 +322,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void anotherProcessOfTheSameInstanceEndsThisOne() throws Exception {
+  void anotherProcessWithTheSameInstanceIdFencesThisOne() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member = GroupReading.of(server, s -> s.autoCommit(false).instance("i"))) {
       member.pollUntilHeard("assigned t-0");
@@ -339,7 +339,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void aStaticMemberKeepsItsSeatWhenClosedAndGivesItUpWhenUnsubscribed() throws Exception {
+  void aStaticMemberKeepsItsMembershipOnCloseAndLeavesOnUnsubscribe() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       GroupReading.of(server, s -> s.autoCommit(false).instance("i"))
           .pollUntilHeard("assigned t-0")
@@ -357,7 +357,7 @@ class GroupLeaseTest {
   }
 
   @Test
-  void aDeletedTopicIsNoErrorWhileTheGroupWillTakeItAway() throws Exception {
+  void aDeletedTopicDoesNotFailPollBeforeItIsRevoked() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       try (GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
         server.logs.remove(server.key("t", 0));

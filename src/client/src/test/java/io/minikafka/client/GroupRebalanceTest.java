@@ -48,7 +48,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void oneThatIsClosedWhileItJoinsLeaves() throws Exception {
+  void aMemberThatIsClosedWhileJoiningLeaves() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         FakeServer old = FakeServer.version0().topic("t", 1)) {
       closeWhileJoining(server);
@@ -60,7 +60,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void aMemberReadsWhatItIsGivenAndTheNextGoesOnWhereItStopped() throws Exception {
+  void aMemberReadsItsAssignmentAndTheNextResumesAtItsCommit() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 2)) {
       fill(server, T0, 0, 10);
       fill(server, T1, 10, 20);
@@ -95,7 +95,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void whatTheServerIsToldOfTheMemberIsWhatTheSettingsSay() throws Exception {
+  void theJoinRequestCarriesTheGroupSettings() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member =
             GroupReading.of(
@@ -114,7 +114,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void partitionsThatStayAreReadOnAndNotReadTwice() throws Exception {
+  void retainedPartitionsContinueWithoutDuplicates() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 2)) {
       fill(server, T0, 0, 50);
       fill(server, T1, 50, 100);
@@ -139,7 +139,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void whatIsRevokedCanBeCommittedInTheCallbackAndIsLetGoOnlyThen() throws Exception {
+  void aRevokedPartitionCanBeCommittedInTheCallbackBeforeItIsReleased() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 2)) {
       fill(server, T0, 0, 5);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(5)) {
@@ -164,7 +164,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void aPollThatWaitsWakesToLetGo() throws Exception {
+  void aWaitingPollWakesToReleaseARevokedPartition() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       try (GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
         CompletableFuture<Void> letGo =
@@ -206,7 +206,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void aPartitionGivenAndTakenWhileTheApplicationWorkedIsNeverSeen() throws Exception {
+  void aPartitionAssignedAndRevokedBetweenPollsIsNeverSeen() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       server.group.mean();
       try (GroupReading member = GroupReading.of(server).poll()) {
@@ -223,7 +223,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void aPartitionUnderAnotherGrantIsReadAgainFromWhatIsCommitted() throws Exception {
+  void aPartitionWithANewAssignmentEpochIsReadAgainFromTheCommit() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member =
@@ -276,7 +276,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void aSubscriptionByPatternFollowsWhatTopicsThereAre() throws Exception {
+  void aPatternSubscriptionPicksUpNewTopics() throws Exception {
     TopicPartition added = new TopicPartition("log-b", 0);
     try (FakeServer server = FakeServer.version1().topic("log-a", 1).topic("other", 1);
         Consumer consumer = consumer(server)) {
@@ -312,7 +312,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void otherTopicsMayBeSubscribedToWithoutLosingThePlace() throws Exception {
+  void changingTheSubscriptionKeepsThePosition() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1).topic("u", 1)) {
       fill(server, T0, 0, 5);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(5)) {
@@ -330,7 +330,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void byHandAndByGroupExcludeEachOther() throws Exception {
+  void assignAndSubscribeAreMutuallyExclusive() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Consumer consumer = consumer(server)) {
       consumer.subscribe(List.of("t"), "g", RebalanceListener.NONE);

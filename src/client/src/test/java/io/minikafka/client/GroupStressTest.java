@@ -33,7 +33,7 @@ class GroupStressTest {
   private volatile boolean over;
 
   @Test
-  void whatWandersIsReadByItsOwnersOnlyAndReadWhole() throws Exception {
+  void reassignedPartitionsAreReadCompletelyAndOnlyByTheirOwners() throws Exception {
     System.out.println("GroupStressTest seed " + seed);
     try (FakeServer server = FakeServer.version1().topic("t", PARTITIONS)) {
       server.group.mean();

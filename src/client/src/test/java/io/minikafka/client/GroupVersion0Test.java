@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class GroupVersion0Test {
 
   @Test
-  void aGroupGoesOnWhereItStopped() throws Exception {
+  void aGroupResumesAtItsCommit() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1)) {
       fill(server, T0, 0, 10);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(10)) {
@@ -42,7 +42,7 @@ class GroupVersion0Test {
   }
 
   @Test
-  void aRebalanceIsLearntOfByJoiningAgainAndWhatStaysIsNotReadTwice() throws Exception {
+  void aRebalanceCausesARejoinAndRetainedPartitionsAreNotReadTwice() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 2)) {
       fill(server, T0, 0, 10);
       fill(server, T1, 10, 20);
@@ -65,7 +65,7 @@ class GroupVersion0Test {
   }
 
   @Test
-  void aMemberThatWasPutOutJoinsAsANewOne() throws Exception {
+  void anExpelledMemberRejoinsAsANewOne() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
       server.group.expel("v0-1");
@@ -78,7 +78,7 @@ class GroupVersion0Test {
   }
 
   @Test
-  void whatVersion0CannotSayIsNamed() throws Exception {
+  void featuresThatVersion0LacksAreNamed() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1)) {
       try (GroupReading member = GroupReading.of(server, s -> s.instance("i"))) {
         Exception e =

@@ -33,7 +33,7 @@ class LinkTest {
   }
 
   @Test
-  void theGreetingTellsWhoIsThere() throws Exception {
+  void theHandshakeIdentifiesServerAndClient() throws Exception {
     try (FakeServer server = FakeServer.version1();
         Link link = link(server.client().clientName("me").build())) {
 
@@ -46,7 +46,7 @@ class LinkTest {
   }
 
   @Test
-  void aServerThatDoesNotKnowTheGreetingIsSpokenToInVersion0() throws Exception {
+  void aServerWithoutTheHandshakeGetsVersion0() throws Exception {
     try (FakeServer server = FakeServer.version0();
         Link link = link(server.client().build())) {
 
@@ -55,7 +55,7 @@ class LinkTest {
   }
 
   @Test
-  void everybodyGetsTheSameSession() throws Exception {
+  void allCallersShareOneSession() throws Exception {
     try (FakeServer server = FakeServer.version1();
         Link link = link(server.client().build())) {
       List<CompletableFuture<Session>> asked = new ArrayList<>();
@@ -71,7 +71,7 @@ class LinkTest {
   }
 
   @Test
-  void anEndedSessionIsReplacedWhenSomebodyAsks() throws Exception {
+  void aClosedSessionIsReplacedOnDemand() throws Exception {
     try (FakeServer server = FakeServer.version1();
         Link link = link(server.client().build())) {
       Session first = link.session().join();
@@ -85,7 +85,7 @@ class LinkTest {
   }
 
   @Test
-  void attemptsAreRepeatedUntilTheServerIsThere() throws Exception {
+  void connectingIsRetriedUntilTheHandshakeSucceeds() throws Exception {
     try (FakeServer server = FakeServer.version1();
         Link link = link(server.client().build())) {
       server.next(
@@ -98,7 +98,7 @@ class LinkTest {
   }
 
   @Test
-  void anOutageEndsWithTheLastReason() throws Exception {
+  void theOutageTimeoutReportsTheLastFailure() throws Exception {
     FakeServer server = FakeServer.version1();
     server.close();
     try (Link link = link(server.client().outageMs(5).build())) {
@@ -110,7 +110,7 @@ class LinkTest {
   }
 
   @Test
-  void closingEndsTheGreetingItsThreadsAndWhoWaitsForIt() throws Exception {
+  void closingAbortsTheHandshakeStopsItsThreadsAndFailsWaiters() throws Exception {
     Queue<Thread> threads = new ConcurrentLinkedQueue<>();
     ThreadFactory factory =
         work -> {
@@ -136,7 +136,7 @@ class LinkTest {
   }
 
   @Test
-  void whateverKeepsAnAttemptFromBeingMadeIsToldToWhoWaits() throws Exception {
+  void aFailureToStartAThreadIsReportedToWaiters() throws Exception {
     ThreadFactory factory =
         work -> {
           if (Thread.currentThread().getName().equals("connecting")) {
@@ -167,7 +167,7 @@ class LinkTest {
   }
 
   @Test
-  void aServerThatWantsAuthenticationIsNotAskedAgain() throws Exception {
+  void aServerThatRequiresAuthenticationIsNotRetried() throws Exception {
     try (FakeServer server = FakeServer.version1();
         Link link = link(server.client().build())) {
       server.next(
@@ -184,7 +184,7 @@ class LinkTest {
   }
 
   @Test
-  void aRefusedGreetingIsToldInTheServersWords() throws Exception {
+  void aRefusedHandshakeCarriesTheServersMessage() throws Exception {
     try (FakeServer server = FakeServer.version1();
         Link link = link(server.client().outageMs(0).build())) {
       server.next(Api.HELLO, request -> request.refuse(ErrorCode.LIMIT_REACHED, "5 connections"));
@@ -194,7 +194,7 @@ class LinkTest {
   }
 
   @Test
-  void closingEndsTheAttempts() throws Exception {
+  void closingStopsReconnecting() throws Exception {
     FakeServer server = FakeServer.version1();
     server.close();
     Link link = link(server.client().backoffMs(60_000, 60_000).build());
@@ -207,7 +207,7 @@ class LinkTest {
   }
 
   @Test
-  void aPauseDoesNotGoBeyondTheOutage() throws Exception {
+  void backoffDoesNotExceedTheOutageTimeout() throws Exception {
     FakeServer server = FakeServer.version1();
     server.close();
     ClientSettings settings =
@@ -219,7 +219,7 @@ class LinkTest {
   }
 
   @Test
-  void whoCannotWaitHearsOfTheFirstAttemptThatFailsAlsoInAPause() throws Exception {
+  void sessionAtOnceFailsAfterOneAttemptEvenDuringBackoff() throws Exception {
     FakeServer server = FakeServer.version1();
     server.close();
     try (Link link = link(server.client().backoffMs(60_000, 60_000).outageMs(600_000).build())) {
@@ -235,7 +235,7 @@ class LinkTest {
   }
 
   @Test
-  void whoCannotWaitGetsTheSessionThereIsOrTheNext() throws Exception {
+  void sessionAtOnceReturnsTheCurrentSessionOrOpensANewOne() throws Exception {
     try (FakeServer server = FakeServer.version1();
         Link link = link(server.client().build())) {
       Session first = link.sessionAtOnce().join();
@@ -247,7 +247,7 @@ class LinkTest {
   }
 
   @Test
-  void pausesDoubleUpToTheBound() {
+  void backoffDoublesUpToItsMaximum() {
     Backoff backoff = new Backoff(100, 500);
     List<Integer> least = List.of(75, 150, 300, 375, 375);
     List<Integer> most = List.of(100, 200, 400, 500, 500);

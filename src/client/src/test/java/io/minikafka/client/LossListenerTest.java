@@ -54,7 +54,7 @@ class LossListenerTest {
   }
 
   @Test
-  void oneThatThrowsCostsNoRecordAndHearsOfTheLossAgain() throws Exception {
+  void aListenerThatThrowsLosesNoRecordAndIsCalledAgain() throws Exception {
     List<String> heard = new ArrayList<>();
     LossListener listener =
         (partition, from, to) -> {

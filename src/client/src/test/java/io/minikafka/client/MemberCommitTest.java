@@ -60,7 +60,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void aCommitSaysTheEpochOfTheLastRecordAndItsMetadata() throws Exception {
+  void aCommitCarriesTheEpochOfTheLastRecordAndItsMetadata() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s.autoCommit(false)).pollUntilRead(5)) {
@@ -77,7 +77,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void committedLeavesOutWhatIsNotAndAsksForAnybodysPartitions() throws Exception {
+  void committedOmitsPartitionsWithoutACommitAndNeedsNoAssignment() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 2);
         GroupReading member = GroupReading.of(server)) {
       server.group.commit(T1, 7);
@@ -133,7 +133,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void aCommitSyncTellsTheEarlierOnesFirst() throws Exception {
+  void commitSyncRunsTheCallbacksOfEarlierCommitsFirst() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       Heard heard = new Heard();
@@ -179,7 +179,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void ofCommitsThatWentTogetherOnlyTheBadOneFails() throws Exception {
+  void onlyTheInvalidOneOfSeveralCombinedCommitsFails() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 2)) {
       CountDownLatch go = new CountDownLatch(1);
       Heard heard = new Heard();
@@ -221,7 +221,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void aCommitOfAPartitionThatIsNotTheMembersNamesIt() throws Exception {
+  void aCommitOfAnUnassignedPartitionIsRefusedByName() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
 
@@ -238,7 +238,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void whatTheServerRefusesIsToldInItsWords() throws Exception {
+  void aRefusedCommitCarriesTheServersMessage() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
       server.next(
@@ -263,7 +263,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void aServerThatIsStoppingIsAskedAgain() throws Exception {
+  void aCommitIsRetriedIfTheServerIsShuttingDown() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
       server.next(
@@ -289,7 +289,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void aCommitLeftOnTheWayEndsTheMemberSoThatItCannotOverwriteALaterOne() throws Exception {
+  void aTimedOutCommitEndsTheMembershipSoThatItCannotOverwriteALaterOne() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       fill(server, T0, 0, 20);
       Heard heard = new Heard();
@@ -320,7 +320,7 @@ class MemberCommitTest {
   }
 
   @Test
-  void boundsOfWhatIsCommittedAreNamed() {
+  void limitsOfCommitsAndGroupSettingsAreNamed() {
     Exception offset = assertThrows(IllegalArgumentException.class, () -> CommittedOffset.of(-1));
     Exception metadata =
         assertThrows(

@@ -28,7 +28,7 @@ class ProducerBatchingTest {
   }
 
   @Test
-  void aBatchIsSentWhenItHasSoManyRecords() throws Exception {
+  void aBatchIsSentAtItsRecordLimit() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.lingerMs(60_000).batchRecords(100))) {
       List<CompletableFuture<Ack>> futures = new ArrayList<>();
@@ -66,7 +66,7 @@ class ProducerBatchingTest {
   }
 
   @Test
-  void aRecordLargerThanABatchGoesAlone() throws Exception {
+  void aRecordLargerThanABatchIsSentAlone() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.lingerMs(60_000).batchBytes(100))) {
       producer.send(record("small"));
@@ -80,7 +80,7 @@ class ProducerBatchingTest {
   }
 
   @Test
-  void aBatchThatIsNotFullLingersAndNoLonger() throws Exception {
+  void aPartialBatchIsSentExactlyAtItsLingerTime() throws Exception {
     HandTimers timers = new HandTimers();
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, timers, s -> s.lingerMs(20))) {
@@ -99,7 +99,7 @@ class ProducerBatchingTest {
   }
 
   @Test
-  void withoutLingerALoneRecordGoesAtOnceAndOthersGatherBehindIt() throws Exception {
+  void withoutLingerTheFirstRecordIsSentAtOnceAndLaterOnesAreBatched() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server)) {
@@ -123,7 +123,7 @@ class ProducerBatchingTest {
   }
 
   @Test
-  void atMostSoManyBatchesOfAPartitionAreUnderWay() throws Exception {
+  void inFlightBatchesOfAPartitionAreLimited() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1))) {
@@ -156,7 +156,7 @@ class ProducerBatchingTest {
   }
 
   @Test
-  void answersThatOvertakeEachOtherAreToldInTheOrderOfTheRecords() throws Exception {
+  void callbacksRunInRecordOrderAlthoughResponsesAreReordered() throws Exception {
     List<FakeServer.Request> held = new ArrayList<>();
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1))) {

@@ -33,7 +33,7 @@ class ProducerFaultsTest {
   private record Told(int number, String outcome, long offset) {}
 
   @Test
-  void logAndReceiptsAgreeWhateverGetsLost() throws Exception {
+  void logAndReceiptsAgreeUnderRandomFaults() throws Exception {
     long seed = Long.getLong("seed", 1);
     System.out.println("ProducerFaultsTest seed " + seed);
     for (int round = 0; round < 30; round++) {

@@ -60,7 +60,7 @@ class ProducerMemoryTest {
   }
 
   @Test
-  void aFullBufferBlocksTheSenderUntilThereIsRoom() throws Exception {
+  void aFullBufferBlocksTheSenderUntilMemoryIsFree() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.maxBufferedBytes(RECORD_BYTES))) {
@@ -135,7 +135,7 @@ class ProducerMemoryTest {
   }
 
   @Test
-  void aCallbackThatSendsFailsAtOnceWhereOthersWouldWait() throws Exception {
+  void aSendFromACallbackFailsInsteadOfBlocking() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1).topic("new", 1);
         Producer producer =
             producer(server, s -> s.maxBufferedBytes(RECORD_BYTES).maxBlockMs(3_600_000))) {
@@ -172,7 +172,7 @@ class ProducerMemoryTest {
   }
 
   @Test
-  void aRecordLargerThanTheBufferIsRefusedWithTheBound() throws Exception {
+  void aRecordLargerThanTheBufferIsRefusedWithTheLimit() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.maxBufferedBytes(30))) {
 
@@ -185,7 +185,7 @@ class ProducerMemoryTest {
   }
 
   @Test
-  void shortMemoryEndsTheLingering() throws Exception {
+  void aFullBufferEndsTheLinger() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer =
             producer(server, s -> s.lingerMs(600_000).maxBufferedBytes(RECORD_BYTES))) {
@@ -199,7 +199,7 @@ class ProducerMemoryTest {
   }
 
   @Test
-  void shortMemoryEndsTheLingeringAlsoOfABatchThatStoodBehindAnother() throws Exception {
+  void aFullBufferEndsTheLingerOfAQueuedBatch() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer =
@@ -240,7 +240,7 @@ class ProducerMemoryTest {
 
   /** Thousands of them wait when the broker falls behind. */
   @Test
-  void aRecordThatIsABatchOfItsOwnTakesNoRoomForMore() throws Exception {
+  void aSingleRecordBatchAllocatesNoSpareCapacity() throws Exception {
     int records = 5_000;
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1))) {
@@ -273,7 +273,7 @@ class ProducerMemoryTest {
   }
 
   @Test
-  void aSendThatThrowsGivesItsBytesBack() throws Exception {
+  void aSendThatThrowsReleasesItsMemory() throws Exception {
     AtomicBoolean broken = new AtomicBoolean(true);
     InstantSource clock =
         () -> {
@@ -299,7 +299,7 @@ class ProducerMemoryTest {
   }
 
   @Test
-  void everyByteIsGivenBackWhateverBecameOfItsRecord() throws Exception {
+  void bufferMemoryIsReleasedAfterSuccessAndFailure() throws Exception {
     int bound = 3 * RECORD_BYTES;
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.maxBufferedBytes(bound).maxBlockMs(20_000))) {

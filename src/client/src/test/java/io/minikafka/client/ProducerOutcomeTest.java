@@ -77,7 +77,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void aBatchForWhichThereIsNoMemoryFailsAloneAndAtOnce() throws Exception {
+  void aBatchThatRunsOutOfMemoryFailsAloneAndAtOnce() throws Exception {
     AtomicBoolean full = new AtomicBoolean();
     Thread sender = Thread.currentThread();
     HandTimers hand = new HandTimers();
@@ -112,7 +112,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void aBatchLargerThanAFrameOfTheServerFailsAloneAndNamesTheBound() throws Exception {
+  void aBatchAboveTheServersFrameLimitFailsAloneAndNamesTheLimit() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 2);
         Producer producer = producer(server)) {
       server.next(
@@ -137,7 +137,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void whatTheServerRefusedIsToldInItsWords() throws Exception {
+  void aRefusedBatchCarriesTheServersMessage() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server)) {
       server.next(Api.PRODUCE, refuse(ErrorCode.DISK_FULL));
@@ -149,7 +149,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void aConnectionLostAfterTheSendLeavesAllThatWasSentUnknownAndTheRestUnsent() throws Exception {
+  void aLostConnectionLeavesSentBatchesUnknownAndTheRestNotSent() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1).maxInFlight(3))) {
       CompletableFuture<Void> allTaken = new CompletableFuture<>();
@@ -177,7 +177,7 @@ class ProducerOutcomeTest {
 
   /** The large one does not fit into the socket, so what is behind it has not begun to leave. */
   @Test
-  void whatIsBehindAnUnknownOutcomeAndNeverLeftIsToldInItsPlace() throws Exception {
+  void unsentBatchesAfterAnUnknownOutcomeFailInOrder() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer =
             producer(server, s -> s.batchRecords(1).maxInFlight(3).maxBufferedBytes(100 << 20))) {
@@ -206,7 +206,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void whatCannotBeSaidIsToldBehindWhatNeverLeft() throws Exception {
+  void anUnsupportedRecordFailsAfterEarlierUnsentOnes() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1);
         Producer producer =
             producer(server, s -> s.batchRecords(1).maxInFlight(4).maxBufferedBytes(100 << 20))) {
@@ -233,7 +233,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void afterAnUnknownOutcomeNewRecordsGoOnANewConnection() throws Exception {
+  void afterAnUnknownOutcomeNewRecordsUseANewConnection() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server)) {
       server.next(Api.PRODUCE, FakeServer.Request::drop);
@@ -274,7 +274,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void whatWasNeverSentIsSentAfterReconnecting() throws Exception {
+  void unsentRecordsAreSentAfterReconnecting() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 2);
         Producer producer = producer(server)) {
       producer.partitionCount("t");
@@ -291,7 +291,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void whatWaitsLongerThanTheOutageFailsUnsent() throws Exception {
+  void recordsFailAsNotSentAfterTheOutageTimeout() throws Exception {
     FakeServer server = FakeServer.version1().topic("t", 2);
     ClientSettings client = server.client().outageMs(1).build();
     try (server;
@@ -307,7 +307,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void aBatchWithoutAnAnswerInTimeIsUnknownAndItsConnectionIsNotUsedAgain() throws Exception {
+  void aTimedOutBatchHasAnUnknownOutcomeAndItsConnectionIsNotReused() throws Exception {
     HandTimers timers = new HandTimers();
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, timers, s -> s.batchRecords(1).maxInFlight(1))) {
@@ -327,7 +327,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void aFailureOfTheServerAfterItMayHaveWrittenIsUnknownToo() throws Exception {
+  void aStorageFailureLeavesTheOutcomeUnknown() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1).maxInFlight(1))) {
       server.next(Api.PRODUCE, refuse(ErrorCode.STORAGE_FAILED));
@@ -344,7 +344,7 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void anAnswerThatCannotBeReadLeavesTheBatchUnknown() throws Exception {
+  void aMalformedResponseLeavesTheOutcomeUnknown() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server)) {
       server.next(

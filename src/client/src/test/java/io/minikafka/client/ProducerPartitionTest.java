@@ -79,7 +79,7 @@ class ProducerPartitionTest {
   }
 
   @Test
-  void anAddedPartitionGetsRecordsWhenWhatIsKnownHasGrownOld() throws Exception {
+  void anAddedPartitionGetsRecordsOnceTheMetadataExpires() throws Exception {
     HandTimers timers = new HandTimers();
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer =
@@ -104,7 +104,7 @@ class ProducerPartitionTest {
   }
 
   @Test
-  void whatCouldNotBeAskedIsAskedAgainSoon() throws Exception {
+  void aFailedMetadataRefreshIsRetriedSoon() throws Exception {
     HandTimers timers = new HandTimers();
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, timers, s -> s.metadataMaxAgeMs(60_000))) {

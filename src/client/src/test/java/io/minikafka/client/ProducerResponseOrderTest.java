@@ -43,7 +43,7 @@ class ProducerResponseOrderTest {
   }
 
   @Test
-  void itIsNotRenumberedIfTheBrokerDoesNotRecognizeIt() throws Exception {
+  void aRetryIsNotRenumberedIfTheBrokerDoesNotRecognizeIt() throws Exception {
     var acks = produce(5, retry -> retry.refuse(ErrorCode.OUT_OF_ORDER_SEQUENCE, "expected 5"));
     assertInstanceOf(UnknownOutcomeException.class, acks.getFirst().exceptionNow());
     assertEquals(List.of(0, 1, 2, 3, 4, 0), sequences());

@@ -42,7 +42,7 @@ class ProducerTest {
   }
 
   @Test
-  void version0IsSpokenWithAServerThatKnowsNoMore() throws Exception {
+  void fallsBackToVersion0WithAnOldServer() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1);
         Producer producer = producer(server)) {
 
@@ -53,7 +53,7 @@ class ProducerTest {
   }
 
   @Test
-  void whatTheSettingsAskForDurabilityIsAskedOfTheServer() throws Exception {
+  void theConfiguredDurabilityIsSentToTheServer() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.durability(Durability.FLUSHED))) {
 
@@ -94,7 +94,7 @@ class ProducerTest {
   }
 
   @Test
-  void version0RefusesWhatItCannotSay() throws Exception {
+  void version0RefusesRecordsWithHeaders() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1);
         Producer producer = producer(server)) {
 
@@ -121,7 +121,7 @@ class ProducerTest {
   }
 
   @Test
-  void anUnreachableServerIsNamedWhenTheOutageHasLasted() throws Exception {
+  void anUnreachableServerIsNamedAfterTheOutageTimeout() throws Exception {
     FakeServer server = FakeServer.version1();
     server.close();
     ClientSettings client = server.client().outageMs(0).build();
@@ -137,7 +137,7 @@ class ProducerTest {
   }
 
   @Test
-  void flushReturnsWhenEverythingTakenBeforeIsSettled() throws Exception {
+  void flushReturnsWhenAllEarlierSendsHaveCompleted() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.lingerMs(60_000))) {
       CompletableFuture<Ack> first = producer.send(record("a"));
@@ -151,7 +151,7 @@ class ProducerTest {
   }
 
   @Test
-  void closeSendsWhatIsThere() throws Exception {
+  void closeSendsBufferedRecords() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       CompletableFuture<Ack> future;
       try (Producer producer = producer(server, s -> s.lingerMs(60_000))) {
@@ -163,7 +163,7 @@ class ProducerTest {
   }
 
   @Test
-  void closeFailsInOrderWhatHasNoAnswerInTime() throws Exception {
+  void closeFailsPendingRecordsInOrderAtItsTimeout() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       server.next(Api.PRODUCE, request -> {}, request -> {});
       Outcomes outcomes = new Outcomes(3);
@@ -180,7 +180,7 @@ class ProducerTest {
   }
 
   @Test
-  void closeFailsWhatTheConnectionHadNotBegunToSend() throws Exception {
+  void closeFailsQueuedRequestsAsNotSent() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
     try (FakeServer server = FakeServer.version1().topic("t", 2)) {
       server.next(Api.PRODUCE, request -> over.await());
@@ -215,7 +215,7 @@ class ProducerTest {
   }
 
   @Test
-  void aClosedProducerTakesNothing() throws Exception {
+  void aClosedProducerRefusesRecords() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1)) {
       Producer producer = producer(server);
       producer.close();
@@ -227,7 +227,7 @@ class ProducerTest {
   }
 
   @Test
-  void aCallbackThatThrowsKeepsNothingFromTheOthers() throws Exception {
+  void aCallbackThatThrowsDoesNotAffectOtherCallbacks() throws Exception {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer = producer(server, s -> s.lingerMs(60_000))) {
       Outcomes outcomes = new Outcomes(1);

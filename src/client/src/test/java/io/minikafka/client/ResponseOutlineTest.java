@@ -43,13 +43,13 @@ class ResponseOutlineTest {
   }
 
   @Test
-  void aHoleAtABatchBoundaryIsTold() {
+  void aHoleAtABatchBoundaryIsAProblem() {
     assertTrue(marker(12, 2, 0).record(12).record(13).asked(10, 10).problem().isPresent());
   }
 
   /** The rest of a batch that was read in part may have been compacted since. */
   @Test
-  void aHoleInsideABatchIsNone() {
+  void aHoleInsideABatchIsAllowed() {
     ResponseOutline outline = record(13).marker(15, 1, 0).record(15).asked(11, 15);
     assertEquals(Optional.empty(), outline.problem());
     assertEquals(16, outline.endOffset());
@@ -58,7 +58,7 @@ class ResponseOutlineTest {
   }
 
   @Test
-  void aGapThatBeganBeforeIsNoOverlapAndNoHole() {
+  void aGapThatStartsBeforeTheRequestedOffsetIsAllowed() {
     ResponseOutline outline = gap(5, 10).asked(11, 11);
     assertEquals(Optional.empty(), outline.problem());
     assertEquals(15, outline.endOffset());
@@ -73,7 +73,7 @@ class ResponseOutlineTest {
   }
 
   @Test
-  void whatWasReadAlreadyIsAnOverlap() {
+  void aRecordBelowTheRequestedOffsetIsAnOverlap() {
     assertTrue(record(9).asked(11, NOT_KNOWN).problem().isPresent());
   }
 }

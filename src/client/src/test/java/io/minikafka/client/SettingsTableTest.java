@@ -41,7 +41,7 @@ class SettingsTableTest {
 
   @ParameterizedTest
   @MethodSource("settings")
-  void everySettingStandsInTheDocumentWithItsDefault(Record defaults) throws Exception {
+  void everySettingIsDocumentedWithItsDefault(Record defaults) throws Exception {
     Map<String, Row> rows = rows(defaults);
     List<String> names = names(defaults);
     assertEquals(names, List.copyOf(rows.keySet()));
@@ -61,7 +61,7 @@ class SettingsTableTest {
 
   @ParameterizedTest
   @MethodSource("settings")
-  void everyBoundInTheDocumentIsTheCodes(Record defaults) throws Exception {
+  void everyDocumentedRangeMatchesTheCode(Record defaults) throws Exception {
     Map<String, Row> rows = rows(defaults);
     for (RecordComponent component : components(defaults)) {
       String bounds = Objects.requireNonNull(rows.get(component.getName())).bounds();

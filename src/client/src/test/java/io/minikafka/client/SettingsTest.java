@@ -15,7 +15,7 @@ class SettingsTest {
   }
 
   @Test
-  void errorsNameSettingValueAndBounds() {
+  void errorsNameSettingValueAndRange() {
     assertEquals(
         "batchRecords 0 must be between 1 and 1000000",
         refused(() -> ProducerSettings.builder(CLIENT).batchRecords(0).build()));
@@ -37,7 +37,7 @@ class SettingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "h", ":1", "h:", "h:x", "h:0", "h:65536", "::1:9092", "[::1]", "[]:1"})
-  void whatIsNoAddressIsRefused(String text) {
+  void aMalformedAddressIsRefused(String text) {
     assertThrows(IllegalArgumentException.class, () -> ServerAddress.parse(text));
   }
 }

@@ -28,7 +28,7 @@ class SocketsTest {
   }
 
   @Test
-  void itFailsIfAllRefuse() {
+  void connectFailsIfAllAddressesRefuse() {
     assertThrows(
         ConnectException.class,
         () -> Sockets.connect(List.of(LEADER, STANDBY), FreePorts.next(), 20_000));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Bytes on their way: in memory, in pieces, and into a sink that grows. */
 class BlobsTest {
   @Test
-  void bytesAreTheRemainingOnesWhateverBecomesOfTheBuffer() {
+  void bytesKeepTheirRangeWhenTheBuffersPositionChanges() {
     ByteBuffer buffer = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}).position(1).limit(3);
     Bytes bytes = Bytes.of(buffer);
     buffer.clear();
@@ -28,7 +28,7 @@ class BlobsTest {
   }
 
   @Test
-  void bytesAreEqualByWhatTheyHold() {
+  void bytesAreEqualByContent() {
     Bytes part = Bytes.of(ByteBuffer.wrap(new byte[] {9, 1, 2}).position(1));
     Bytes whole = Bytes.of(new byte[] {1, 2});
     assertEquals(whole, part);
@@ -60,7 +60,7 @@ class BlobsTest {
   }
 
   @Test
-  void aChainLongerThanANumberIsRefused() {
+  void aChainWhoseLengthOverflowsIsRefused() {
     Blob half = blob("half", 1 << 30, new ArrayList<>());
     assertThrows(ArithmeticException.class, () -> Chain.of(List.of(half, half)));
   }
@@ -92,7 +92,7 @@ class BlobsTest {
   }
 
   @Test
-  void aMemorySinkTakesNoFile() {
+  void aMemorySinkRefusesAFileBlob() {
     BufferSink sink = new BufferSink(16);
     assertThrows(
         IllegalArgumentException.class, () -> sink.blob(blob("file", 1, new ArrayList<>())));

@@ -33,7 +33,7 @@ class CodecsTest {
   }
 
   @Test
-  void idsStandInTheOrderTheyAreWrittenIn() {
+  void idsAreEncodedInTheirTextualOrder() {
     isBytes(
         "00 11 22 33 44 55 66 77 88 99 aa bb cc dd ee ff",
         Codecs.ID,
@@ -47,7 +47,7 @@ class CodecsTest {
   }
 
   @Test
-  void whatIsNotUtf8IsRefused() {
+  void invalidUtf8IsRefused() {
     isMalformed("01 00 00 00 ff", Codecs.STR, "not UTF-8");
     isMalformed("02 00 00 00 c0 80", Codecs.STR, "not UTF-8");
     isMalformed("03 00 00 00 ed a0 80", Codecs.STR, "not UTF-8");
@@ -83,7 +83,7 @@ class CodecsTest {
   }
 
   @Test
-  void whatEndsEarlyIsRefused() {
+  void truncatedInputIsRefused() {
     isMalformed("", Codecs.U8, "1 bytes needed, 0 left");
     isMalformed("01", Codecs.U16, "2 bytes needed, 1 left");
     isMalformed("01 02 03", Codecs.U32, "4 bytes needed, 3 left");
@@ -102,7 +102,7 @@ class CodecsTest {
 
   /** Refused before the first element is made, by the fewest bytes an element takes. */
   @Test
-  void aCountThatItsElementsCannotHaveIsRefusedAtOnce() {
+  void aCountThatExceedsTheRemainingBytesIsRefusedAtOnce() {
     Codec<Pair> pair = pair();
     assertEquals(6, pair.leastBytes());
     isMalformed(
@@ -124,7 +124,7 @@ class CodecsTest {
   }
 
   @Test
-  void bytesLeftOverAreRefusedWhereAllMustBeRead() {
+  void readAllRefusesTrailingBytes() {
     assertEquals(
         "1 unexpected trailing bytes",
         assertThrows(MalformedException.class, () -> Codecs.U8.readAll(buffer("01 02")))

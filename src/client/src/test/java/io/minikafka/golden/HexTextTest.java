@@ -9,19 +9,19 @@ import org.junit.jupiter.api.Test;
 
 class HexTextTest {
   @Test
-  void digitsAreBytesAndCommentsAreNot() {
+  void hexDigitsAreParsedAndCommentsIgnored() {
     assertArrayEquals(
         new byte[] {0x0a, (byte) 0xff, 0x10},
         HexText.parse("# offset 0: ab\n0a ff  # cd\n\n# offset 2\n10\n"));
   }
 
   @Test
-  void anOffsetThatLiesIsFound() {
+  void aWrongOffsetCommentIsFound() {
     assertThrows(AssertionError.class, () -> HexText.parse("0a\n# offset 2\n0b"));
   }
 
   @Test
-  void whatIsNoByteIsFound() {
+  void aMalformedByteIsFound() {
     assertThrows(AssertionError.class, () -> HexText.parse("0a b"));
     assertThrows(AssertionError.class, () -> HexText.parse("0a 0b0c"));
   }

@@ -33,7 +33,7 @@ class CodecFuzzTest {
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @Test
-  void randomBytesAreAValueOrMalformed() {
+  void randomBytesDecodeOrAreMalformed() {
     forEachSeed(
         (seed, random) -> {
           byte[] bytes = new byte[random.nextInt(200)];
@@ -51,7 +51,7 @@ class CodecFuzzTest {
   }
 
   @Test
-  void damagedMessagesAreAValueOrMalformed() {
+  void corruptMessagesDecodeOrAreMalformed() {
     forEachSeed(
         (seed, random) -> {
           for (Example<?> example : FrameExamples.ALL) {
@@ -68,7 +68,7 @@ class CodecFuzzTest {
   }
 
   @Test
-  void messagesCutShortAnywhereAreMalformed() {
+  void messagesTruncatedAnywhereAreMalformed() {
     for (Example<?> example : FrameExamples.ALL) {
       byte[] whole = body(example);
       for (int length = 0; length < whole.length; length++) {
@@ -80,7 +80,7 @@ class CodecFuzzTest {
   }
 
   @Test
-  void honestListsOfTheSmallestElementsStayInProportion() {
+  void validListsOfTheSmallestElementsAllocateInProportionToTheirSize() {
     // A metadata request of as many empty names as fit.
     byte[] bytes = new byte[1 << 20];
     ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt((bytes.length - 4) / 4);

@@ -59,7 +59,7 @@ class GoldenFramesTest {
   }
 
   @Test
-  void aWholeRequestIsWhatTheFileSays() throws IOException {
+  void aWholeRequestMatchesItsGoldenFile() throws IOException {
     assertArrayEquals(
         HexText.golden("v0-create-topic-request"),
         FrameExamples.array(

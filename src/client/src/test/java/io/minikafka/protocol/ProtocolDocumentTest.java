@@ -28,7 +28,7 @@ class ProtocolDocumentTest {
   }
 
   @Test
-  void theTableOfApisIsThatOfTheCode() {
+  void theTableOfApisMatchesTheCode() {
     assertEquals(
         Arrays.stream(Api.values())
             .map(
@@ -41,7 +41,7 @@ class ProtocolDocumentTest {
   }
 
   @Test
-  void theTableOfErrorsIsThatOfTheCode() {
+  void theTableOfErrorsMatchesTheCode() {
     assertEquals(
         Arrays.stream(ErrorCode.values())
             .map(error -> "%d %s %d".formatted(error.code(), error, error.forVersion0().code()))
@@ -52,7 +52,7 @@ class ProtocolDocumentTest {
   }
 
   @Test
-  void everyLayoutIsThatOfItsCodec() {
+  void everyLayoutMatchesItsCodec() {
     Map<String, String> ofTheCode = new TreeMap<>();
     for (Call<?, ?> call : Calls.ALL) {
       String name = call.api() + " " + call.version();

@@ -50,7 +50,7 @@ class TablesTest {
   }
 
   @Test
-  void version0IsToldOnlyErrorsItKnows() {
+  void everyErrorMapsToOneThatVersion0Knows() {
     for (ErrorCode error : ErrorCode.values()) {
       ErrorCode told = error.forVersion0();
       assertEquals(true, told.code() <= ErrorCode.UNKNOWN_API.code(), error::toString);

@@ -22,7 +22,7 @@ class BatchBuilderTest {
   private final BatchBuilder builder = new BatchBuilder(0);
 
   @Test
-  void whatGoesInComesOut() {
+  void appendedRecordsAreReadBack() {
     builder.append(5, new byte[] {1}, new byte[] {2, 3}, List.of());
     builder.append(-4, null, new byte[0], HEADERS);
     builder.append(3, new byte[0], null, List.of());
@@ -40,7 +40,7 @@ class BatchBuilderTest {
   }
 
   @Test
-  void whatItBuildsIsAccepted() {
+  void aBuiltBatchPassesTheCheck() {
     for (int i = 0; i < 1000; i++) {
       builder.append(1000 - i, new byte[i % 7], new byte[i], i % 3 == 0 ? HEADERS : List.of());
     }
@@ -52,7 +52,7 @@ class BatchBuilderTest {
   }
 
   @Test
-  void theBytesOfARecordAreKnownBefore() {
+  void entryBytesPredictsTheSizeOfARecord() {
     for (List<Header> headers : List.of(List.<Header>of(), HEADERS)) {
       for (byte[][] record : new byte[][][] {{{1}, {2}}, {{}, {}}}) {
         builder.clear();
@@ -84,7 +84,7 @@ class BatchBuilderTest {
   }
 
   @Test
-  void itCanBeUsedAgain() {
+  void aClearedBuilderCanBeReused() {
     builder.append(9, null, new byte[100], List.of()).clear();
     builder.append(3, null, new byte[] {1}, List.of());
     CheckedBatch batch =

@@ -22,7 +22,7 @@ class BatchCheckTest {
   // ---- what is right
 
   @Test
-  void aVersion1BatchTellsWhatTheAppendNeeds() {
+  void aVersion1BatchYieldsTheFieldsForItsAppend() {
     byte[] batch = version1(Raw.nullKey(0, "a"), Raw.entry(0, 99, 0, Raw.utf8("b")));
     CheckedBatch checked =
         assertInstanceOf(
@@ -41,7 +41,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void theFirstRecordWithoutAKeyIsTold() {
+  void theFirstRecordWithoutAKeyIsReported() {
     byte[] noKey = Raw.ofKind(0, 1, 0, Raw.attributes(-1, 0, Raw.utf8("v")));
     byte[] emptyKey = Raw.ofKind(0, 1, 0, Raw.attributes(0, 0, Raw.utf8("v")));
     byte[] noBytes = Raw.plain(0, "", "v");
@@ -53,7 +53,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void producerFieldsComeThrough() {
+  void producerFieldsArePreserved() {
     byte[] batch =
         changedMarker(
             version1(login),
@@ -69,7 +69,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void whatOnlyAProducerWithAnIdHasIsRefusedWithoutOne() {
+  void anEpochOrSequenceWithoutAProducerIdIsRefused() {
     String reason = "the batch header has a producer epoch or sequence but no producer id";
     assertRefused(reason, changedMarker(version1(login), out -> out.putShort(34, (short) 0)));
     assertRefused(reason, changedMarker(version1(login), out -> out.putInt(36, 0)));
@@ -119,7 +119,7 @@ class BatchCheckTest {
   // ---- version 0
 
   @Test
-  void aCountThatIsNotThatOfTheRecordsIsRefused() {
+  void aWrongRecordCountIsRefused() {
     byte[] batch = Raw.join(login, logout);
     assertRefused("1 records declared, 2 found", version0(batch, 1));
     assertRefused("3 records declared, 2 found", version0(batch, 3));
@@ -133,7 +133,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void version0KnowsNoNullKeyAndNoExtensions() {
+  void version0RefusesNullKeysAndExtensions() {
     for (byte[] entry :
         new byte[][] {
           Raw.nullKey(0, "v"),
@@ -185,13 +185,13 @@ class BatchCheckTest {
   }
 
   @Test
-  void withoutRoomForTheMarkerTheCallerIsWrong() {
+  void aBufferWithoutSpaceForTheBatchHeaderIsAnIllegalArgument() {
     assertThrows(IllegalArgumentException.class, () -> BatchCheck.version0(Bytes.of(login), 1));
   }
 
   /** The room in front may hold something, until the batch is known to be good. */
   @Test
-  void aRefusedBatchLeavesTheRoomInFrontOfItAlone() {
+  void aRefusedBatchLeavesTheHeaderSpaceUnchanged() {
     byte[] frame = Raw.join(new byte[96], login);
     Arrays.fill(frame, 0, 96, (byte) 7);
     byte[] before = frame.clone();
@@ -202,7 +202,7 @@ class BatchCheckTest {
   // ---- version 1: the marker
 
   @Test
-  void aBatchBeginsWithAMarker() {
+  void aBatchMustBeginWithABatchHeader() {
     String expected = "the batch does not begin with a batch header with a valid checksum";
     assertRefused(expected, BatchCheck.version1(Bytes.EMPTY));
     assertRefused(expected, BatchCheck.version1(Bytes.of(Raw.join(login, logout))));
@@ -213,14 +213,14 @@ class BatchCheckTest {
   }
 
   @Test
-  void aMarkerOfAnotherVersionIsRefusedAsSuch() {
+  void aBatchHeaderOfAnotherVersionIsRefusedAsSuch() {
     assertRefused(
         "the batch header has an unknown version",
         changedMarker(version1(login), out -> out.putShort(32, (short) 2)));
   }
 
   @Test
-  void theFieldsOfTheBrokerAreZero() {
+  void brokerAssignedFieldsMustBeZero() {
     String expected = "the broker-assigned batch header fields are not zero";
     for (int at : new int[] {0, 64, 72, 80, 88}) {
       assertRefused(expected, changedMarker(version1(login), out -> out.putLong(at, 1)));
@@ -229,7 +229,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void noFlagOfTheMarkerIsTheProducers() {
+  void everyBatchHeaderFlagIsRefusedFromAProducer() {
     for (int bit = 0; bit < 24; bit++) {
       int flag = 1 << bit;
       assertRefused(
@@ -239,7 +239,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void theMarkersNumbersAreThoseOfItsEntries() {
+  void theBatchHeaderMustMatchItsEntries() {
     byte[] batch = version1(login, logout);
     int bytes = login.length + logout.length;
     assertRefused(
@@ -263,7 +263,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void entriesInAnotherOrderAreNotThoseOfTheMarker() {
+  void reorderedEntriesFailTheBatchHeadersHash() {
     byte[] one = version1(login, logout);
     byte[] other = version1(logout, login);
     assertRefused(
@@ -274,7 +274,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void aMarkerWithoutRecordsIsRefused() {
+  void aBatchHeaderWithoutRecordsIsRefused() {
     assertRefused("a batch without records", BatchCheck.version1(Bytes.of(version1())));
   }
 
@@ -308,7 +308,7 @@ class BatchCheckTest {
   }
 
   @Test
-  void headersThatLieAreRefused() {
+  void headersWithWrongLengthsAreRefused() {
     byte[] headers = Raw.headers(1, 9, "h", 1, "v");
     assertRefused(
         "record 0 of the batch: an attributed record's flags, headers and lengths do not agree",
@@ -328,14 +328,14 @@ class BatchCheckTest {
   }
 
   @Test
-  void aWrongChecksumIsTold() {
+  void aWrongChecksumIsRefused() {
     byte[] wrong = logout.clone();
     wrong[12] ^= 1;
     assertRefused("record 1 of the batch: checksum mismatch", version0(Raw.join(login, wrong), 2));
   }
 
   @Test
-  void theGoldenBatchesAreGood() throws IOException {
+  void onlyTheProducedGoldenBatchesAreAccepted() throws IOException {
     accepted(HexText.golden("batch-produced"));
     assertInstanceOf(CheckedBatch.class, version0(HexText.golden("batch-v0-produced"), 2));
     assertRefused(

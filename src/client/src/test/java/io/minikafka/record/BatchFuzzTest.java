@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class BatchFuzzTest {
   @Test
-  void damagedBatchesOfVersion1AreRefusedOrReadable() {
+  void corruptBatchesOfVersion1AreRefusedOrReadable() {
     int[] accepted = {0};
     forEachSeed(
         random -> {
@@ -41,7 +41,7 @@ class BatchFuzzTest {
   }
 
   @Test
-  void damagedBatchesOfVersion0AreRefusedOrReadable() {
+  void corruptBatchesOfVersion0AreRefusedOrReadable() {
     int[] accepted = {0};
     forEachSeed(
         random -> {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ChecksumsTest {
   /** The examples of RFC 3720, appendix B.4; there the checksum's bytes stand in wire order. */
   @Test
-  void crc32cIsThatOfTheIscsiStandard() {
+  void crc32cMatchesTheIscsiTestVectors() {
     byte[] ones = new byte[32];
     Arrays.fill(ones, (byte) 0xff);
     byte[] up = new byte[32];
@@ -59,7 +59,7 @@ class ChecksumsTest {
    * worked out with unlimited integers.
    */
   @Test
-  void entriesHashIsTheFormulaOfTheFormat() {
+  void entriesHashMatchesTheFormat() {
     long hash = EntriesHash.start(2);
     hash = EntriesHash.add(hash, 0x6bf80c5a_00000017L);
     hash = EntriesHash.add(hash, 0x5371e86c_0000002dL);
@@ -68,7 +68,7 @@ class ChecksumsTest {
 
   /** Two offsets are missing before the first word; worked out in the same way. */
   @Test
-  void aHoleIsAStepOfItsOwnWhereTheMarkerSaysSo() {
+  void entriesHashCoversHolesOnlyIfTheBatchHeaderHasTheFlag() {
     long first = 0x6bf80c5a_00000017L;
     long second = 0x5371e86c_0000002dL;
     int flags = BatchMarker.FLAG_COMPACTED | BatchMarker.FLAG_HOLES_BOUND;

@@ -40,7 +40,7 @@ class EntryTest {
   }
 
   @Test
-  void aSpanIsAtLeastOneAndAtMostTwoToThe31Less1() {
+  void aSpanMustBePositive() {
     for (int kind = 2; kind < 127; kind++) {
       assertProblem(Problem.SPAN, Raw.spanning(0, kind, 0));
       assertProblem(Problem.SPAN, Raw.spanning(0, kind, -1));
@@ -49,7 +49,7 @@ class EntryTest {
   }
 
   @Test
-  void everyKindHasItsLeastPayload() {
+  void everyKindHasAMinimumPayload() {
     assertProblem(Problem.NONE, Raw.entry(0, 0, -1, new byte[0]));
     for (int kind = 2; kind < 127; kind++) {
       assertProblem(Problem.LENGTH, Raw.ofKind(0, kind, 0, new byte[3]));
@@ -62,7 +62,7 @@ class EntryTest {
   }
 
   @Test
-  void aPayloadHasItsBounds() {
+  void aPayloadLengthMustBeInRange() {
     byte[] entry = Raw.plain(0, "k", "v");
     for (int length : new int[] {0, 11, -1, Integer.MIN_VALUE, (16 << 20) + 1, Integer.MAX_VALUE}) {
       assertProblem(Problem.LENGTH, Raw.changed(entry, out -> out.putInt(8, length)));
@@ -88,7 +88,7 @@ class EntryTest {
   }
 
   @Test
-  void everyEntryCutShortIsShort() {
+  void everyTruncatedEntryIsReportedAsShort() {
     for (byte[] entry :
         new byte[][] {
           Raw.plain(0, "k", "v"), marker(), Raw.spanning(0, 4, 3), attributed("h", "v", "x")
@@ -102,7 +102,7 @@ class EntryTest {
   // ---- attributed records
 
   @Test
-  void headersFillTheirRoomExactly() {
+  void headersMustFillTheirDeclaredLengthExactly() {
     byte[] one = Raw.headers(1, 1, "h", 1, "v");
     assertProblem(Problem.NONE, withHeaders(one.length, one));
     assertProblem(Problem.ATTRIBUTES, withHeaders(one.length - 1, one));
@@ -110,7 +110,7 @@ class EntryTest {
   }
 
   @Test
-  void headersThatLieAboutTheirLengthsAreFound() {
+  void headersWithWrongLengthsAreFound() {
     for (byte[] headers :
         new byte[][] {
           Raw.headers(0),
@@ -170,7 +170,7 @@ class EntryTest {
 
   /** A shape that is found good can be walked and looked into without leaving the bytes. */
   @Test
-  void whateverTheBytesLookingAtThemThrowsNothing() {
+  void inspectingRandomBytesNeverThrows() {
     long first = Long.getLong("seed", 1);
     int rounds = System.getProperty("seed") == null ? 200_000 : 1;
     for (long seed = first; seed < first + rounds; seed++) {

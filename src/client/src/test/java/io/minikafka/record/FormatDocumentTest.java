@@ -42,7 +42,7 @@ class FormatDocumentTest {
   }
 
   @Test
-  void theFieldsOfAMarker() {
+  void theFieldsOfABatchHeader() {
     assertEquals(
         List.of(
             Entry.OFFSET + " offset",
@@ -68,7 +68,7 @@ class FormatDocumentTest {
 
   /** Each field ends where the next begins. */
   @Test
-  void theFieldsOfAMarkerLeaveNoHole() {
+  void theFieldsOfABatchHeaderAreContiguous() {
     int next = 0;
     for (List<String> row : Tables.behind(document, "## Batch header")) {
       assertEquals(next, Integer.parseInt(row.get(0)), row::toString);
@@ -78,7 +78,7 @@ class FormatDocumentTest {
   }
 
   @Test
-  void theLeastPayloadOfEachKind() {
+  void theMinimumPayloadOfEachKind() {
     int at = document.indexOf("| kind |");
     List<List<String>> rows =
         Tables.behind(document.substring(at - 1), "").stream()

@@ -101,7 +101,7 @@ class GoldenRecordsTest {
   }
 
   @Test
-  void theMarkerOfAStampedBatchReadsBack() throws IOException {
+  void theHeaderOfAStampedBatchReadsBack() throws IOException {
     ByteBuffer in = buffer(HexText.golden("batch-stamped"));
     assertEquals(BatchMarker.Check.GOOD, BatchMarker.check(in, 0, in.limit()));
     assertEquals(
@@ -124,7 +124,7 @@ class GoldenRecordsTest {
   }
 
   @Test
-  void writingAMarkerIsTheReverseOfReadingIt() throws IOException {
+  void writingABatchHeaderIsTheReverseOfReadingIt() throws IOException {
     byte[] golden = HexText.golden("batch-stamped");
     ByteBuffer out = ByteBuffer.allocate(golden.length).order(ByteOrder.LITTLE_ENDIAN);
     out.put(96, golden, 96, golden.length - 96);
@@ -133,7 +133,7 @@ class GoldenRecordsTest {
   }
 
   @Test
-  void aVersion0BatchGetsItsMarkerWrittenInFront() throws IOException {
+  void aVersion0BatchGetsABatchHeaderWrittenInFront() throws IOException {
     byte[] sent = HexText.golden("batch-v0-produced");
     ByteBuffer frame = ByteBuffer.allocate(96 + sent.length).put(96, sent);
     CheckedBatch batch =
@@ -157,7 +157,7 @@ class GoldenRecordsTest {
   }
 
   @Test
-  void aGapIsWalkedOver() throws IOException {
+  void aGapIsSkipped() throws IOException {
     byte[] golden = HexText.golden("entry-gap");
     ByteBuffer in = buffer(golden);
     assertEquals(Entry.Problem.NONE, Entry.problem(in, 0, in.limit()));
@@ -169,7 +169,7 @@ class GoldenRecordsTest {
   }
 
   @Test
-  void aGapThatARepairLeftIsWalkedOverAndKnown() throws IOException {
+  void aGapOfARepairIsFlaggedAsLostAndSkipped() throws IOException {
     ByteBuffer in = buffer(HexText.golden("entry-gap-lost"));
     assertEquals(Entry.Problem.NONE, Entry.problem(in, 0, in.limit()));
     assertEquals(Entry.KIND_GAP, Entry.kind(Entry.kword(in, 0)));
@@ -180,7 +180,7 @@ class GoldenRecordsTest {
   }
 
   @Test
-  void aCompactedBatchKeepsItsPlaceAndBindsWhatIsLeft() throws IOException {
+  void aCompactedBatchKeepsItsOffsetRangeAndHashesItsRemainingEntries() throws IOException {
     ByteBuffer whole = buffer(HexText.golden("batch-stamped"));
     byte[] golden = HexText.golden("batch-compacted");
     ByteBuffer in = buffer(golden);

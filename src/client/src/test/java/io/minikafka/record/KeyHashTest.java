@@ -22,13 +22,13 @@ class KeyHashTest {
   }
 
   @Test
-  void bytesAboveHalfAreUnsigned() {
+  void keyBytesAreUnsigned() {
     assertEquals(0x7a0b824e, KeyHash.fnv1a(new byte[] {(byte) 0xff}));
     assertEquals(0xb1bbaee7, hash("schlüssel"));
   }
 
   @Test
-  void hashesAboveHalfAreUnsignedToo() {
+  void hashesAreUnsigned() {
     // 0xe40c292c = 3826002220 = 10 * 382600222 + 0; as a signed number it would be negative.
     assertEquals(0, KeyHash.partition("a".getBytes(StandardCharsets.UTF_8), 10));
     assertEquals(3826002220L % 7, KeyHash.partition("a".getBytes(StandardCharsets.UTF_8), 7));

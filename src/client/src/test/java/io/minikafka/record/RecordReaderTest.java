@@ -18,7 +18,7 @@ class RecordReaderTest {
   private static final int COMPACTED = BatchMarker.FLAG_COMPACTED;
 
   @Test
-  void recordsComeInOrderAndMarkersAndGapsDoNot() {
+  void returnsRecordsInOrderAndSkipsBatchHeadersAndGaps() {
     assertEquals(
         List.of(10L, 11L, 15L),
         offsets(
@@ -32,7 +32,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void noRecordLiesBehindTheEndOfItsBatch() {
+  void aRecordPastTheEndOfItsBatchIsCorrupt() {
     assertCorrupt(
         10,
         "corrupt entry at offset 10: found an entry with offset 30",
@@ -45,7 +45,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void recordsBelowTheAskedOffsetArePassedOver() {
+  void recordsBelowTheRequestedOffsetAreSkipped() {
     assertEquals(
         List.of(11L),
         offsets(
@@ -53,12 +53,12 @@ class RecordReaderTest {
   }
 
   @Test
-  void theFirstEntryMayLieBehindTheAskedOffset() {
+  void theFirstEntryMayFollowTheRequestedOffset() {
     assertEquals(List.of(20L), offsets(11, Raw.plain(20, "", "")));
   }
 
   @Test
-  void theNextOffsetIsBehindTheLastEntry() {
+  void theNextOffsetFollowsTheLastEntry() {
     RecordReader reader = reader(10, Raw.plain(10, "", ""), Raw.spanning(11, 4, 9));
     assertEquals(10, reader.nextOffset());
     reader.next();
@@ -70,7 +70,7 @@ class RecordReaderTest {
 
   /** An answer that ends in the middle of what was asked for is ordinary. */
   @Test
-  void anEntryCutOffAtTheEndEndsTheWalk() {
+  void readingStopsAtATruncatedLastEntry() {
     byte[] whole = Raw.join(Raw.plain(10, "k", "v"), Raw.plain(11, "k", "v"));
     for (int length = 30; length < whole.length; length++) {
       RecordReader reader = new RecordReader(Raw.buffer(Arrays.copyOf(whole, length)), 10);
@@ -120,7 +120,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void aRecordThatComesTwiceIsFound() {
+  void aDuplicateRecordIsFound() {
     assertCorrupt(
         11,
         "corrupt entry at offset 11: found an entry with offset 10",
@@ -165,7 +165,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void anImpossibleShapeIsFound() {
+  void anInvalidKeyOrPayloadLengthIsFound() {
     assertCorrupt(
         11,
         "corrupt entry at offset 11: a key is longer than the payload that holds it",
@@ -178,7 +178,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void anOffsetBelowZeroOrBeyondTheLastIsFound() {
+  void aNegativeOrOverflowingOffsetIsFound() {
     assertCorrupt(0, "corrupt entry at offset 0: invalid offset -1", Raw.plain(-1, "", ""));
     assertCorrupt(
         0,
@@ -192,7 +192,7 @@ class RecordReaderTest {
 
   /** Passing over them would lose the records in them without a word. */
   @Test
-  void kindsThatMayHoldRecordsItCannotGiveAreRefused() {
+  void unknownKindsThatMayHoldRecordsAreRefused() {
     for (int kind : new int[] {2, 3, 5, 126}) {
       assertCorrupt(
           11,
@@ -203,7 +203,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void offsetsThatARepairGaveUpAreToldAndThoseThatCompactionTookAreNot() {
+  void offsetsLostInARepairAreReportedButCompactedOnesAreNot() {
     byte[] span = Raw.buffer(new byte[4]).putInt(3).array();
     List<String> lost = new ArrayList<>();
     RecordReader reader =
@@ -223,7 +223,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void lostOffsetsBelowTheAskedOneAreNotTold() {
+  void lostOffsetsBelowTheRequestedOneAreNotReported() {
     byte[] span = Raw.buffer(new byte[4]).putInt(3).array();
     for (long from : new long[] {11, 13}) {
       List<String> lost = new ArrayList<>();
@@ -276,7 +276,7 @@ class RecordReaderTest {
 
   /** It lies between its neighbours, and no checksum covers it. */
   @Test
-  void anOffsetThatFlippedInsideACompactedBatchIsFound() throws IOException {
+  void aCorruptOffsetInsideACompactedBatchIsFound() throws IOException {
     ByteBuffer batch = Raw.buffer(HexText.golden("batch-compacted"));
     long offset = batch.getLong(BatchMarker.BYTES);
     long base = batch.getLong(BatchMarker.BASE_OFFSET);

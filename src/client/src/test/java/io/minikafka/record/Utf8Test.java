@@ -49,7 +49,7 @@ class Utf8Test {
   }
 
   @Test
-  void onlyTheRangeIsLookedAt() {
+  void onlyTheGivenRangeIsChecked() {
     byte[] bytes = {(byte) 0xff, 'a', (byte) 0xc3, (byte) 0xa4, (byte) 0xff};
     ByteBuffer in = ByteBuffer.wrap(bytes);
     assertEquals(true, Utf8.isWellFormed(in, 1, 4));
