@@ -278,7 +278,7 @@ class FailoverSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void aFailedOrUnansweredCallAtAnyStepLosesNothing(long seed) throws IOException {
+  void aFailedCallOrLostResponseAtAnyStepLosesNothing(long seed) throws IOException {
     int survived = 0;
     for (int step = 0; ; step++) {
       MemoryStorage storage = new MemoryStorage();

@@ -44,7 +44,7 @@ class ImportCrashTest {
   }
 
   @Test
-  void soDoesEveryFailover() {
+  void everyFailoverLeavesAPrefixWithAllThatWasAcknowledged() {
     Seeds.each(Scale.of(4, 80), seed -> new Run(seed, new ClusterStack(), 0).verify());
   }
 

@@ -73,7 +73,7 @@ class BatchedFollowerTest {
   }
 
   @Test
-  void itReachesTheEndOfABusyLogAgainAndAgain() throws IOException {
+  void theFollowerRepeatedlyReachesTheEndOfABusyLog() throws IOException {
     isLeaderBusy = true;
     for (int i = 0; i < 8; i++) {
       write(PAUSE_ROUND_TRIPS * OBJECTS_PER_ROUND_TRIP);
@@ -106,7 +106,7 @@ class BatchedFollowerTest {
   }
 
   @Test
-  void itListsOnlyWhileTheLogIsBusy() throws IOException {
+  void theFollowerListsOnlyWhileTheLogIsBusy() throws IOException {
     write(2 * WINDOW);
     storeAll();
     for (int i = 0; i < 20; i++) {
