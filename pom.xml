@@ -74,8 +74,8 @@
       | (sim|frontend|limit|net|undo|deploy|it|log/recoverypoint|cli/importer)/.*
       | (bookkeeper|bucket/s3|build|log/remote|log/repair|security)/.*
       | app/[^/]*
-      | .*/(BrokenIndex|ColdReads|CommandLineContract|CommandTree|DamagedSwap|DeadLetterQueues|DiskModel|FlippedBit
-          |GroupVersion0|Interleavings|MillionCommits|RecoveryCleanStart|RecoveryDamage|Refill|RegistryStorage
+      | .*/(BrokenIndex|ColdReads|CommandLineContract|CommandTree|CorruptSwap|DeadLetterQueues|DiskModel|FlippedBit
+          |GroupVersion0|Interleavings|MillionCommits|RecoveryCleanStart|RecoveryCorruption|Refill|RegistryStorage
           |RequestTimeouts|Retention|RetentionHold|Utf8)
       )Test.class]</unit.extended>
     <unit.included>*Test</unit.included>

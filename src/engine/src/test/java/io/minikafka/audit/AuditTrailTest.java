@@ -149,7 +149,7 @@ class AuditTrailTest implements EventLog {
   }
 
   @Test
-  void whatAnyProducerOrConsumerMayRepeatCannotPushOutADeletion() {
+  void repeatableClientActionsCannotDisplaceADeletion() {
     var _ = delete("orders");
     for (AuditAction action :
         List.of(
@@ -219,7 +219,7 @@ class AuditTrailTest implements EventLog {
   }
 
   @Test
-  void ifTheOpenFileLimitLeavesNoRoomForTheTrailOnlyDeletionsAreAppliedAndNoneIsAcknowledged() {
+  void ifTheTrailExceedsTheOpenFileLimitOnlyDeletionsAreAppliedAndNoneIsAcknowledged() {
     failure = Optional.of(Refusal.of(BrokerError.LIMIT_REACHED, "ulimit -n"));
     var _ = trail.add(new EventDraft(Caller.BROKER, AuditAction.AUDIT_START, ""));
     write();

@@ -51,7 +51,7 @@ class CoordinatorCrashTest {
   }
 
   @Test
-  void whatWasAnsweredSurvivesEveryCrashAndNoGrantIsGivenTwice() throws IOException {
+  void acknowledgedChangesSurviveEveryCrashAndNoAssignmentEpochIsReused() throws IOException {
     long first = Long.getLong("seed", 1);
     long count = Long.getLong("seeds", System.getProperty("seed") == null ? SEEDS : 1);
     for (long seed = first; seed < first + count; seed++) {
@@ -62,7 +62,7 @@ class CoordinatorCrashTest {
 
   /** The same play finds a disk that forgets what it says it has forced. */
   @Test
-  void answersThatDoNotWaitForTheDiskAreFound() throws IOException {
+  void responsesThatDoNotWaitForTheFsyncAreFound() throws IOException {
     int found = 0;
     for (long seed = 1; seed <= 20; seed++) {
       try {

@@ -47,7 +47,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void anAnswerWaitsUntilWhatItRestsOnIsDurable() {
+  void aResponseWaitsUntilItsChangeIsDurable() {
     Rig rig = Rig.serving();
     rig.store.forceOnFlush = false;
     Reply joined = rig.join("g", "a");
@@ -58,7 +58,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aReadNeverShowsWhatIsNotDurable() {
+  void aReadNeverShowsAnUnflushedCommit() {
     Rig rig = Rig.serving();
     rig.store.forceOnFlush = false;
     Reply commit = rig.commit("g", 0, 7);
@@ -93,7 +93,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void whatWasAnsweredIsThereAfterARestart() {
+  void acknowledgedChangesSurviveARestart() {
     Rig rig = Rig.serving();
     rig.commit("g", 2, 77);
     rig.join("h", "a");
@@ -105,7 +105,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aFailedAppendFailsThoseWhoWaitAndTheGroupsAreThoseOfTheLog() {
+  void aFailedAppendFailsItsRequestsAndReloadsTheGroupsFromTheLog() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
     rig.store.appendFault = Optional.of(CoordinatorTest::noRoom);
@@ -119,7 +119,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aParkedHeartbeatIsFailedWhenTheGroupsAreReadAnew() {
+  void aParkedHeartbeatFailsWhenTheGroupsAreReloaded() {
     Rig rig = Rig.serving();
     NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(1, "g", "a", joined);
@@ -148,7 +148,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aStopAnswersThoseWhoWaitAndMovesNothing() {
+  void aStopFailsParkedRequestsAndChangesNoMembership() {
     Rig rig = Rig.serving();
     NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(1, "g", "a", joined);
@@ -167,7 +167,7 @@ class CoordinatorTest {
 
   /** The topics are closed while the log is being opened, which is no failure of it. */
   @Test
-  void aStopDuringTheStartIsNoError() {
+  void aStopDuringTheStartLogsNoError() {
     Rig rig = new Rig();
     rig.topics.offsetsLog = new CompletableFuture<>();
     rig.start();
@@ -183,7 +183,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aMemberWithoutASignOfLifeIsGivenUp() {
+  void aSilentMemberIsRemovedAtItsSessionTimeout() {
     Rig rig = Rig.serving();
     rig.join("g", "a");
     rig.advanceMs(Rig.SESSION_MS - 100);
@@ -193,7 +193,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void noSessionRunsOutWhileTheBrokerStandsStill() {
+  void noSessionExpiresDuringABrokerStall() {
     Rig rig = Rig.serving();
     rig.join("g", "a");
     rig.timers.stallMs(3 * Rig.SESSION_MS);
@@ -205,7 +205,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void noSessionRunsOutWhileTheBrokerDoesNotReadFromTheConnection() {
+  void noSessionExpiresWhileTheConnectionIsPaused() {
     Rig rig = Rig.serving();
     rig.join(7, "g", "a");
     rig.coordinator.held(7, true);
@@ -219,7 +219,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aSignOfLifeCountsFromWhenItCameAlsoIfItIsHandledLate() {
+  void aHeartbeatReceivedInTimeKeepsTheSessionDuringASlowFsync() {
     Rig rig = Rig.serving();
     NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     rig.store.forceOnFlush = false;
@@ -235,7 +235,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aConnectionThatIsGoneIsAnsweredNoMore() {
+  void aClosedConnectionGetsNoResponse() {
     Rig rig = Rig.serving();
     NativeResult.Joined joined = rig.join(9, "g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(9, "g", "a", joined);
@@ -247,7 +247,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aCommitBeyondWhatRecoveryLeftIsSetBackBeforeItIsServed() {
+  void aCommitBeyondTheRecoveredLogEndIsLoweredBeforeItIsServed() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 900);
     rig.commit("g", 1, 800);
@@ -266,7 +266,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void aCommitBeyondACutIsSetBackBeforeTheCutIsTold() {
+  void aCommitBeyondATruncationIsLoweredBeforeTheTruncationCompletes() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 90);
     rig.commit("g", 1, 90);
@@ -295,7 +295,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void commitsOfADeletedTopicAreGoneForGood() {
+  void commitsOfADeletedTopicDoNotReturnAfterARestart() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
     rig.topics.delete(Rig.ORDERS);
@@ -306,7 +306,7 @@ class CoordinatorTest {
   }
 
   @Test
-  void commitsOfATopicThatWasDeletedWhileTheBrokerWasDownAreGoneToo() {
+  void commitsOfATopicDeletedWhileTheBrokerWasDownAreRemoved() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
     rig.topics.delete(Rig.ORDERS);

@@ -44,7 +44,7 @@ class FullDiskTest {
   }
 
   @Test
-  void everyChangeIsRefusedForWantOfRoomForAsLongAsThereIsNone() {
+  void everyChangeIsRefusedWhileTheDiskIsFull() {
     Rig rig = Rig.serving();
     fill(rig);
     for (int i = 0; i < 30; i++) {
@@ -66,7 +66,7 @@ class FullDiskTest {
   }
 
   @Test
-  void whatIsCommittedIsToldWhileThereIsNoRoom() {
+  void committedOffsetsAreServedWhileTheDiskIsFull() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
     fill(rig);
@@ -78,7 +78,7 @@ class FullDiskTest {
   }
 
   @Test
-  void whatComesWhileTheLogIsReadAfterARefusedAppendWaitsForIt() {
+  void requestsWaitForTheReloadAfterARefusedAppend() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
     fill(rig);
@@ -95,7 +95,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aMemberThatIsAliveStaysOneHoweverLongThereIsNoRoom() {
+  void aHeartbeatingMemberStaysWhileTheDiskIsFull() {
     Rig rig = Rig.serving();
     NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     fill(rig);
@@ -115,7 +115,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aHeartbeatThatWaitsIsNotRefusedForTheCommitOfAnother() {
+  void aParkedHeartbeatIsNotRefusedWithAnotherGroupsCommit() {
     Rig rig = Rig.serving();
     NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(1, "g", "a", joined);
@@ -126,7 +126,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aLookAtCommitsIsNotRefusedForACommitThatCameWithIt() {
+  void anOffsetFetchIsNotRefusedWithACommitOfTheSameBatch() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
     rig.store.forceOnFlush = false;
@@ -147,7 +147,7 @@ class FullDiskTest {
   }
 
   @Test
-  void noNumberOfAListIsGivenTwice() {
+  void noAssignmentNumberIsReused() {
     Rig rig = Rig.serving();
     NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     fill(rig);
@@ -169,7 +169,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aStartWithoutRoomTellsWhatIsCommittedAndRefusesTheRestUntilThereIs() {
+  void aStartOnAFullDiskServesReadsAndRefusesChangesUntilSpaceIsFree() {
     Rig first = Rig.serving();
     first.commit("g", 0, 5);
     first.join("h", "a");
@@ -190,7 +190,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aStopWhileThereIsNoRoomAnswersEverybody() {
+  void aStopOnAFullDiskFailsWaitingRequests() {
     Rig rig = Rig.serving();
     fill(rig);
     rig.topics.offsetsLog = new CompletableFuture<>();
@@ -203,7 +203,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aConnectionThatIsGoneJoinsNothingAfterTheLogWasRead() {
+  void aJoinOfAClosedConnectionIsDroppedAfterTheReload() {
     Rig rig = Rig.serving();
     fill(rig);
     var opened = rig.topics.offsetsLog;

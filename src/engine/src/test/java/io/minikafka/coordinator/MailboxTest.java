@@ -38,7 +38,7 @@ class MailboxTest {
   }
 
   @Test
-  void whatWaitsIsOneBurstInTheOrderItCame() {
+  void queuedEventsFormOneBurstInOrder() {
     mailbox.post("a");
     now = 5;
     mailbox.post("b");
@@ -47,7 +47,7 @@ class MailboxTest {
   }
 
   @Test
-  void whatComesDuringABurstWaitsForItsEnd() {
+  void eventsPostedDuringABurstWaitForItsEnd() {
     mailbox.post("a");
     worker.runAll();
     mailbox.post("b");
@@ -61,7 +61,7 @@ class MailboxTest {
   }
 
   @Test
-  void whatABurstLeavesIsTheNext() {
+  void eventsLeftByABurstFormTheNextOne() {
     Mailbox<String> single =
         new Mailbox<>(
             worker,
@@ -78,7 +78,7 @@ class MailboxTest {
   }
 
   @Test
-  void whatComesAfterTheWorkerStoppedIsStillHandled() {
+  void eventsPostedAfterTheWorkerStoppedAreStillHandled() {
     worker.stop();
     mailbox.post("a");
     assertEquals(List.of("a@0"), bursts);

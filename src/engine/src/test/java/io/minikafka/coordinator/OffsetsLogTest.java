@@ -65,7 +65,7 @@ class OffsetsLogTest {
   }
 
   @Test
-  void whatIsGatheredIsOneBatchAndIsReadBackInOrder() throws IOException {
+  void gatheredRecordsFormOneBatchAndAreReplayedInOrder() throws IOException {
     TestLog log = new TestLog();
     append(log, "a=1", "b=2", "a");
     log.store.force();
@@ -75,7 +75,7 @@ class OffsetsLogTest {
 
   /** No batch may be larger than the log takes. */
   @Test
-  void whatCanStandAloneFollowsALargeBatchInOthers() throws IOException {
+  void independentRecordsAreSplitIntoSeveralBatches() throws IOException {
     TestLog log = new TestLog();
     ByteBuffer large = ByteBuffer.allocate(1 << 20);
     for (int i = 0; i < 20; i++) {
@@ -96,7 +96,7 @@ class OffsetsLogTest {
   }
 
   @Test
-  void anAppendIsAnsweredWhenItIsDurable() {
+  void anAppendCompletesWhenItIsDurable() {
     TestLog log = new TestLog();
     append(log, "a=1");
     assertEquals(List.of(), outcomes);
@@ -105,7 +105,7 @@ class OffsetsLogTest {
   }
 
   @Test
-  void whatIsNotDurableIsNotReadBack() throws IOException {
+  void unflushedRecordsAreNotReplayed() throws IOException {
     TestLog log = new TestLog();
     append(log, "a=1");
     log.store.force();
@@ -114,7 +114,7 @@ class OffsetsLogTest {
   }
 
   @Test
-  void whatWasDroppedIsNotAppended() throws IOException {
+  void droppedRecordsAreNotAppended() throws IOException {
     TestLog log = new TestLog();
     gather(log, "a=1");
     log.log.drop();
@@ -151,7 +151,7 @@ class OffsetsLogTest {
   }
 
   @Test
-  void damageIsNamedWithTheTimeBeforeItAndPassedOver() throws IOException {
+  void corruptionIsReportedWithThePrecedingTimeAndSkipped() throws IOException {
     FakeStore store =
         new FakeStore() {
           @Override
@@ -175,7 +175,7 @@ class OffsetsLogTest {
   }
 
   @Test
-  void aRecordOfAnUnknownKindEndsTheReplayWithItsPlace() {
+  void aRecordOfAnUnknownKindFailsTheReplayWithItsOffset() {
     TestLog log = new TestLog();
     log.store.forceOnFlush = true;
     append(log, "a=1", "unknown=2", "b=3");
@@ -198,7 +198,7 @@ class OffsetsLogTest {
   }
 
   @Test
-  void aMarkerThatIsCorruptEndsTheReplayWithItsPlace() {
+  void aCorruptBatchHeaderFailsTheReplayWithItsOffset() {
     TestLog log = new TestLog();
     log.store.forceOnFlush = true;
     append(log, "a=1");

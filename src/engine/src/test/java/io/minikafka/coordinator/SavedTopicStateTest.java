@@ -41,7 +41,7 @@ class SavedTopicStateTest {
   }
 
   @Test
-  void aDeadLetterTopicRemembersWhatWasSentBack() {
+  void aDeadLetterTopicKeepsItsRedriveOffsets() {
     var saved = new SavedTopicState(PARTITION.topicId());
     var marks = new CommittedOffset(5, 0, 0, "");
     saved.apply(

@@ -21,7 +21,7 @@ class AtomicFileTest {
   private static final Path FILE = FOLDER.resolve("catalog");
 
   @Test
-  void whereverThePowerFailsTheContentIsTheOldOrTheNewOne() throws IOException {
+  void aPowerFailureAtAnyStepLeavesTheOldOrTheNewContent() throws IOException {
     for (int step = 0; step <= steps(); step++) {
       for (ForgetfulDisk.Luck luck : ForgetfulDisk.Luck.values()) {
         ForgetfulDisk disk = new ForgetfulDisk();
@@ -45,7 +45,7 @@ class AtomicFileTest {
   }
 
   @Test
-  void whereverThePowerFailsTheFirstContentIsThereWholeOrNotAtAll() throws IOException {
+  void aPowerFailureDuringTheFirstWriteLeavesAllOrNothing() throws IOException {
     for (int step = 0; step <= steps(); step++) {
       for (ForgetfulDisk.Luck luck : ForgetfulDisk.Luck.values()) {
         ForgetfulDisk disk = new ForgetfulDisk();
@@ -66,7 +66,7 @@ class AtomicFileTest {
   }
 
   @Test
-  void whatIsReadIsWholeOrNotThere(@TempDir Path folder) throws IOException {
+  void readReturnsTheWholeContentOrNothingForAMissingFile(@TempDir Path folder) throws IOException {
     Disk disk = new LocalDisk();
     Path file = folder.resolve("f");
     assertEquals(Optional.empty(), AtomicFile.read(disk, file));
@@ -75,7 +75,7 @@ class AtomicFileTest {
   }
 
   @Test
-  void aFileTooLargeToBeOneOfThemIsAnError(@TempDir Path folder) throws IOException {
+  void anOversizedFileIsAnError(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("f");
     try (RandomAccessFile large = new RandomAccessFile(file.toFile(), "rw")) {
       large.setLength(AtomicFile.MAX_BYTES + 1L);

@@ -24,7 +24,7 @@ class DiskLimitsTest {
   @TempDir Path folder;
 
   @Test
-  void aFullFileSystemIsToldApartAndWorksAgainWhenThereIsRoom() throws Exception {
+  void aFullFileSystemIsRecognizedAndWorksAgainOnceSpaceIsFree() throws Exception {
     Path small = mountSmall();
     try {
       Path ballast = small.resolve("ballast");
@@ -67,7 +67,7 @@ class DiskLimitsTest {
   }
 
   @Test
-  void aProcessWithoutDescriptorsIsTold() throws Exception {
+  void theOpenFileLimitIsRecognized() throws Exception {
     Path file = Files.createFile(folder.resolve("f"));
     Process process =
         Probe.start(List.of("bash", "-c", "ulimit -n 100 && exec \"$@\"", "-"), "open", file);

@@ -18,7 +18,7 @@ class DiskLockTest {
   @TempDir Path folder;
 
   @Test
-  void aSecondInTheSameProcessIsRefusedAndTheFirstStaysLocked() throws Exception {
+  void aSecondLockInTheSameProcessIsRefusedAndTheFirstStaysLocked() throws Exception {
     Path file = folder.resolve("lock");
     try (Disk.DiskLock lock = disk.lock(file)) {
       AlreadyLockedException e =
@@ -30,7 +30,7 @@ class DiskLockTest {
   }
 
   @Test
-  void aWayAroundBySymbolicLinkIsTheSameLock() throws IOException {
+  void aSymbolicLinkLeadsToTheSameLock() throws IOException {
     Path real = Files.createDirectory(folder.resolve("real"));
     Path link = Files.createSymbolicLink(folder.resolve("link"), real);
     try (Disk.DiskLock lock = disk.lock(real.resolve("lock"))) {
@@ -40,7 +40,7 @@ class DiskLockTest {
 
   /** The same file under another name: closing it again would give up the first lock. */
   @Test
-  void aWayAroundByHardLinkIsRefusedAndTheFirstStaysLocked() throws Exception {
+  void lockingThroughAHardLinkIsRefusedAndTheFirstStaysLocked() throws Exception {
     Path file = folder.resolve("lock");
     try (Disk.DiskLock lock = disk.lock(file)) {
       Path other = Files.createLink(folder.resolve("other"), file);
@@ -65,14 +65,14 @@ class DiskLockTest {
   }
 
   @Test
-  void aLockThatIsGivenUpCanBeTakenAgain() throws IOException {
+  void aReleasedLockCanBeAcquiredAgain() throws IOException {
     Path file = folder.resolve("lock");
     disk.lock(file).close();
     disk.lock(file).close();
   }
 
   @Test
-  void givingUpTwiceDoesNotFreeTheNextOnesLock() throws IOException {
+  void releasingTwiceDoesNotReleaseTheNextHoldersLock() throws IOException {
     Path file = folder.resolve("lock");
     Disk.DiskLock first = disk.lock(file);
     first.close();
@@ -83,7 +83,7 @@ class DiskLockTest {
   }
 
   @Test
-  void aLockThatCannotBeTakenLeavesNothingHeld() throws IOException {
+  void aFailedLockAttemptLeavesNothingHeld() throws IOException {
     Path missing = folder.resolve("none/lock");
     assertThrows(NoSuchFileException.class, () -> disk.lock(missing));
     Path directory = Files.createDirectory(folder.resolve("lock"));

@@ -38,7 +38,7 @@ class FileSliceTest {
   }
 
   @Test
-  void itCopiesItsBytesAndNoOthers() throws IOException {
+  void copiesOnlyTheBytesOfItsRange() throws IOException {
     ByteBuffer out = ByteBuffer.allocate(6).position(1);
     new FileSlice(file, 2, 3, () -> {}).copyTo(out);
     assertArrayEquals(new byte[] {0, 2, 3, 4, 0, 0}, out.array());

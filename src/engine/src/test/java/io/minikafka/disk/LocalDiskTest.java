@@ -28,7 +28,7 @@ class LocalDiskTest {
   @TempDir Path folder;
 
   @Test
-  void modesSayWhetherTheFileMustBeThere() throws IOException {
+  void theModeDecidesWhetherTheFileMustExist() throws IOException {
     Path file = folder.resolve("f");
     assertThrows(NoSuchFileException.class, () -> disk.open(file, Mode.READ));
     assertThrows(NoSuchFileException.class, () -> disk.open(file, Mode.WRITE));
@@ -69,7 +69,7 @@ class LocalDiskTest {
   }
 
   @Test
-  void aClosedFileIsClosedAgainWithoutHarm() throws IOException {
+  void closingAFileTwiceIsHarmless() throws IOException {
     DiskFile file = disk.open(folder.resolve("f"), Mode.CREATE);
     file.close();
     file.close();
@@ -77,7 +77,7 @@ class LocalDiskTest {
   }
 
   @Test
-  void whatWasDeletedCanStillBeReadByWhoHasItOpen() throws IOException {
+  void aDeletedFileStaysReadableWhileItIsOpen() throws IOException {
     Path path = folder.resolve("f");
     try (DiskFile file = disk.open(path, Mode.CREATE)) {
       file.write(text("still here"), 0);
@@ -126,7 +126,7 @@ class LocalDiskTest {
   }
 
   @Test
-  void deletingWhatIsNotThereIsNoErrorButAFullDirectoryIs() throws IOException {
+  void deleteIgnoresAMissingFileAndRefusesANonEmptyDirectory() throws IOException {
     disk.delete(folder.resolve("none"));
     disk.delete(folder.resolve("none/below"));
     disk.createDirectories(folder.resolve("d"));
@@ -138,7 +138,7 @@ class LocalDiskTest {
   }
 
   @Test
-  void aFileIsNoDirectoryAndHasNothingBelowIt() throws IOException {
+  void aFileIsNotADirectoryAndHasNoChildren() throws IOException {
     Path file = Files.writeString(folder.resolve("f"), "abc");
     assertTrue(disk.exists(file));
     assertFalse(disk.isDirectory(file));
@@ -155,7 +155,7 @@ class LocalDiskTest {
    * meets.
    */
   @Test
-  void whatCannotBeLookedAtIsNotSaidToBeMissing() {
+  void aFailedStatIsAnErrorAndNotAMissingFile() {
     Path unknowable = folder.resolve("x".repeat(300));
     assertThrows(IOException.class, () -> disk.exists(unknowable));
     assertThrows(IOException.class, () -> disk.isDirectory(unknowable));
@@ -171,7 +171,7 @@ class LocalDiskTest {
   }
 
   @Test
-  void directoriesAreMadeWithTheirParents() throws IOException {
+  void directoriesAreCreatedWithTheirParents() throws IOException {
     disk.createDirectories(folder.resolve("a/b/c"));
     disk.createDirectories(folder.resolve("a/b/c"));
     assertTrue(disk.isDirectory(folder.resolve("a/b/c")));
@@ -180,7 +180,7 @@ class LocalDiskTest {
   }
 
   @Test
-  void manyMayMakeTheSameDirectoriesAtOnce() throws Exception {
+  void threadsMayCreateTheSameDirectoriesConcurrently() throws Exception {
     List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
     for (int round = 0; round < 50; round++) {
       Path topic = folder.resolve("topic" + round);
@@ -206,12 +206,12 @@ class LocalDiskTest {
   }
 
   @Test
-  void thereIsRoomToWrite() throws IOException {
+  void reportsUsableSpace() throws IOException {
     assertTrue(disk.usableBytes(folder) > 0);
   }
 
   @Test
-  void aDeviceWithoutRoomIsToldApart() throws IOException {
+  void aFullDeviceIsRecognized() throws IOException {
     Path full = Path.of("/dev/full");
     assumeTrue(Files.exists(full), "no /dev/full here");
     try (DiskFile file = disk.open(full, Mode.WRITE)) {
@@ -221,7 +221,7 @@ class LocalDiskTest {
   }
 
   @Test
-  void errorsAreClassifiedByWhatTheSystemSays() {
+  void errorsAreClassifiedByTheirSystemMessage() {
     Path path = Path.of("f");
     for (String text : List.of("No space left on device", "Disk quota exceeded")) {
       assertEquals(

@@ -13,17 +13,17 @@ class GroupNegativeControlsTest {
   private static final int SEEDS = 2000;
 
   @Test
-  void staleListThatCountsAsLetGoIsFound() {
+  void staleHeartbeatThatCountsAsAReleaseIsFound() {
     finds("holds", Faults::staleListsCount);
   }
 
   @Test
-  void grantBeforeTheOldOwnerLetGoIsFound() {
+  void assignmentBeforeTheOldOwnersReleaseIsFound() {
     finds("holds", Faults::askedIsLetGo);
   }
 
   @Test
-  void commitUnderAnOldGrantIsFound() {
+  void commitWithAnOldAssignmentEpochIsFound() {
     finds("a commit was accepted that is not its owner's", Faults::anyGrantCounts);
   }
 
@@ -38,7 +38,7 @@ class GroupNegativeControlsTest {
   }
 
   @Test
-  void grantThatIsNotWrittenIsFound() {
+  void assignmentThatIsNotWrittenIsFound() {
     finds("replayed", Faults::grantsAreNotWritten);
   }
 
@@ -58,7 +58,7 @@ class GroupNegativeControlsTest {
   }
 
   @Test
-  void trialThatChangesSomethingIsFound() {
+  void dryRunThatChangesStateIsFound() {
     finds("accepted", Faults::trialsAreCarriedOut);
   }
 

@@ -128,7 +128,7 @@ class GroupRecordCodecTest {
   }
 
   @Test
-  void cutOffAndLengthenedBytesAreRefused() {
+  void truncatedAndLengthenedRecordsAreRefused() {
     for (GroupRecord record : ALL) {
       ByteBuffer key = GroupRecordCodec.key(record);
       ByteBuffer value = GroupRecordCodec.value(record).orElseThrow();

@@ -17,7 +17,7 @@ class GroupSimulationTest {
   private static final int USUAL_STEPS = 250;
 
   @Test
-  void randomSchedulesKeepEveryPromise() {
+  void randomSchedulesKeepEveryInvariant() {
     boolean one = System.getProperty("seed") != null;
     long first = Long.getLong("seed", 1);
     long seeds = Long.getLong("seeds", one ? 1 : USUAL_SEEDS);

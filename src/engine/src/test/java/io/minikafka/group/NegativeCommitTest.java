@@ -72,7 +72,7 @@ class NegativeCommitTest {
   }
 
   @Test
-  void itCanBeDeletedAndExpires() {
+  void aNegativeCommitCanBeDeletedAndExpires() {
     commit(-2);
     ask(ticket -> new GroupEvent.DeleteOffsets(ticket, "g", List.of(), false));
     assertEquals(List.of(), stored());

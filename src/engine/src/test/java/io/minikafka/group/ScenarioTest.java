@@ -29,7 +29,7 @@ class ScenarioTest {
 
   @ParameterizedTest
   @MethodSource("scenarios")
-  void rulesSayWhatTheTranscriptSays(Path file) throws IOException {
+  void rulesReproduceTheTranscript(Path file) throws IOException {
     List<String> expected = Files.readAllLines(file);
     List<String> said = new Script().play(expected);
     if ("write".equals(System.getProperty("transcripts"))) {

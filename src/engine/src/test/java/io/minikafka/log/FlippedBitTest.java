@@ -34,7 +34,7 @@ class FlippedBitTest {
   @TempDir Path data;
 
   @Test
-  void noFlippedBitTakesARecordWithoutAWord() throws IOException {
+  void noFlippedBitLosesARecordSilently() throws IOException {
     for (long seed = 1; seed <= SEEDS; seed++) {
       flipOne(seed);
     }

@@ -71,7 +71,7 @@ class FlippedOffsetTest {
   }
 
   @Test
-  void aStartThatReadsTheSegmentNamesIt() throws IOException {
+  void aRecoveryScanReportsACorruptOffset() throws IOException {
     flip(2);
 
     log.restartWithoutCheckpoint();
@@ -81,7 +81,7 @@ class FlippedOffsetTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 4})
-  void aCheckOfEveryByteNamesItWhereverItWentTo(int offset) throws IOException {
+  void verificationReportsACorruptOffsetOfAnyValue(int offset) throws IOException {
     flip(offset);
 
     List<Finding> found = RepairRig.verified(log.store);
@@ -92,7 +92,7 @@ class FlippedOffsetTest {
   }
 
   @Test
-  void theNextCompactionNamesItAndLeavesTheSegmentAsItIs() throws IOException {
+  void compactionReportsACorruptOffsetAndLeavesTheSegmentUnchanged() throws IOException {
     flip(2);
     ByteBuffer before = read(log.bench.logFile(0));
 
@@ -103,7 +103,7 @@ class FlippedOffsetTest {
   }
 
   @Test
-  void aBatchThatWasCompactedBeforeHolesCountedIsGood() throws IOException {
+  void aBatchCompactedBeforeHolesWereHashedIsValid() throws IOException {
     holesDoNotCount();
 
     List<Finding> found = RepairRig.verified(log.store);
@@ -112,7 +112,7 @@ class FlippedOffsetTest {
   }
 
   @Test
-  void itsHolesCountWhenItLosesAnotherRecord() throws IOException {
+  void anOldCompactedBatchHashesItsHolesOnceItLosesAnotherRecord() throws IOException {
     holesDoNotCount();
 
     log.append("b=2").compact();

@@ -82,7 +82,7 @@ class LogDirectoryTest {
   }
 
   @Test
-  void aCleanEndIsNotScanned() throws IOException {
+  void noLogIsScannedAfterACleanShutdown() throws IOException {
     List<Long> scanned = new ArrayList<>();
     bench.observer =
         new EngineObserver() {
@@ -133,7 +133,7 @@ class LogDirectoryTest {
   }
 
   @Test
-  void anEndWithoutRoomForItsMarkSaysSoAndTheNextStartRecovers() throws IOException {
+  void aShutdownOnAFullDiskIsLoggedAsUncleanAndTheNextStartRecovers() throws IOException {
     List<String> told = new ArrayList<>();
     Handler handler =
         new Handler() {
@@ -175,7 +175,7 @@ class LogDirectoryTest {
   }
 
   @Test
-  void aCheckpointWhoseNameCannotBeForcedForWantOfRoomIsAFailedForce() throws IOException {
+  void aFullDiskDuringTheCheckpointsDirectoryFsyncIsAFailedFsync() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     store.flush(1);
@@ -192,7 +192,7 @@ class LogDirectoryTest {
   }
 
   @Test
-  void theCleanMarkIsTakenAwayBeforeAnythingIsWritten() throws IOException {
+  void theCleanShutdownFlagIsClearedBeforeAnyWrite() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     store.close();
@@ -206,7 +206,7 @@ class LogDirectoryTest {
   }
 
   @Test
-  void stoppedBeforeEveryLogWasRecoveredIsNoCleanEnd() throws IOException {
+  void aStopBeforeEveryLogWasRecoveredIsNotACleanShutdown() throws IOException {
     PartitionId other = new PartitionId(LogBench.ID.topicId(), 1);
     bench.append(bench.open(), "a");
     bench.append(bench.directory.open(other, LogBench.storeSettings()), "b");
@@ -225,7 +225,7 @@ class LogDirectoryTest {
 
   /** What a clean end promised still holds for a log that was not even opened. */
   @Test
-  void stoppedBeforeEveryLogWasOpenedIsCleanAgainAfterACleanEnd() throws IOException {
+  void aStopBeforeEveryLogWasOpenedKeepsAnEarlierCleanShutdown() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     bench.restart(store);
@@ -240,7 +240,7 @@ class LogDirectoryTest {
   }
 
   @Test
-  void aCheckpointFollowsWithinASecondAndThenThereIsRest() throws IOException {
+  void aCheckpointFollowsWithinASecondAndIsNotRepeatedWhileIdle() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a", "b");
     store.flush(1);
@@ -257,7 +257,7 @@ class LogDirectoryTest {
   }
 
   @Test
-  void nothingIsAppendedInAnEpochThatACrashCouldForget() throws IOException {
+  void aNewEpochIsCheckpointedBeforeItsFirstAppend() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     bench.restart(store);
@@ -317,7 +317,7 @@ class LogDirectoryTest {
   }
 
   @Test
-  void onAFullDiskRetentionStillMakesRoom() throws IOException {
+  void onAFullDiskRetentionStillFreesSpace() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(4096));
     for (int i = 0; i < 30; i++) {
       bench.append(store, 5, 100);

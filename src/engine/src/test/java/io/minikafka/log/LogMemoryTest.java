@@ -83,7 +83,7 @@ class LogMemoryTest {
   }
 
   @Test
-  void sealedIndexesAreEvictedBeforeTheFsyncAndWhoeverLoadedThem() throws IOException {
+  void sealedIndexesStayWithinTheBudgetBeforeTheFsyncAndAfterAnyLoad() throws IOException {
     LogBench bench = new LogBench(data).limited(INDEX_BYTES, MIB, 0);
     PartitionStore store = bench.open(denseIndex(16 << 10, -1));
     for (int i = 0; i < 2000; i++) {

@@ -36,7 +36,7 @@ class LogRacesTest {
   @TempDir Path data;
 
   @Test
-  void everybodyAtOnceSeesOnlyWholeRecordsInOrderAndNothingIsLeftOpen() throws Exception {
+  void concurrentReadersSeeWholeRecordsInOrderAndNothingIsLeftOpen() throws Exception {
     LogBench bench = new LogBench(data.resolve("for-batches"));
     ExecutorService forcers = Executors.newFixedThreadPool(4);
     ExecutorService worker = Executors.newFixedThreadPool(2);

@@ -36,7 +36,7 @@ class LostFilesTest {
   }
 
   @Test
-  void sealedSegmentWithoutItsFileIsFoundThoughItIsOpenStill() throws IOException {
+  void deletedSealedSegmentIsFoundAlthoughItIsStillOpen() throws IOException {
     RepairRig.served(store);
     Files.delete(rig.bench.logFile(10));
 
@@ -54,7 +54,7 @@ class LostFilesTest {
   }
 
   @Test
-  void activeSegmentThatWasCutToNothingIsFound() throws IOException {
+  void activeSegmentTruncatedToZeroIsFound() throws IOException {
     try (FileChannel file = FileChannel.open(rig.bench.logFile(30), StandardOpenOption.WRITE)) {
       file.truncate(0);
     }
@@ -66,7 +66,7 @@ class LostFilesTest {
   }
 
   @Test
-  void logThatHasAllItsFilesIsWell() throws IOException {
+  void logWithAllItsFilesHasNoFindings() throws IOException {
     assertEquals(List.of(), RepairRig.verified(store));
   }
 }

@@ -43,7 +43,7 @@ class MissingOffsetsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 200, LogBench.MIB})
-  void anOffsetThatFlippedIsNoHole(int maxBytes) throws IOException {
+  void aCorruptOffsetIsNotMistakenForAHole(int maxBytes) throws IOException {
     try (LogBench bench = new LogBench(data)) {
       PartitionStore store = bench.open();
       for (int i = 0; i < 10; i++) {
@@ -58,7 +58,7 @@ class MissingOffsetsTest {
   }
 
   @Test
-  void whoDoubtsWhatHeGotOfACompactedBatchIsToldThatItIsDamaged() throws IOException {
+  void aSingleEntryReadOfACorruptCompactedBatchReportsCorruption() throws IOException {
     KeyedLog log = new KeyedLog(data);
     log.append("a=1", "b=1", "a=2", "c=1", "a=3").append("a=4").compact();
     flip(log.bench.logFile(0), 1, 0, 1 << 1);
@@ -68,7 +68,7 @@ class MissingOffsetsTest {
   }
 
   @Test
-  void behindTheLastRecordOfACompactedBatchTheDamageOfTheNextIsTold() throws IOException {
+  void aReadPastTheLastRecordOfACompactedBatchReportsCorruptionInTheNext() throws IOException {
     KeyedLog log = new KeyedLog(data);
     log.append("a=1", "b=1", "b=2").append("c=1", "d=1").append("b=3").compact();
     assertEquals(List.of(0L, 3L, 4L, 5L), List.copyOf(log.read().headMap(6L).keySet()));
@@ -84,7 +84,7 @@ class MissingOffsetsTest {
   }
 
   @Test
-  void whereCompactionLeftNothingTheNextRecordIsGiven() throws IOException {
+  void aReadAtACompactedOffsetReturnsTheNextRecord() throws IOException {
     KeyedLog log = new KeyedLog(data);
     log.append("a=1", "b=1", "b=2", "c=1", "b=3").append("d=1").append("b=4").compact();
 

@@ -24,7 +24,7 @@ class OfflineLogTest {
   @TempDir Path data;
 
   @Test
-  void everythingIsNamedAndNothingChanged() throws IOException {
+  void walkReportsEveryValidAndCorruptBatchAndChangesNothing() throws IOException {
     RecoveryRig rig = new RecoveryRig(data, new UnforcedDisk());
     WrittenLog log = new WrittenLog(data);
     log.fill(3).roll().fill(3).roll().fill(3).roll().fill(2);
@@ -52,7 +52,7 @@ class OfflineLogTest {
   }
 
   @Test
-  void aWholeSwapStandsForTheSegmentsInItsRangeAndABrokenOneDoesNot() throws IOException {
+  void anIntactSwapReplacesTheSegmentsInItsRangeAndACorruptOneDoesNot() throws IOException {
     RecoveryRig rig = new RecoveryRig(data, new UnforcedDisk());
     WrittenLog log = new WrittenLog(data);
     log.fill(3).roll().fill(3).roll().fill(2);

@@ -33,7 +33,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void whatWasAppendedIsReadBackInOrder() throws IOException {
+  void appendedRecordsAreReadBackInOrder() throws IOException {
     PartitionStore store = bench.open();
 
     bench.append(store, "a", "b");
@@ -69,7 +69,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void anOffsetOutsideIsAnsweredWithBothEnds() throws IOException {
+  void anOffsetOutOfRangeReturnsTheLogStartAndEnd() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
 

@@ -25,7 +25,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void whatWasOfferedTogetherIsOneWrite() {
+  void batchesOfferedTogetherShareOneWrite() {
     assertTrue(bench.offer("a", Bench.batch(1), Durability.TOPIC));
     assertFalse(bench.offer("b", Bench.batch(2), Durability.TOPIC));
     assertFalse(bench.offer("c", Bench.batch(3), Durability.TOPIC));
@@ -35,7 +35,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void afterEightBatchesTheWorkerGoesOn() {
+  void afterEightBatchesTheWorkerTakesOver() {
     offerAll(20, Bench.batch(1).bytes());
     bench.partition.drain();
     assertEquals(8, bench.answers.size());
@@ -45,7 +45,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void afterOneMebibyteTheWorkerGoesOn() {
+  void afterOneMebibyteTheWorkerTakesOver() {
     offerAll(8, 200 << 10);
     bench.partition.drain();
     assertEquals(6, bench.answers.size());
@@ -63,7 +63,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aLargeBatchBehindASmallOneGoesToTheWorkerIfOthersWait() {
+  void aLargeBatchAfterASmallOneGoesToTheWorkerIfOthersWait() {
     bench.offer("small", Bench.batch(1), Durability.TOPIC);
     bench.offer("large", Bench.batch(1, 300 << 10), Durability.TOPIC);
     bench.offer("third", Bench.batch(1), Durability.TOPIC);
@@ -89,7 +89,7 @@ class AppendQueueTest {
 
   /** The store is asked about all bytes of the burst, not about each batch alone. */
   @Test
-  void aBurstEndsWhereItWouldHaveToWait() {
+  void aBurstIsSplitWhereItsWriteWouldBlock() {
     int bytes = Bench.batch(1).bytes();
     bench.store.mayBlock = asked -> asked > 2 * bytes;
     offerAll(3, bytes);
@@ -99,7 +99,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void whatComesWhileTheWorkerHasTheQueueWaitsBehind() {
+  void aBatchOfferedWhileTheWorkerOwnsTheQueueWaitsItsTurn() {
     bench.store.mayBlock = bytes -> true;
     bench.append("a", 1, Durability.TOPIC);
     bench.store.mayBlock = bytes -> false;
@@ -125,7 +125,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aSlowWriteOfTheWorkerKeepsItThere() {
+  void aSlowWriteKeepsTheQueueOnTheWorker() {
     bench.store.mayBlock = bytes -> true;
     bench.store.duringAppend = () -> bench.nanos += 2 * AppendQueue.SLOW_WRITE_NANOS;
     bench.append("a", 1, Durability.TOPIC);
@@ -136,7 +136,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aSlowWriteIsAStallOnlyWhereNothingMayBlock() {
+  void aSlowWriteIsReportedAsAStallOnlyOnAnEventLoop() {
     List<Long> stalls = new ArrayList<>();
     EngineObserver observer =
         new EngineObserver() {
@@ -178,7 +178,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aBatchOfferedFromACallbackIsWrittenBehindAndDoesNotGrowTheStack() {
+  void aBatchOfferedFromACallbackIsQueuedAndDoesNotGrowTheStack() {
     int[] left = {20_000};
     appendAgain(left);
     bench.worker.runAll();
@@ -198,7 +198,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aBatchOfferedFromACallbackOfTheForceDoesNotGrowTheStack() {
+  void aBatchOfferedFromAnFsyncCallbackDoesNotGrowTheStack() {
     Bench commit = new Bench(FlushPolicy.COMMIT);
     commit.store.forceOnFlush = true;
     int[] left = {20_000};
@@ -219,7 +219,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aCallbackThatThrowsHurtsNobody() {
+  void aCallbackThatThrowsDoesNotAffectOtherBatches() {
     List<AppendResult> answers = new ArrayList<>();
     bench.offer("a", Bench.batch(1), Durability.TOPIC);
     bench.partition.offer(
@@ -237,7 +237,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aCallbackThatThrowsAtTheForceHurtsNobody() {
+  void aCallbackThatThrowsAfterTheFsyncDoesNotAffectOtherBatches() {
     Bench commit = new Bench(FlushPolicy.COMMIT);
     commit.partition.append(
         Bench.batch(1),
@@ -253,7 +253,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aCallbackThatThrowsOnARefusalHurtsNobody() {
+  void aCallbackThatThrowsOnARefusalDoesNotAffectOtherBatches() {
     bench.store.appendFault =
         Optional.of(
             () -> {
@@ -273,7 +273,7 @@ class AppendQueueTest {
 
   /** A flush that throws is a bug; the batches behind it must still get an answer. */
   @Test
-  void aBugBehindTheWriteEndsThePartitionAndEveryBatchIsAnsweredOnce() {
+  void aBugAfterTheWriteTakesThePartitionOfflineAndFailsEveryBatchOnce() {
     FakeStore store =
         new FakeStore() {
           @Override
@@ -292,7 +292,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aBugBeforeTheWriteEndsThePartitionAndEveryBatchIsAnsweredOnce() {
+  void aBugBeforeTheWriteTakesThePartitionOfflineAndFailsEveryBatchOnce() {
     bench.store.mayBlock =
         bytes -> {
           throw new IllegalStateException("a bug");
@@ -305,7 +305,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void aChangeOfSettingsTakesItsPlaceBetweenTwoBatches() {
+  void aChangeOfSettingsIsAppliedInOrderBetweenTwoBatches() {
     bench.store.mayBlock = bytes -> true;
     bench.append("a", 1, Durability.TOPIC);
     CompletableFuture<Void> changed = bench.partition.configure(Bench.settings(FlushPolicy.COMMIT));
@@ -328,7 +328,7 @@ class AppendQueueTest {
   }
 
   @Test
-  void theObserverHearsOfWritesRecordsBytesAndTimes() {
+  void theObserverIsNotifiedOfWritesAcknowledgementsAndFailures() {
     List<String> heard = new ArrayList<>();
     EngineObserver observer =
         new EngineObserver() {

@@ -11,7 +11,7 @@ class HighWatermarkTest {
   private final HighWatermark mark = new HighWatermark(5, () -> risen.add("up"));
 
   @Test
-  void itTellsOnceForEachRise() {
+  void notifiesOnceForEachRise() {
     mark.raiseTo(7, 0);
     mark.raiseTo(9, 0);
     assertEquals(9, mark.get());
@@ -19,7 +19,7 @@ class HighWatermarkTest {
   }
 
   @Test
-  void itNeverFallsAndStaysSilentThen() {
+  void anEqualOrLowerOffsetIsIgnoredWithoutANotification() {
     mark.raiseTo(5, 0);
     mark.raiseTo(3, 0);
     assertEquals(5, mark.get());
@@ -27,14 +27,14 @@ class HighWatermarkTest {
   }
 
   @Test
-  void itFallsByACutAndTellsThoseWhoWaitBeyondIt() {
+  void aTruncationLowersItAndNotifiesWaiters() {
     mark.cutTo(3);
     assertEquals(3, mark.get());
     assertEquals(List.of("up"), risen);
   }
 
   @Test
-  void whatWasSeenBeforeACutDoesNotRaiseIt() {
+  void anOffsetReadBeforeATruncationDoesNotRaiseIt() {
     long before = mark.truncations();
     mark.cutTo(3);
     mark.raiseTo(5, before);

@@ -26,7 +26,7 @@ class InterleavingsTest {
   private static final int STEPS = 120;
 
   @Test
-  void orderDurabilityAndVisibilityHoldInEveryOrderOfThings() {
+  void orderDurabilityAndVisibilityHoldInRandomInterleavings() {
     long first = Long.getLong("seed", 1);
     int rounds = System.getProperty("seed") == null ? Scale.of(400, 20_000) : 1;
     for (long seed = first; seed < first + rounds; seed++) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** What a partition does not take, and what it says then. */
 class PartitionRefusalsTest {
   @Test
-  void aBatchOverTheLimitIsRefusedWithBothNumbersAndNothingIsWritten() {
+  void anOversizedBatchIsRefusedWithItsSizeAndTheLimit() {
     Bench bench = new Bench(FlushPolicy.NONE);
     var _ = bench.partition.configure(Bench.settings(FlushPolicy.NONE, 171));
     bench.append("a", 2, Durability.TOPIC);
@@ -24,7 +24,7 @@ class PartitionRefusalsTest {
   }
 
   @Test
-  void aRecordWithoutAKeyIsRefusedByItsNumberWhereCompactionGoesByKeys() {
+  void aRecordWithoutAKeyIsRefusedByItsIndexInACompactedTopic() {
     Bench bench = new Bench(FlushPolicy.NONE);
     PartitionSettings plain = Bench.settings(FlushPolicy.NONE);
     Cleanup cleanup = new Cleanup(CleanupPolicy.COMPACT_DELETE, 1, 0.5, 0);
@@ -44,7 +44,7 @@ class PartitionRefusalsTest {
   }
 
   @Test
-  void withoutRoomNothingIsAssignedAndLaterAppendsTakeTheOffset() {
+  void aFullDiskAssignsNoOffsetAndTheNextAppendUsesIt() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.store.appendFault =
         Optional.of(
@@ -59,7 +59,7 @@ class PartitionRefusalsTest {
   }
 
   @Test
-  void withoutRoomNothingIsSaidOfTheBatchesBefore() {
+  void aFullDiskErrorMentionsOnlyTheRefusedBatch() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 3, Durability.WRITTEN);
     bench.store.appendFault =
@@ -78,7 +78,7 @@ class PartitionRefusalsTest {
   }
 
   @Test
-  void aFailedAppendIsStorageFailedAndTellsTheCause() {
+  void aFailedAppendReturnsStorageFailedWithTheCause() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.store.appendFault =
         Optional.of(
@@ -92,7 +92,7 @@ class PartitionRefusalsTest {
   }
 
   @Test
-  void aBugInTheStoreEndsThePartitionAndEveryBatchIsAnswered() {
+  void aBugInTheStoreTakesThePartitionOfflineAndFailsEveryBatch() {
     Bench bench = new Bench(FlushPolicy.NONE);
     bench.store.appendFault =
         Optional.of(
@@ -106,7 +106,7 @@ class PartitionRefusalsTest {
   }
 
   @Test
-  void whatWaitsWhenTheStoreGoesOfflineFailsInOrder() {
+  void pendingBatchesFailInOrderWhenTheStoreGoesOffline() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     for (String name : List.of("a", "b", "c")) {
       bench.append(name, 1, Durability.TOPIC);
@@ -121,7 +121,7 @@ class PartitionRefusalsTest {
   }
 
   @Test
-  void whatBecameDurableJustBeforeTheStoreWentOfflineIsAcknowledged() {
+  void aBatchFsyncedJustBeforeTheStoreWentOfflineIsAcknowledged() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 1, Durability.TOPIC);
     bench.append("b", 1, Durability.TOPIC);
@@ -133,7 +133,7 @@ class PartitionRefusalsTest {
 
   /** Nobody will tell of it again: the listener was not there yet. */
   @Test
-  void aStoreThatWentOfflineBeforeThePartitionWasMadeLeavesNothingWaiting() {
+  void aChangeOfSettingsCompletesIfTheStoreWasOfflineFromTheStart() {
     FakeStore store = new FakeStore(opened(1, 0, 0, 5, 0));
     store.goOffline("damage");
     Bench bench = new Bench(FlushPolicy.NONE, store);
@@ -141,7 +141,7 @@ class PartitionRefusalsTest {
   }
 
   @Test
-  void offsetsEndBeforeTheyOverflow() {
+  void appendsThatWouldOverflowTheOffsetAreRefused() {
     long last = Long.MAX_VALUE - 2;
     Bench bench = new Bench(FlushPolicy.NONE, new FakeStore(opened(1, last, last, last, 0)));
     bench.append("a", 3, Durability.TOPIC);

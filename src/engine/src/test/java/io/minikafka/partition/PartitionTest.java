@@ -23,7 +23,7 @@ class PartitionTest {
   // ---- what is written
 
   @Test
-  void recordsGetDenseOffsetsAndTheMarkerWhatTheBrokerAssigns() {
+  void recordsGetDenseOffsetsAndTheBatchHeaderGetsTheBrokersFields() {
     Bench bench = new Bench(FlushPolicy.NONE, new FakeStore(opened(7, 3, 40, 40, 5000)));
     bench.millis = 6000;
     bench.append("a", 3, Durability.TOPIC);
@@ -59,7 +59,7 @@ class PartitionTest {
   }
 
   @Test
-  void theAnswerTellsBaseEpochTimeStartAndDurableOffset() {
+  void theResultHasBaseOffsetEpochTimeStartAndDurableOffset() {
     Bench bench = new Bench(FlushPolicy.NONE, new FakeStore(opened(7, 3, 40, 40, 0)));
     bench.append("a", 3, Durability.TOPIC);
     assertEquals(
@@ -70,7 +70,7 @@ class PartitionTest {
   // ---- acknowledgements
 
   @Test
-  void underCommitAnAcknowledgementWaitsForTheForce() {
+  void underCommitAnAcknowledgementWaitsForTheFsync() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 3, Durability.TOPIC);
     assertEquals("", bench.answers());
@@ -80,7 +80,7 @@ class PartitionTest {
   }
 
   @Test
-  void aForceThatCoversHalfAcknowledgesHalf() {
+  void anFsyncAcknowledgesOnlyTheBatchesThatItCovers() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 3, Durability.TOPIC);
     bench.append("b", 3, Durability.TOPIC);
@@ -92,7 +92,7 @@ class PartitionTest {
   }
 
   @Test
-  void underCommitWrittenIsAnsweredAtTheWriteAndTheForceIsQueuedAllTheSame() {
+  void underCommitWrittenIsAcknowledgedAtTheWriteAndStillQueuesAnFsync() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 3, Durability.WRITTEN);
     assertEquals("a@0 WRITTEN", bench.answers());
@@ -101,7 +101,7 @@ class PartitionTest {
   }
 
   @Test
-  void underNoneTopicAndWrittenAreAnsweredAtTheWriteWithoutAForce() {
+  void underNoneTopicAndWrittenAreAcknowledgedAtTheWriteWithoutAnFsync() {
     Bench bench = new Bench(FlushPolicy.NONE);
     bench.append("a", 1, Durability.TOPIC);
     bench.append("b", 1, Durability.WRITTEN);
@@ -110,7 +110,7 @@ class PartitionTest {
   }
 
   @Test
-  void underIntervalTheStoreForcesByItself() {
+  void underIntervalThePartitionRequestsNoFsync() {
     Bench bench = new Bench(FlushPolicy.INTERVAL);
     bench.append("a", 1, Durability.TOPIC);
     assertEquals("a@0 WRITTEN", bench.answers());
@@ -118,7 +118,7 @@ class PartitionTest {
   }
 
   @Test
-  void underNoneFlushedForcesNow() {
+  void underNoneFlushedRequestsAnFsyncAtOnce() {
     Bench bench = new Bench(FlushPolicy.NONE);
     bench.append("a", 1, Durability.FLUSHED);
     assertEquals("", bench.answers());
@@ -128,7 +128,7 @@ class PartitionTest {
   }
 
   @Test
-  void aForceThatIsOverBeforeTheWriterLooksIsNotMissed() {
+  void anFsyncThatCompletesImmediatelyIsNotMissed() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.store.forceOnFlush = true;
     bench.append("a", 1, Durability.TOPIC);
@@ -161,7 +161,7 @@ class PartitionTest {
 
   /** The store has published its new durable offset and is about to tell of it. */
   @Test
-  void aWriterThatSeesAForceBeforeTheListenerMakesItVisibleFirst() {
+  void recordsAreVisibleBeforeTheirAcknowledgementIfTheWriterSeesTheFsyncFirst() {
     FakeStore store =
         new FakeStore() {
           @Override
@@ -187,14 +187,14 @@ class PartitionTest {
   }
 
   @Test
-  void whatWasDurableAtTheOpeningIsVisibleAtOnce() {
+  void recordsDurableAtOpeningAreVisibleAtOnce() {
     Bench bench = new Bench(FlushPolicy.COMMIT, new FakeStore(opened(1, 2, 8, 8, 0)));
     assertEquals(8, bench.partition.highWatermark());
   }
 
   /** Between the opening of a store and the making of its partition a force may have ended. */
   @Test
-  void whatBecameDurableWhileThePartitionWasMadeIsVisible() {
+  void recordsFsyncedWhileThePartitionIsCreatedAreVisible() {
     FakeStore store =
         new FakeStore(opened(1, 0, 5, 8, 0)) {
           @Override
@@ -207,7 +207,7 @@ class PartitionTest {
   }
 
   @Test
-  void anExceptionOfTheOneWhoWaitsForRecordsHurtsNobody() {
+  void aVisibilityListenerThatThrowsDoesNotAffectAppends() {
     FakeStore store = new FakeStore();
     List<AppendResult> answers = new ArrayList<>();
     Partition partition =
@@ -267,7 +267,7 @@ class PartitionTest {
   // ---- settings
 
   @Test
-  void aChangeToCommitForcesFirstAndThenIsDone() {
+  void aChangeToCommitCompletesAfterAnFsync() {
     Bench bench = new Bench(FlushPolicy.NONE);
     bench.append("a", 2, Durability.TOPIC);
     CompletableFuture<Void> done = bench.partition.configure(Bench.settings(FlushPolicy.COMMIT));
@@ -282,7 +282,7 @@ class PartitionTest {
   }
 
   @Test
-  void aChangeAwayFromCommitMakesWhatIsWrittenVisibleAndReachesTheStore() {
+  void aChangeAwayFromCommitMakesWrittenRecordsVisibleAndReachesTheStore() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 2, Durability.TOPIC);
     assertTrue(bench.partition.configure(Bench.settings(FlushPolicy.NONE)).isDone());
@@ -295,7 +295,7 @@ class PartitionTest {
 
   /** The first change waits in the queue behind a write; the second must not overtake it. */
   @Test
-  void theLastOfTwoChangesStays() {
+  void theLaterOfTwoChangesWins() {
     Bench bench = new Bench(FlushPolicy.NONE);
     bench.store.mayBlock = bytes -> true;
     bench.append("a", 1, Durability.TOPIC);
@@ -309,7 +309,7 @@ class PartitionTest {
 
   /** Policy and visibility change together, between two batches and not inside one. */
   @Test
-  void aBatchIsNeverAcknowledgedUnderAnotherPolicyThanItBecameVisibleUnder() {
+  void aBatchKeepsItsFlushPolicyIfThePolicyChangesDuringItsWrite() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     List<CompletableFuture<Void>> changed = new ArrayList<>();
     bench.store.duringAppend =

@@ -48,7 +48,7 @@ class RacesTest {
   }
 
   @Test
-  void orderDurabilityAndVisibilityHoldHoweverThreadsMeet() throws Exception {
+  void orderDurabilityAndVisibilityHoldUnderConcurrentThreads() throws Exception {
     long first = Long.getLong("seed", 1);
     int rounds = System.getProperty("seed") == null ? 120 : 1;
     for (long seed = first; seed < first + rounds; seed++) {

@@ -58,7 +58,7 @@ class CompactionCrashTest {
 
   @ParameterizedTest
   @ValueSource(longs = {7, 8})
-  void crashBeforeAnyDiskOperationKeepsEveryPromise(long seed) {
+  void crashBeforeAnyDiskOperationKeepsEveryInvariant(long seed) {
     Script script = script(seed == 7 ? FlushPolicy.COMMIT : FlushPolicy.INTERVAL);
     long points = 0;
     while (ALL_ENDS
@@ -101,7 +101,7 @@ class CompactionCrashTest {
     "REMOVAL_NOT_FORCED, 15, 370",
     "ORIGINALS_FIRST, 7, 0"
   })
-  void swapThatLeavesAStepOutIsFound(SwapFaultDisk.Fault fault, long firstSeed, long firstPoint) {
+  void swapThatOmitsAStepIsFound(SwapFaultDisk.Fault fault, long firstSeed, long firstPoint) {
     Stack broken = Stack.local(disk -> new SwapFaultDisk(disk, fault));
     for (long seed = firstSeed; seed < firstSeed + 5; seed++) {
       long point = seed == firstSeed ? firstPoint : 0;
@@ -125,7 +125,7 @@ class CompactionCrashTest {
 
   /** A world in which nothing is compacted would prove nothing. */
   @Test
-  void randomLivesCompact() {
+  void randomSimulationsExerciseCompaction() {
     int compactions = 0;
     for (long seed = 1; seed <= 40; seed++) {
       World world = new World(seed, Stack.local());

@@ -46,7 +46,7 @@ class EveryCrashPointTest {
 
   @ParameterizedTest
   @EnumSource(FlushPolicy.class)
-  void crashBeforeAnyDiskOperationKeepsEveryPromise(FlushPolicy policy) {
+  void crashBeforeAnyDiskOperationKeepsEveryInvariant(FlushPolicy policy) {
     Script script = new Script(new StoreSettings(1500, 3_000, 200, 4_000, -1, policy, 500), STEPS);
     long points = 0;
     while (play(script, points)) {

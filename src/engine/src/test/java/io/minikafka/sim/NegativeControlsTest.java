@@ -22,22 +22,22 @@ class NegativeControlsTest {
   private static final int SEEDS = 300;
 
   @Test
-  void acknowledgementBeforeTheForceIsFound() {
+  void acknowledgementBeforeTheFsyncIsFound() {
     finds("lost after POWER_LOSS", broken(EarlyStore::new));
   }
 
   @Test
-  void forceThatDoesNothingIsFound() {
+  void fsyncThatDoesNothingIsFound() {
     finds("lost after POWER_LOSS", Stack.local(), Lie.FORCE);
   }
 
   @Test
-  void directoryThatIsNotForcedIsFound() {
+  void missingDirectoryFsyncIsFound() {
     finds("lost after POWER_LOSS", Stack.local(), Lie.FORCE_DIRECTORY);
   }
 
   @Test
-  void halfABatchIsFound() {
+  void partialBatchIsFound() {
     finds("half a batch", broken(HalvingStore::new));
   }
 
@@ -46,7 +46,7 @@ class NegativeControlsTest {
    * that comes back is harmless by now: what comes back is of an older epoch than what was opened.
    */
   @Test
-  void refusedBatchThatComesBackIsFound() {
+  void refusedBatchThatReappearsIsFound() {
     finds("REFUSED) is in the log", Stack.local(), Lie.CUT);
   }
 

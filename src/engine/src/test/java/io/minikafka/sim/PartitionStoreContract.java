@@ -66,7 +66,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void openingTwiceAtOnceIsABug() throws IOException {
+  void openingAnOpenPartitionThrows() throws IOException {
     bench.open();
     assertThrows(IllegalStateException.class, () -> bench.open());
   }
@@ -101,7 +101,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void flushMakesDurableWhatWasWrittenBeforeItAndTells() throws IOException {
+  void flushMakesEarlierWritesDurableAndNotifiesTheListener() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 3);
     store.flush(1);
@@ -111,7 +111,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void flushWhileAnotherIsUnderWayIsNotForgotten() throws IOException {
+  void flushWhileAnotherIsInFlightIsNotLost() throws IOException {
     PartitionStore store = bench.open();
     for (int i = 0; i < 30; i++) {
       bench.append(store, 1);
@@ -124,7 +124,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void durableSurvivesAPowerLoss() throws IOException {
+  void durableRecordsSurviveAPowerLoss() throws IOException {
     PartitionStore store = bench.open();
     for (int i = 0; i < 30; i++) {
       bench.append(store, 2);
@@ -136,7 +136,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void intervalPolicyForcesWithoutBeingAsked() throws IOException {
+  void intervalPolicyFsyncsWithoutAFlushCall() throws IOException {
     PartitionStore store = bench.open(FlushPolicy.INTERVAL);
     bench.append(store, 3);
     bench.settle();
@@ -163,7 +163,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void failedForceIsFinal() throws IOException {
+  void failedFsyncTakesTheStoreOfflinePermanently() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 1);
     failNextFsync();
@@ -179,7 +179,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void closeMakesDurableAndEndsAppends() throws IOException {
+  void closeFlushesAndRefusesLaterAppends() throws IOException {
     PartitionStore store = bench.open(FlushPolicy.NONE);
     bench.append(store, 3);
     store.close();
@@ -192,7 +192,7 @@ abstract class PartitionStoreContract {
   // Reading.
 
   @Test
-  void answerBeginsAtTheAskedRecordWithItsMarkerIfThatStandsBeforeIt() throws IOException {
+  void readStartsAtTheRequestedRecordOrItsBatchHeader() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 3);
     bench.append(store, 3);
@@ -207,7 +207,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void answerHoldsWhatFitsAndEndsWithARecord() throws IOException {
+  void readFitsMaxBytesAndEndsWithARecord() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 2);
     bench.append(store, 2);
@@ -221,7 +221,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void answerHoldsNothingAtOrAboveTheLimit() throws IOException {
+  void readReturnsNothingAtOrAboveTheLimit() throws IOException {
     PartitionStore store = bench.open();
     for (int i = 0; i < 10; i++) {
       bench.append(store, 2);
@@ -246,7 +246,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void leasedAnswerOutlivesTheRecordsItHolds() throws IOException {
+  void leasedReadSurvivesTheDeletionOfItsRecords() throws IOException {
     PartitionStore store = bench.open();
     for (int i = 0; i < 20; i++) {
       bench.append(store, 2);
@@ -316,7 +316,7 @@ abstract class PartitionStoreContract {
   // Trimming.
 
   @Test
-  void startMovesUpOnlyAndStaysThere() throws IOException {
+  void logStartOnlyRisesAndSurvivesAPowerLoss() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 20);
     store.flush(1);
@@ -333,7 +333,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void whatIsNotDurableCannotBeTrimmed() throws IOException {
+  void unflushedRecordsCannotBeTrimmed() throws IOException {
     PartitionStore store = bench.open(FlushPolicy.NONE);
     bench.append(store, 3);
     assertThrows(IllegalArgumentException.class, () -> store.trimTo(1));
@@ -341,7 +341,7 @@ abstract class PartitionStoreContract {
   }
 
   @Test
-  void offsetsGoOnAfterAllWasTrimmed() throws IOException {
+  void offsetsContinueAfterAllRecordsWereTrimmed() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 20);
     store.flush(1);
@@ -357,7 +357,7 @@ abstract class PartitionStoreContract {
   // All stores.
 
   @Test
-  void smallValueIsReplacedOnlyByWhoHasSeenTheNewest() throws IOException {
+  void metaValueIsReplacedOnlyAtTheExpectedVersion() throws IOException {
     assertTrue(bench.stores.meta().read("v").isEmpty());
     assertFalse(bench.stores.meta().replace("v", value("a"), 1));
     assertTrue(bench.stores.meta().replace("v", value("a"), 0));

@@ -31,12 +31,12 @@ class SimDiskTest {
   }
 
   @Test
-  void forcedBytesUnderAForcedNameSurvive() throws IOException {
+  void fsyncedBytesUnderAnFsyncedNameSurvive() throws IOException {
     assertEquals(Set.of("f=abc"), outcomes(disk -> stable(disk, FILE, "abc")));
   }
 
   @Test
-  void unforcedWriteIsLostTornOrKeptAndTheFileMayHaveGrownByZeros() throws IOException {
+  void unflushedWriteIsLostTornOrKeptAndTheFileMayHaveGrownByZeros() throws IOException {
     assertEquals(
         Set.of(
             "f=", "f=a", "f=ab", "f=abc", "f=.b", "f=.bc", "f=..c", "f=a.c", "f=.", "f=..",
@@ -45,7 +45,7 @@ class SimDiskTest {
   }
 
   @Test
-  void unforcedOverwriteMixesOldAndNew() throws IOException {
+  void unflushedOverwriteMixesOldAndNew() throws IOException {
     assertEquals(
         Set.of("f=abc", "f=xbc", "f=ayc", "f=abz", "f=xyc", "f=xbz", "f=ayz", "f=xyz"),
         outcomes(disk -> write(stable(disk, FILE, "abc"), "xyz", 0)));
@@ -64,7 +64,7 @@ class SimDiskTest {
   }
 
   @Test
-  void unforcedCutIsKeptOrLostAlsoUnderALaterWrite() throws IOException {
+  void unflushedTruncationIsKeptOrLostEvenUnderALaterWrite() throws IOException {
     assertEquals(
         Set.of("f=", "f=.", "f=X", "f=Xbcd", "f=abcd"),
         outcomes(
@@ -76,7 +76,7 @@ class SimDiskTest {
   }
 
   @Test
-  void forcedCutStaysAndItsBytesDoNotShowAgain() throws IOException {
+  void fsyncedTruncationStaysAndItsBytesNeverReappear() throws IOException {
     assertEquals(
         Set.of(
             "f=", "f=.", "f=..", "f=..c", "f=a", "f=ab", "f=.b", "f=a.c", "f=.bc", "f=abc",
@@ -91,7 +91,7 @@ class SimDiskTest {
   }
 
   @Test
-  void forcedFileWhoseNameWasNotForcedIsThereOrNot() throws IOException {
+  void fsyncedFileMayBeLostIfItsDirectoryWasNotFsynced() throws IOException {
     assertEquals(
         Set.of("", "f=abc"),
         outcomes(
@@ -145,7 +145,7 @@ class SimDiskTest {
   }
 
   @Test
-  void killedProcessLeavesWhatItWrote() throws IOException {
+  void writesSurviveAProcessKill() throws IOException {
     SimDisk disk = new SimDisk(1);
     DiskFile file = stable(disk, FILE, "");
     write(file, "abc", 0);
@@ -155,7 +155,7 @@ class SimDiskTest {
   }
 
   @Test
-  void killForcesNothing() throws IOException {
+  void killFsyncsNothing() throws IOException {
     assertEquals(
         Set.of("f=", "f=.", "f=a"),
         outcomes(
@@ -166,7 +166,7 @@ class SimDiskTest {
   }
 
   @Test
-  void processEndsBeforeTheOperationThatWasNamed() throws IOException {
+  void processStopsBeforeTheChosenOperation() throws IOException {
     SimDisk disk = new SimDisk(1);
     DiskFile file = stable(disk, FILE, "");
     disk.stopBefore(disk.operations() + 1);
@@ -176,7 +176,7 @@ class SimDiskTest {
   }
 
   @Test
-  void failedForceLosesWhatReadsStillShow() throws IOException {
+  void failedFsyncMayLoseBytesThatReadsStillShow() throws IOException {
     assertEquals(
         Set.of("f=", "f=a", "f=."),
         outcomes(
@@ -190,7 +190,7 @@ class SimDiskTest {
   }
 
   @Test
-  void fullDiskTakesAPartAndSaysSo() throws IOException {
+  void fullDiskWritesAPrefixAndThrows() throws IOException {
     Set<Long> sizes = new TreeSet<>();
     for (long seed = 0; seed < SEEDS; seed++) {
       SimDisk disk = new SimDisk(seed);
@@ -220,7 +220,7 @@ class SimDiskTest {
   }
 
   @Test
-  void descriptorsAreBounded() throws IOException {
+  void descriptorsAreLimited() throws IOException {
     SimDisk disk = new SimDisk(1);
     DiskFile file = stable(disk, FILE, "");
     disk.limitOpenFiles(1);
@@ -250,7 +250,7 @@ class SimDiskTest {
   }
 
   @Test
-  void createAndOpenWantWhatTheySay() throws IOException {
+  void invalidFileOperationsThrow() throws IOException {
     SimDisk disk = new SimDisk(1);
     assertThrows(NoSuchFileException.class, () -> disk.open(FILE, Mode.CREATE));
     stable(disk, FILE, "");
@@ -261,12 +261,12 @@ class SimDiskTest {
   }
 
   @Test
-  void diskThatLiesForgetsWhatWasForced() throws IOException {
+  void diskThatIgnoresDirectoryFsyncsMayLoseAFile() throws IOException {
     assertEquals(Set.of("", "f=a"), outcomes(disk -> stable(disk, FILE, "a"), Lie.FORCE_DIRECTORY));
   }
 
   @Test
-  void sameSeedForgetsTheSame() throws IOException {
+  void sameSeedLosesTheSameBytes() throws IOException {
     String first = "";
     for (int i = 0; i < 2; i++) {
       SimDisk disk = new SimDisk(7);

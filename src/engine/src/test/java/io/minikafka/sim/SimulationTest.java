@@ -13,7 +13,7 @@ class SimulationTest {
   private static final int STEPS = 400;
 
   @Test
-  void localLogKeepsEveryPromise() {
+  void localLogKeepsEveryInvariant() {
     Seeds.each(Scale.of(40, 3_000), seed -> new World(seed, Stack.local()).run(Seeds.steps(STEPS)));
   }
 
@@ -23,7 +23,7 @@ class SimulationTest {
   }
 
   @Test
-  void plainStoresKeepEveryPromise() {
+  void plainStoresKeepEveryInvariant() {
     Seeds.each(Scale.of(15, 1_000), seed -> new World(seed, Stack.plain()).run(Seeds.steps(STEPS)));
   }
 

@@ -24,7 +24,7 @@ class SlowFencedStoreContractTest extends PartitionStoreContract {
   }
 
   @Test
-  void ownerThatWasSucceededIsFenced() throws IOException {
+  void ownerWithASuccessorIsFenced() throws IOException {
     StoreBench bench = new StoreBench(stack());
     PartitionStore old = bench.open();
     bench.append(old, 2);

@@ -51,7 +51,7 @@ class CatalogFormatTest {
           + "00000000000000070000000000000009";
 
   @Test
-  void bytesAreThoseOnTheDisksOfUsers() {
+  void encodingMatchesTheReleasedBytes() {
     String body = SMALL_BYTES.substring(SMALL_BYTES.indexOf("CRC32C--") + 8);
     CRC32C crc = new CRC32C();
     crc.update(HexFormat.of().parseHex(body));
@@ -60,7 +60,7 @@ class CatalogFormatTest {
   }
 
   @Test
-  void whatIsWrittenIsReadBack() {
+  void randomCatalogsRoundTrip() {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 200; round++) {
@@ -101,14 +101,14 @@ class CatalogFormatTest {
   }
 
   @Test
-  void bytesBehindTheEndAreNoticed() {
+  void trailingBytesAreNoticed() {
     byte[] bytes = array(CatalogFormat.encode(SMALL));
     byte[] longer = java.util.Arrays.copyOf(bytes, bytes.length + 1);
     assertThrows(MalformedException.class, () -> CatalogFormat.decode(ByteBuffer.wrap(longer)));
   }
 
   @Test
-  void newerVersionIsNotTakenForDamage() {
+  void newerVersionIsNotReportedAsCorruption() {
     ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 8);
     assertEquals("it has version 8, but this build supports only versions 1 to 7", refusal(bytes));
   }
@@ -153,13 +153,13 @@ class CatalogFormatTest {
     "a, 0, partition count 0",
     "a, 10001, partition count 10001"
   })
-  void whatNoBrokerWroteIsRefusedThoughItsChecksumHolds(String name, int partitions, String why) {
+  void invalidEntryIsRefusedDespiteAValidChecksum(String name, int partitions, String why) {
     CatalogContent content = CatalogContent.EMPTY.with(entry(name, 1, partitions));
     assertTrue(refusal(CatalogFormat.encode(content)).contains(why));
   }
 
   @Test
-  void idThatIsThereTwiceIsRefused() {
+  void duplicateTopicIdIsRefused() {
     CatalogContent content = CatalogContent.EMPTY.with(entry("a", 1, 1)).with(entry("b", 1, 1));
     assertTrue(refusal(CatalogFormat.encode(content)).contains("duplicate topic"));
   }

@@ -73,7 +73,7 @@ class ChangeQueueTest {
   }
 
   @Test
-  void workerThatTakesNothingMoreFailsTheChangeAndLosesNone() {
+  void stoppedWorkerFailsQueuedAndLaterChanges() {
     CompletableFuture<String> first = submit("first", CompletableFuture.completedFuture("1"));
     CompletableFuture<String> second = submit("second", CompletableFuture.completedFuture("2"));
     worker.stop();

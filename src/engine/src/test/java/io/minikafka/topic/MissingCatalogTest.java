@@ -51,7 +51,7 @@ class MissingCatalogTest {
   }
 
   @Test
-  void startIsRefusedSayingWhatIsMissingAndWhatToDo() {
+  void startIsRefusedWithTheMissingFileAndTheRemedy() {
     writeARecordAndLoseTheCatalog();
     int starts = stores.known.size();
 
@@ -67,7 +67,7 @@ class MissingCatalogTest {
   }
 
   @Test
-  void startThatAcceptsItSetsAsideWhatIsThereAndTheNextNeedNot() {
+  void acceptingTheLossSetsTheDataAsideAndIsNeededOnlyOnce() {
     writeARecordAndLoseTheCatalog();
 
     Topics topics = accepting();
@@ -80,13 +80,13 @@ class MissingCatalogTest {
   }
 
   @Test
-  void newDataDirectoryNeedsNone() {
+  void newDataDirectoryNeedsNoCatalog() {
     started(stores).close().join();
     started(stores);
   }
 
   @Test
-  void topicThatNeverHadARecordIsNotMissed() {
+  void startSucceedsIfNoTopicEverHadARecord() {
     Topics topics = started(stores);
     done(topics.create("t", 1, List.of(), false));
     topics.close().join();
@@ -96,7 +96,7 @@ class MissingCatalogTest {
   }
 
   @Test
-  void directoriesOfTopicsStayWhereTheyAre() throws IOException {
+  void refusedStartMovesNoTopicDirectory() throws IOException {
     SimDisk disk = new SimDisk(1);
     SimBroker broker = withARecord(disk);
     String directory = broker.topics.topic("t").orElseThrow().id().toString();
@@ -109,7 +109,7 @@ class MissingCatalogTest {
   }
 
   @Test
-  void checkpointThatNamesPartitionsIsEnoughToMissIt() throws IOException {
+  void checkpointWithPartitionsRefusesAStartWithoutTheCatalog() throws IOException {
     SimDisk disk = new SimDisk(1);
     SimBroker broker = withARecord(disk);
     String directory = broker.topics.topic("t").orElseThrow().id().toString();

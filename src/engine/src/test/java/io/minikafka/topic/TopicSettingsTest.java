@@ -43,7 +43,7 @@ class TopicSettingsTest {
     "flush.interval.ms, 1, 86400000",
     "max.message.bytes, 1, 62914560"
   })
-  void numbersAreLegalFromTheirLowerToTheirUpperBound(String key, long min, long max) {
+  void numbersAtBothEndsOfTheirRangeAreAccepted(String key, long min, long max) {
     assertEquals(Map.of(key(key), "" + min), own(SettingChange.set(key, "" + min)));
     assertEquals(Map.of(key(key), "" + max), own(SettingChange.set(key, "" + max)));
   }
@@ -63,7 +63,7 @@ class TopicSettingsTest {
     "max.message.bytes, -1, 1 to 62914560 bytes",
     "max.message.bytes, 2147483648, 1 to 62914560 bytes"
   })
-  void numberBeyondItsBoundIsRefusedWithBoth(String key, long value, String bounds) {
+  void numberOutOfRangeIsRefusedWithItsRange(String key, long value, String bounds) {
     Refusal error = refused(TopicSettings.NONE.with(List.of(SettingChange.set(key, "" + value))));
     String message = "%s is %d, must be %s".formatted(key, value, bounds);
     assertEquals(
@@ -88,7 +88,7 @@ class TopicSettingsTest {
     "２０４８, ２０４８",
     "9223372036854775808, 9223372036854775808"
   })
-  void whatIsNoWholeNumberIsRefused(String value, String shown) {
+  void valueThatIsNotAnIntegerIsRefused(String value, String shown) {
     assertEquals(
         "segment.bytes is '%s', must be a whole number (or have a unit, as in 64MiB or 1GB), 1024 to 1073741824 bytes"
             .formatted(shown),
@@ -162,7 +162,7 @@ class TopicSettingsTest {
   }
 
   @Test
-  void errorRepeatsNoMoreThanTheBeginningOfWhatWasSentAndNoControlCharacters() {
+  void errorTruncatesTheInputAndReplacesControlCharacters() {
     Refusal error =
         refused(
             TopicSettings.NONE.with(
@@ -221,13 +221,13 @@ class TopicSettingsTest {
         "delete.retention.ms | -1 | must be at least 0 ms",
         "min.compaction.lag.ms | 1.5 | must be a whole number (or have a unit, as in 30s or 7d), at least 0 ms"
       })
-  void cleanupOutOfItsBoundsIsRefusedByName(String key, String value, String said) {
+  void cleanupSettingOutOfRangeIsRefusedByName(String key, String value, String said) {
     String error = key(key).valueError(value).orElseThrow();
     assertTrue(error.startsWith(key + " is ") && error.endsWith(said), error);
   }
 
   @Test
-  void topicThatSaysNothingFollowsTheBroker() {
+  void topicWithoutOverridesUsesTheBrokerDefaults() {
     PartitionSettings other =
         new PartitionSettings(new StoreSettings(2048, 7, 8, 9, 10, FlushPolicy.INTERVAL, 11), 4096);
     assertEquals(other, TopicSettings.NONE.over(other));

@@ -33,7 +33,7 @@ class TopicsAlterTest {
   }
 
   @Test
-  void changedSettingsAreInForceWhenTheChangeIsAnswered() {
+  void changedSettingsApplyWhenTheChangeCompletes() {
     TopicEntry entry = create("t", 2);
     done(
         topics.alter(
@@ -84,7 +84,7 @@ class TopicsAlterTest {
   }
 
   @Test
-  void listenerIsToldWhatChangedFromWhatToWhat() {
+  void listenerGetsTheTopicBeforeAndAfterAChange() {
     List<String> told = new ArrayList<>();
     topics =
         Fixtures.topics(
@@ -120,7 +120,7 @@ class TopicsAlterTest {
   }
 
   @Test
-  void addedPartitionsStandBehindThoseThatWereThere() {
+  void addedPartitionsFollowTheExistingOnes() {
     create("t", 2, SettingChange.set("retention.ms", "5"));
     List<Partition> before = topics.topic("t").orElseThrow().partitions();
     done(topics.addPartitions("t", 4, false));
@@ -133,7 +133,7 @@ class TopicsAlterTest {
   }
 
   @Test
-  void partitionsCannotBeTakenAwayNorGoBeyondTheBound() {
+  void partitionCountCannotShrinkOrExceedTheLimit() {
     create("t", 2);
     Refusal error = refused(topics.addPartitions("t", 1, false));
     assertEquals("partitions", error.fields().getFirst().field());

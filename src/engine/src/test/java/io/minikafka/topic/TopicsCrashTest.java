@@ -113,7 +113,7 @@ class TopicsCrashTest {
 
   @ParameterizedTest
   @EnumSource(End.class)
-  void everyChangeIsWholeOrNotThereWhereverTheProcessEnds(End end) throws IOException {
+  void everyChangeIsAtomicAtAnyCrashPoint(End end) throws IOException {
     int crashes = 0;
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       int operation = 0;
@@ -135,7 +135,7 @@ class TopicsCrashTest {
   @EnumSource(
       value = SimDisk.Lie.class,
       names = {"FORCE", "FORCE_DIRECTORY"})
-  void diskThatDoesNotForceIsFoundOut(SimDisk.Lie lie) throws IOException {
+  void diskThatIgnoresFsyncsIsFound(SimDisk.Lie lie) throws IOException {
     boolean found = false;
     for (long seed = FIRST_SEED; !found && seed < FIRST_SEED + 20; seed++) {
       long operations = operationsOf(seed);
@@ -147,7 +147,7 @@ class TopicsCrashTest {
   }
 
   @Test
-  void storyEndsAsItSaysIfNothingHappens() throws IOException {
+  void scenarioPassesWithoutACrash() throws IOException {
     assertEquals(Optional.empty(), live(FIRST_SEED, NO_END, End.KILL));
   }
 
@@ -246,7 +246,7 @@ class TopicsCrashTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void operationThatFailsLeavesTheOldOrTheNewAndTheAnswerSaysWhich(boolean full)
+  void failedOperationLeavesTheOldOrTheNewStateAndTheErrorSaysWhich(boolean full)
       throws IOException {
     int uncertain = 0;
     int unchanged = 0;
@@ -325,7 +325,7 @@ class TopicsCrashTest {
   }
 
   @Test
-  void damagedCatalogRefusesTheStartNamingItsFile() throws IOException {
+  void corruptCatalogRefusesTheStartNamingItsFile() throws IOException {
     SimDisk disk = new SimDisk(FIRST_SEED);
     SimBroker broker = SimBroker.start(disk, 1, 10_000);
     Fixtures.done(broker.await(broker.topics.create("a", 2, List.of(), false)));

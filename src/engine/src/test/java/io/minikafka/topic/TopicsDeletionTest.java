@@ -65,7 +65,7 @@ class TopicsDeletionTest {
   }
 
   @Test
-  void whoWaitsIsToldOfADeletionWhenLookupsAndPartitionsKnowOfIt() {
+  void listenerIsNotifiedOfADeletionAfterLookupsAndAppendsFail() {
     List<String> told = new ArrayList<>();
     TopicListener listener =
         new TopicListener() {
@@ -84,7 +84,7 @@ class TopicsDeletionTest {
   }
 
   @Test
-  void deletionOfATopicThatIsNotThereIsRefused() {
+  void deletionOfAnUnknownTopicIsRefused() {
     Refusal error = refused(topics.delete("t", false));
     assertEquals(Refusal.of(BrokerError.UNKNOWN_TOPIC, "there is no topic 't'"), error);
   }

@@ -70,7 +70,7 @@ class TopicsStartTest {
   }
 
   @Test
-  void everyDirectoryOfATopicIsKnownBeforeStrangersAreSetAside() {
+  void everyTopicDirectoryIsKnownBeforeUnrecognizedOnesAreSetAside() {
     make("t", 1);
     make("u", 1);
     Topics topics = started(stores);
@@ -84,7 +84,7 @@ class TopicsStartTest {
   }
 
   @Test
-  void damagedCatalogRefusesTheStartAndNothingIsTouched() {
+  void corruptCatalogRefusesTheStartAndNothingIsTouched() {
     make("t", 1);
     ByteBuffer damaged = ByteBuffer.allocate(40);
     stores.meta.put("topics", damaged, 9);
@@ -130,7 +130,7 @@ class TopicsStartTest {
   }
 
   @Test
-  void closingWhilePartitionsAreOpenedStopsThat() {
+  void closeAbortsAStartThatIsOpeningPartitions() {
     make("t", 20);
     HandExecutor worker = new HandExecutor();
     Topics topics = Fixtures.topics(stores, worker);
@@ -144,7 +144,7 @@ class TopicsStartTest {
   }
 
   @Test
-  void partitionThatFailsToCloseIsToldButTheOthersAreClosed() {
+  void partitionThatFailsToCloseIsReportedAndTheOthersAreClosed() {
     make("t", 3);
     Topics topics = started(stores);
     stores.store(new PartitionId(new UUID(7, 1), 1)).closeFailure =
@@ -154,7 +154,7 @@ class TopicsStartTest {
   }
 
   @Test
-  void endWaitsForBytesThatAreJustBeingDeletedAndBeginsNoMore() {
+  void closeLeavesAPendingFileDeletionToTheNextStart() {
     make("t", 1);
     HandExecutor worker = new HandExecutor();
     Topics topics = Fixtures.topics(stores, worker);
@@ -220,7 +220,7 @@ class TopicsStartTest {
   }
 
   @Test
-  void catalogThatSomebodyElseHasChangedIsNotOverwritten() {
+  void concurrentlyModifiedCatalogIsNotOverwritten() {
     Topics topics = started(stores);
     stores.meta.fault = Optional.of(Fault.LOST_RACE);
     Refusal error = refused(topics.create("t", 1, List.of(), false));

@@ -60,7 +60,7 @@ class TopicsTest {
   }
 
   @Test
-  void partitionThatIsNotThereIsNotFound() {
+  void unknownPartitionIsNotFound() {
     TopicEntry entry = create("t", 3);
     for (int number : new int[] {3, -1, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
       assertEquals(Optional.empty(), topics.partition(new TopicPartition("t", number)));
@@ -71,7 +71,7 @@ class TopicsTest {
   }
 
   @Test
-  void topicsAreThereAfterARestartAsTheyWere() {
+  void topicsSurviveARestartUnchanged() {
     create("b", 2, SettingChange.set("retention.ms", "5"));
     create("a", 1);
     List<TopicEntry> before = topics.topics().stream().map(Topic::entry).toList();
@@ -81,7 +81,7 @@ class TopicsTest {
   }
 
   @Test
-  void everyFieldThatIsWrongIsNamedInOneAnswer() {
+  void everyInvalidFieldIsNamedInOneRefusal() {
     Refusal error =
         refused(topics.create("../x", 0, List.of(SettingChange.set("segment.bytes", "1")), false));
     assertEquals(BrokerError.INVALID_REQUEST, error.error());
@@ -111,7 +111,7 @@ class TopicsTest {
   }
 
   @Test
-  void topicBeyondALimitIsRefusedNamingItAndNothingHalfMadeRemains() {
+  void topicBeyondALimitIsRefusedNamingItAndLeavesNoPartialState() {
     stores.limit = 5;
     create("t", 3);
     Refusal error = refused(topics.create("u", 3, List.of(), false));
@@ -134,7 +134,7 @@ class TopicsTest {
   }
 
   @Test
-  void trialsAnswerLikeTheChangeAndChangeNothing() {
+  void dryRunsReturnTheResultOfTheChangeAndChangeNothing() {
     create("t", 3);
     int replacements = stores.meta.replacements;
     Topic before = topics.topic("t").orElseThrow();
@@ -154,7 +154,7 @@ class TopicsTest {
   }
 
   @Test
-  void brokersOwnTopicIsMadeOnceAndKeepsEverythingSafely() {
+  void internalTopicIsCreatedOnceWithUnlimitedRetentionAndFlushOnCommit() {
     TopicEntry made = done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
     TopicEntry again = done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
     assertEquals(made, again);
@@ -165,13 +165,13 @@ class TopicsTest {
   }
 
   @Test
-  void ordinaryNameIsNoneForTheBrokersOwnTopic() {
+  void internalTopicCannotHaveAnOrdinaryName() {
     assertThrows(
         IllegalArgumentException.class, () -> topics.ensureInternal("offsets", 1, List.of()));
   }
 
   @Test
-  void cancelledChangeThatWasNotBegunIsNotMade() {
+  void changeCancelledBeforeItBeginsIsNotApplied() {
     HandExecutor worker = new HandExecutor();
     topics = Fixtures.topics(stores, worker);
     topics.start();

@@ -24,7 +24,7 @@ class AssignorTest {
   private static final TopicsView TOPICS = topics(7, 3, 4);
 
   @Test
-  void rangeGivesNeighboursTopicByTopic() {
+  void rangeAssignsConsecutivePartitionsPerTopic() {
     assertEquals(
         "[a-0 a-1 a-2 b-0 b-1 c-0 c-1, a-3 a-4 b-2 c-2 c-3, a-5 a-6]",
         said(
@@ -38,7 +38,7 @@ class AssignorTest {
   }
 
   @Test
-  void roundRobinGoesOnAcrossTopicsAndPassesOverWhoDoesNotWant() {
+  void roundRobinContinuesAcrossTopicsAndSkipsUnsubscribedMembers() {
     assertEquals(
         "[a-0 a-2 a-4 a-6 c-0 c-2, a-1 a-3 a-5 c-1 c-3, b-0 b-1 b-2]",
         said(
@@ -49,7 +49,7 @@ class AssignorTest {
   }
 
   @Test
-  void topicsThatAreNotThereAndInternalOnesAreNobodys() {
+  void missingAndInternalTopicsAreNotAssigned() {
     TopicsView topics = TopicsView.of(List.of(new TopicView("a", new UUID(0, 1), 2, true)));
     for (Assignor assignor : Assignor.values()) {
       assertEquals(
@@ -60,7 +60,7 @@ class AssignorTest {
   }
 
   @Test
-  void everyPartitionThatIsWantedGoesToOneWhoWantsIt() {
+  void everySubscribedPartitionIsAssignedToOneSubscriber() {
     forSeeds(
         random -> {
           List<Subscriber> subscribers = someSubscribers(random, false);
@@ -89,7 +89,7 @@ class AssignorTest {
   }
 
   @Test
-  void sizesDifferByAtMostOneWhenAllWantTheSame() {
+  void sizesDifferByAtMostOneWithEqualSubscriptions() {
     forSeeds(
         random -> {
           List<Subscriber> subscribers = someSubscribers(random, true);
@@ -107,7 +107,7 @@ class AssignorTest {
 
   /** With all wanting the same, each keeps what fits into even shares: nobody can do with less. */
   @Test
-  void stickyMovesNoMoreThanItMust() {
+  void stickyMovesAsFewPartitionsAsPossible() {
     forSeeds(
         random -> {
           List<Subscriber> subscribers = someSubscribers(random, true);
@@ -148,7 +148,7 @@ class AssignorTest {
   }
 
   @Test
-  void stickyIsSoEvenThatNoSingleMoveMakesItMoreSo() {
+  void noSingleMoveImprovesTheBalanceOfSticky() {
     forSeeds(
         random -> {
           List<Subscriber> subscribers = someSubscribers(random, false);

@@ -89,7 +89,7 @@ class CompactionFaultTest {
   }
 
   @Test
-  void aFailedForceOfACompactedSegmentIsFinalAsAnyOther() throws IOException {
+  void aFailedFsyncOfACompactedSegmentIsFatal() throws IOException {
     log.fill(4, 2);
     failOn("force", ".cleaned");
 
@@ -127,7 +127,7 @@ class CompactionFaultTest {
   }
 
   @Test
-  void withoutRoomCompactionGivesUpAndTriesAgainLater() throws IOException {
+  void onAFullDiskCompactionAbortsAndRetriesLater() throws IOException {
     log.fill(4, 2);
     log.bench.disk.fault =
         (action, path) -> {
@@ -148,7 +148,7 @@ class CompactionFaultTest {
   }
 
   @Test
-  void aDamagedSegmentIsLeftAsItIsAndItsNeighboursAreCompacted() throws IOException {
+  void aCorruptSegmentIsLeftUnchangedAndItsNeighboursAreCompacted() throws IOException {
     log.fill(3, 2);
     long damaged = log.activeBase();
     log.fill(7, 2);
@@ -167,7 +167,7 @@ class CompactionFaultTest {
 
   /** What it hides may be in the segment that nobody could clean. */
   @Test
-  void aTombstoneBehindADamagedSegmentStays() throws IOException {
+  void aTombstoneAfterACorruptSegmentStays() throws IOException {
     log.append("a=1", "b=1").append("c=1");
     log.seal();
     flip(0, (int) log.bench.disk.size(log.bench.logFile(0)) - 5);
@@ -245,7 +245,7 @@ class CompactionFaultTest {
 
   /** Between any two steps. */
   @Test
-  void whatRetentionRemovesMeanwhileIsGoneAndNoFailure() throws IOException {
+  void retentionDuringACompactionIsNotAFailure() throws IOException {
     for (int steps = 0; steps < 12; steps++) {
       log.bench.worker.hold();
       log.fill(8, 2).seal();
@@ -266,7 +266,7 @@ class CompactionFaultTest {
 
   /** Between any two steps. */
   @Test
-  void aCloseEndsItAndNothingIsTouchedAfterwards() throws IOException {
+  void aCloseStopsCompactionAndNoSwapIsTouchedAfterwards() throws IOException {
     for (int steps = 0; steps < 16; steps++) {
       log.bench.worker.hold();
       log.fill(6, 2).seal();

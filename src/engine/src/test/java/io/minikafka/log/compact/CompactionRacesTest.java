@@ -38,7 +38,7 @@ class CompactionRacesTest {
   @TempDir Path data;
 
   @Test
-  void everybodyAtOnceSeesOnlyWhatWasWrittenAndNothingIsLeftOpen() throws Exception {
+  void concurrentReadersSeeOnlyWrittenRecordsAndNothingIsLeftOpen() throws Exception {
     KeyedLog log = new KeyedLog(data.resolve("for-batches"), KeyedLog.compacting(4096));
     ExecutorService forcers = Executors.newFixedThreadPool(2);
     ExecutorService worker = Executors.newFixedThreadPool(2);

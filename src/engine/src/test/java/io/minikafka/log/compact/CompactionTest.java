@@ -47,7 +47,7 @@ class CompactionTest {
   }
 
   @Test
-  void whatIsLeftIsTheSameAfterARestart() throws IOException {
+  void aCompactedLogIsTheSameAfterARestart() throws IOException {
     log.append("a=1", "b=1", "a=2").append("c=1").fill(4, 2).compact();
     NavigableMap<Long, String> before = log.read();
 
@@ -60,7 +60,7 @@ class CompactionTest {
   }
 
   @Test
-  void aWholeScanFindsNoDamageInACompactedLog() throws IOException {
+  void aFullScanFindsNoCorruptionInACompactedLog() throws IOException {
     log.append("a=1", "b=1", "a=2").fill(3, 2).append("a=3", "c=1").compact();
     NavigableMap<Long, String> before = log.read();
 
@@ -71,7 +71,7 @@ class CompactionTest {
   }
 
   @Test
-  void aCleanStartNeitherScansACompactedLogNorFindsDamage() throws IOException {
+  void aCleanStartNeitherScansACompactedLogNorFindsCorruption() throws IOException {
     List<List<Long>> recoveries = new ArrayList<>();
     log.bench.observer =
         new EngineObserver() {
@@ -104,7 +104,7 @@ class CompactionTest {
 
   /** Who reads in the hole that the last records of a segment left must be led on. */
   @Test
-  void aReadBehindTheLastSurvivorOfASegmentGoesOn() throws IOException {
+  void aReadPastTheLastSurvivorOfASegmentContinuesInTheNext() throws IOException {
     log.append("a=1", "x=1", "x=2").seal().append("x=3").compact();
 
     NavigableMap<Long, String> left = log.read();
@@ -116,7 +116,7 @@ class CompactionTest {
   }
 
   @Test
-  void theActiveSegmentAndWhatIsNotDurableAreLeftAlone() throws IOException {
+  void theActiveSegmentAndUnflushedRecordsAreNotCompacted() throws IOException {
     log.fill(3, 1);
     log.bench.forcers.hold();
     log.fill(6, 1);
@@ -157,7 +157,7 @@ class CompactionTest {
   }
 
   @Test
-  void aTombstoneStaysForItsTimeAfterTheCompactionThatFirstSawIt() throws IOException {
+  void aTombstoneStaysForItsRetentionAfterItsFirstCompaction() throws IOException {
     log.append("a=1").append("a").compact();
     assertEquals("a", log.read().get(1L));
 
@@ -187,7 +187,7 @@ class CompactionTest {
   }
 
   @Test
-  void theTimeOfATombstoneIsRememberedOverARestart() throws IOException {
+  void aTombstonesAgeSurvivesARestart() throws IOException {
     log.append("a=1").append("a").compact();
     log.bench.advanceMs(KeyedLog.DELETE_RETENTION_MS / 2);
 
@@ -198,7 +198,7 @@ class CompactionTest {
   }
 
   @Test
-  void whoForgotWhatItSawKeepsTombstonesLonger() throws IOException {
+  void aLostCompactionHistoryKeepsTombstonesLonger() throws IOException {
     log.append("a=1").append("a").compact();
     log.bench.restart(log.store);
     log.bench.disk.delete(LogFiles.compaction(log.bench.partition()));
@@ -253,7 +253,7 @@ class CompactionTest {
   }
 
   @Test
-  void youngRecordsAreLeftAlone() throws IOException {
+  void recordsWithinTheMinimumLagAreNotCompacted() throws IOException {
     log.configure(cleanup(CleanupPolicy.COMPACT, 0, 300_000));
     log.fill(4, 1).seal();
     log.bench.advanceMs(100_000);
@@ -280,7 +280,7 @@ class CompactionTest {
   }
 
   @Test
-  void littleDirtIsNotWorthACompaction() throws IOException {
+  void aLogBelowTheDirtyRatioIsNotCompacted() throws IOException {
     log.configure(cleanup(CleanupPolicy.COMPACT, 0, 0));
     log.append("a=1").fill(9, 100).compact();
     log.configure(cleanup(CleanupPolicy.COMPACT, 0.5, 0));
@@ -302,7 +302,7 @@ class CompactionTest {
   }
 
   @Test
-  void retentionDoesNothingWhereOnlyCompactionIsAskedFor() throws IOException {
+  void retentionDeletesNothingUnderThePolicyCompact() throws IOException {
     io.minikafka.partition.StoreSettings both =
         LogBench.retention(KeyedLog.SEGMENT, 1, 1)
             .withCleanup(new Cleanup(CleanupPolicy.COMPACT, 1000, 0, 0));
@@ -349,7 +349,7 @@ class CompactionTest {
   }
 
   @Test
-  void deletedRecordsAreGivenUpByCompactionToo() throws IOException {
+  void compactionRemovesRecordsBelowTheLogStart() throws IOException {
     log.append("a=1", "b=1", "c=1").seal();
     log.store.trimTo(2);
 
@@ -360,7 +360,7 @@ class CompactionTest {
   }
 
   @Test
-  void indexesOfACompactedLogAreBelievedAtTheNextStart() throws IOException {
+  void indexesOfACompactedLogAreNotRebuiltAtTheNextStart() throws IOException {
     log.append("a=1", "b=1", "a=2").fill(4, 2).compact();
     NavigableMap<Long, String> left = log.read();
     log.restart();
@@ -375,7 +375,7 @@ class CompactionTest {
   }
 
   @Test
-  void whatCannotBeReadOfWhatWasSeenIsNamedAndDoneWithout() throws IOException {
+  void aCorruptCompactionHistoryIsReportedAndIgnored() throws IOException {
     List<String> told = new ArrayList<>();
     log.append("a=1").append("a").compact();
     log.bench.observer =
@@ -419,7 +419,7 @@ class CompactionTest {
 
   /** Their markers stay, for the sequence of their producer. */
   @Test
-  void batchesOfAProducerThatLostAllRecordsAreReadOver() throws IOException {
+  void readsSkipEmptiedBatchesOfAProducer() throws IOException {
     for (int i = 0; i < 40; i++) {
       log.producerId = i % 3 == 0 ? 5 : -1;
       log.append("a=" + i, "b=" + "x".repeat(i)).append("c" + i % 7 + "=" + i);

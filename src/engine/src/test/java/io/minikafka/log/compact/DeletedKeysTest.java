@@ -63,7 +63,7 @@ class DeletedKeysTest {
   }
 
   @Test
-  void whereRecordsAreDeletedWhileTheirSegmentIsCompacted() throws IOException {
+  void aKeyStaysDeletedIfRecordsAreDeletedDuringCompaction() throws IOException {
     KeyedLog log = new KeyedLog(data, KeyedLog.compacting(400));
     log.append("f=" + LONG).append("a=" + LONG).append("g=" + LONG).append("a").append("h=" + LONG);
     AtomicBoolean met = new AtomicBoolean();
@@ -82,7 +82,7 @@ class DeletedKeysTest {
   }
 
   @Test
-  void whereTheStartMovedOverDamageInItsSegment() throws IOException {
+  void aKeyStaysDeletedIfTheLogStartPassesCorruptionInItsSegment() throws IOException {
     KeyedLog log = new KeyedLog(data);
     log.append("x=1").append("a=1").append("keep=" + "k".repeat(900));
     log.seal();
@@ -95,7 +95,7 @@ class DeletedKeysTest {
   }
 
   @Test
-  void whereADamagedSegmentIsPutBackFromACopy() throws IOException {
+  void aKeyStaysDeletedIfACorruptSegmentIsRestoredFromACopy() throws IOException {
     KeyedLog log = new KeyedLog(data.resolve("one"));
     log.append("a=1", "b=1").append("c=1");
     log.seal();

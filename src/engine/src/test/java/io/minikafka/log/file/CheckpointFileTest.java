@@ -34,7 +34,7 @@ class CheckpointFileTest {
   private final Disk disk = new LocalDisk();
 
   @Test
-  void bytesAreThoseOfTheFormat() {
+  void bytesMatchTheFormat() {
     ByteBuffer encoded = new Checkpoint(1, 9, true, List.of(entry(5))).encode();
     byte[] bytes = new byte[encoded.remaining()];
     encoded.get(bytes);
@@ -53,14 +53,14 @@ class CheckpointFileTest {
   }
 
   @Test
-  void nothingThereIsNoProblem() throws IOException {
+  void aDirectoryWithoutCheckpointsLoadsEmpty() throws IOException {
     CheckpointFile.Loaded loaded = new CheckpointFile(disk, data).load();
     assertEquals(List.of(), loaded.problems());
     assertTrue(loaded.entries().isEmpty() && loaded.newest() && !loaded.clean());
   }
 
   @Test
-  void theNewestComesBack() throws IOException {
+  void theNewestCheckpointIsLoaded() throws IOException {
     writeTwo(false);
     CheckpointFile.Loaded loaded = new CheckpointFile(disk, data).load();
     assertEquals(entry(20), loaded.entry(ID).orElseThrow());
@@ -69,7 +69,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void theCleanMarkComesBackOnce() throws IOException {
+  void theCleanShutdownFlagLastsUntilTheNextWrite() throws IOException {
     writeTwo(true);
     CheckpointFile file = new CheckpointFile(disk, data);
     assertTrue(file.load().clean());
@@ -79,7 +79,7 @@ class CheckpointFileTest {
 
   @Test
   @Timeout(30)
-  void aPipeInItsPlaceIsNamedAndReplaced() throws IOException, InterruptedException {
+  void aPipeInPlaceOfTheCheckpointIsReportedAndReplaced() throws IOException, InterruptedException {
     writeTwo(true);
     Path pipe = LogFiles.checkpoint(data);
     Files.delete(pipe);
@@ -96,7 +96,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void aDamagedOneIsNamedAndThePreviousUsed() throws IOException {
+  void aCorruptCheckpointIsReportedAndThePreviousUsed() throws IOException {
     writeTwo(true);
     byte[] whole = Files.readAllBytes(LogFiles.checkpoint(data));
     for (int at = 0; at < whole.length; at++) {
@@ -115,7 +115,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void aTornOneIsNamedAndThePreviousUsed() throws IOException {
+  void aTornCheckpointIsReportedAndThePreviousUsed() throws IOException {
     writeTwo(true);
     byte[] whole = Files.readAllBytes(LogFiles.checkpoint(data));
     for (int length = 0; length < whole.length; length++) {
@@ -128,7 +128,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void aMissingOneIsNamedAndThePreviousUsedWithoutItsCleanMark() throws IOException {
+  void aMissingCheckpointIsReportedAndThePreviousUsedAsUnclean() throws IOException {
     CheckpointFile file = new CheckpointFile(disk, data);
     file.load();
     file.write(List.of(entry(10)), true);
@@ -142,7 +142,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void aDamagedOneDoesNotReplaceThePrevious() throws IOException {
+  void aCorruptCheckpointDoesNotReplaceThePrevious() throws IOException {
     writeTwo(false);
     Files.write(LogFiles.checkpoint(data), new byte[] {1, 2, 3});
     CheckpointFile file = new CheckpointFile(disk, data);
@@ -153,7 +153,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void oneThatIsTakenAwayMeanwhileIsWrittenAgain() throws IOException {
+  void aCheckpointThatWasDeletedIsWrittenAgain() throws IOException {
     CheckpointFile file = new CheckpointFile(disk, data);
     file.load();
     file.write(List.of(entry(10)), false);
@@ -178,7 +178,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void aTornTemporaryIsIgnored() throws IOException {
+  void aTornTemporaryFileIsIgnored() throws IOException {
     writeTwo(true);
     Files.write(LogFiles.temporary(LogFiles.checkpoint(data)), new byte[] {'M', 'K', 'C', '1'});
     CheckpointFile.Loaded loaded = new CheckpointFile(disk, data).load();
@@ -188,7 +188,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void magicAndVersionAreTwoErrors() throws IOException {
+  void aWrongMagicAndANewerVersionAreDistinctErrors() throws IOException {
     ByteBuffer newer = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
     newer
         .put(new byte[] {'M', 'K', 'C', '1'})
@@ -210,7 +210,7 @@ class CheckpointFileTest {
   }
 
   @Test
-  void aCountBeyondTheBytesIsDamage() {
+  void anEntryCountBeyondTheFileIsMalformed() {
     ByteBuffer file = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
     file.put(new byte[] {'M', 'K', 'C', '1'})
         .putShort((short) 1)

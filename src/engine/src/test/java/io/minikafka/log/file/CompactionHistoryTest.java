@@ -19,7 +19,7 @@ class CompactionHistoryTest {
   private static final long DAY_MS = 24 * HOUR_MS;
 
   @Test
-  void itsBytesAreTheGoldenOnes() throws IOException {
+  void matchesTheGoldenBytes() throws IOException {
     CompactionHistory history =
         new CompactionHistory(List.of(new Run(1000, 1_700_000_000_000L, 1_700_000_000_000L, 2)));
     byte[] golden = HexText.golden("compaction-history");
@@ -29,7 +29,7 @@ class CompactionHistoryTest {
   }
 
   @Test
-  void oneThatCannotBeBelievedSaysNothing() throws IOException {
+  void aCorruptOrTruncatedHistoryIsIgnored() throws IOException {
     byte[] golden = HexText.golden("compaction-history");
     for (int i = 0; i < golden.length; i++) {
       byte[] flipped = golden.clone();
@@ -47,7 +47,7 @@ class CompactionHistoryTest {
   }
 
   @Test
-  void aTombstoneGoesWhenItsTimeSinceItWasSeenFirstIsOver() {
+  void aTombstoneExpiresOneRetentionAfterItsFirstCompaction() {
     CompactionHistory history =
         CompactionHistory.NONE
             .after(10, 0, DAY_MS, new long[] {1})
@@ -64,7 +64,7 @@ class CompactionHistoryTest {
 
   /** However often a log is compacted, its tombstones grow old. */
   @Test
-  void itStaysSmallAndNoTombstoneWaitsMuchLonger() {
+  void theHistoryStaysSmallAndDelaysTombstonesByAtMostASixteenth() {
     CompactionHistory history = CompactionHistory.NONE;
     long minuteMs = 60_000;
     for (int minute = 1; minute <= 5000; minute++) {
@@ -82,7 +82,7 @@ class CompactionHistoryTest {
   }
 
   @Test
-  void itHasABoundWhateverIsAsked() {
+  void theNumberOfRunsIsLimitedForAnyRetention() {
     CompactionHistory history = CompactionHistory.NONE;
     for (int i = 1; i < 500; i++) {
       long retentionMs = i % 2 == 0 ? Long.MAX_VALUE : 1;

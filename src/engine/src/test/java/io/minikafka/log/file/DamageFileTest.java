@@ -25,7 +25,7 @@ class DamageFileTest {
   private final LocalDisk disk = new LocalDisk();
 
   @Test
-  void itIsByteForByteWhatTheDocumentShows() throws IOException {
+  void matchesTheGoldenBytes() throws IOException {
     DamageRanges damage = new DamageRanges(List.of(RANGE), false);
     DamageFile.save(disk, directory, damage);
     byte[] golden = HexText.golden("damage-list");
@@ -34,7 +34,7 @@ class DamageFileTest {
   }
 
   @Test
-  void oneOfVersion1IsReadAndKnowsNoTimes() throws IOException {
+  void version1IsReadWithoutTimes() throws IOException {
     byte[] golden = HexText.golden("damage-list");
     ByteBuffer old = ByteBuffer.allocate(golden.length - 8).order(ByteOrder.LITTLE_ENDIAN);
     old.put(golden, 0, golden.length - 12).putShort(4, (short) 1).putShort(6, (short) 1);

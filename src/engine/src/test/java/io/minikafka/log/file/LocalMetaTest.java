@@ -66,7 +66,7 @@ class LocalMetaTest {
   }
 
   @Test
-  void aNameThatCannotBeForcedForWantOfRoomIsAFailedForce() {
+  void aFullDiskDuringTheDirectoryFsyncIsAFailedFsync() {
     WatchedDisk disk = new WatchedDisk();
     disk.fault =
         (action, path) -> {
@@ -82,7 +82,7 @@ class LocalMetaTest {
   }
 
   @Test
-  void onAFullDiskWhatLetsRoomBeMadeIsWrittenIntoTheReserve() throws IOException {
+  void onAFullDiskAValueThatFreesSpaceUsesTheReserve() throws IOException {
     meta().replace("catalog", bytes("one"), 0);
     WatchedDisk disk = fullDisk();
 
@@ -93,7 +93,7 @@ class LocalMetaTest {
   }
 
   @Test
-  void theReserveIsTakenBackWhileItsBytesAreStillThere() throws IOException {
+  void theReserveIsRestoredRightAfterEachUse() throws IOException {
     meta().replace("catalog", bytes("one"), 0);
     WatchedDisk disk = fullDisk();
     WatchedDisk.Fault full = disk.fault;
@@ -127,12 +127,12 @@ class LocalMetaTest {
   }
 
   @Test
-  void whatWasNeverWrittenIsEmpty() throws IOException {
+  void anUnwrittenValueIsEmpty() throws IOException {
     assertEquals(Optional.empty(), meta().read("catalog"));
   }
 
   @Test
-  void aValueIsReplacedOnlyByWhoKnowsItsVersion() throws IOException {
+  void aValueIsReplacedOnlyAtTheExpectedVersion() throws IOException {
     assertTrue(meta().replace("catalog", bytes("one"), 0));
     assertFalse(meta().replace("catalog", bytes("two"), 0));
     assertFalse(meta().replace("catalog", bytes("two"), 2));

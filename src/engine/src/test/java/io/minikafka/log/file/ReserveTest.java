@@ -28,7 +28,7 @@ class ReserveTest {
   }
 
   @Test
-  void noAppendTakesTheBytesThatAreGivenUpForSomethingElse() throws Exception {
+  void appendsWaitWhileTheReserveIsReleased() throws Exception {
     reserve.keep(1 << 16);
     AtomicBoolean appended = new AtomicBoolean();
     Thread appender =
@@ -60,7 +60,7 @@ class ReserveTest {
   }
 
   @Test
-  void whereThereIsNoRoomForAllOfItThereIsLessUntilThereIs() throws IOException {
+  void theReserveIsSmallerUntilThereIsEnoughFreeSpace() throws IOException {
     disk.limitFreeBytes(100 << 10);
 
     reserve.keep(1 << 20);
@@ -73,7 +73,7 @@ class ReserveTest {
   }
 
   @Test
-  void withoutAnyRoomThereIsNone() throws IOException {
+  void withoutFreeSpaceNoReserveIsCreated() throws IOException {
     disk.limitFreeBytes(0);
 
     reserve.keep(1 << 20);
@@ -82,7 +82,7 @@ class ReserveTest {
   }
 
   @Test
-  void itGrowsWithWhatItIsKeptFor() throws IOException {
+  void theReserveGrowsToTheRequestedSize() throws IOException {
     reserve.keep(1 << 16);
 
     reserve.keep(1 << 17);

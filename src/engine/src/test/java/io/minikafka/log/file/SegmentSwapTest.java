@@ -76,7 +76,7 @@ class SegmentSwapTest {
   }
 
   @Test
-  void aCompactedSegmentWithoutItsSecondNameGoes() throws IOException {
+  void aCompactedSegmentThatWasNotRenamedToASwapIsDiscarded() throws IOException {
     rewind();
     Files.write(LogFiles.cleaned(log.bench.partition(), 0), compacted);
 
@@ -84,7 +84,7 @@ class SegmentSwapTest {
   }
 
   @Test
-  void halfOfACompactedSegmentGoes() throws IOException {
+  void aPartlyWrittenCompactedSegmentIsDiscarded() throws IOException {
     rewind();
     byte[] half = java.util.Arrays.copyOf(compacted, compacted.length / 2);
     Files.write(LogFiles.cleaned(log.bench.partition(), 0), half);
@@ -93,7 +93,7 @@ class SegmentSwapTest {
   }
 
   @Test
-  void oneWithItsSecondNameIsTheLogWhateverOriginalsAreLeft() throws IOException {
+  void aSwapReplacesAnyRemainingOriginals() throws IOException {
     List<String> originals = new ArrayList<>();
     for (String name : before.keySet()) {
       long base =
@@ -119,7 +119,7 @@ class SegmentSwapTest {
   }
 
   @Test
-  void aDirectoryWithALeftoversNameIsSetAside() throws IOException {
+  void aDirectoryNamedLikeACompactionFileIsSetAside() throws IOException {
     rewind();
     Files.createDirectories(LogFiles.cleaned(log.bench.partition(), 0).resolve("x"));
     Files.createDirectories(LogFiles.swap(log.bench.partition(), range).resolve("x"));
@@ -129,7 +129,7 @@ class SegmentSwapTest {
   }
 
   @Test
-  void namesThatAreNoSwapsAreStrangers() {
+  void malformedSwapNamesAreNotRecognized() {
     assertTrue(LogFiles.swapRange("00000000000000000005-00000000000000000009.swap").isPresent());
     for (String name :
         List.of(

@@ -57,7 +57,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void appendsThatWaitTogetherShareAForce() throws IOException {
+  void appendsThatWaitTogetherShareAnFsync() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     store.flush(1);
@@ -77,7 +77,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void whatIsWrittenDuringAForceIsNotCoveredByIt() throws IOException {
+  void aWriteDuringAnFsyncNeedsAnotherFsync() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     store.flush(1);
@@ -118,7 +118,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void afterARollTheOldSegmentComesFirstThenTheDirectoryThenTheNewSegment() throws IOException {
+  void afterARollTheOldSegmentTheDirectoryAndTheNewSegmentAreFsyncedInOrder() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(1024));
     bench.append(store, 5, 100);
     store.flush(1);
@@ -143,7 +143,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void severalLogsAreForcedSideBySideAndEachByOneForcerOnly() throws IOException {
+  void logsAreFsyncedInParallelEachByOneFlushThread() throws IOException {
     List<PartitionStore> stores = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       stores.add(
@@ -166,7 +166,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void aFailedForceIsFinalForTheWholeDataDirectory() throws IOException {
+  void aFailedFsyncIsFatalForTheWholeDataDirectory() throws IOException {
     PartitionStore store = bench.open();
     PartitionStore other =
         bench.directory.open(new PartitionId(LogBench.ID.topicId(), 1), LogBench.storeSettings());
@@ -203,7 +203,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void aFailedForceOfTheDirectoryIsFinalToo() throws IOException {
+  void aFailedDirectoryFsyncIsFatal() throws IOException {
     PartitionStore store = openRolled();
     bench.disk.fault =
         (action, path) -> {
@@ -220,7 +220,7 @@ class GroupCommitTest {
 
   /** Its appends would wait for a force that never comes. */
   @Test
-  void noLogIsOpenedAfterAFailedForce() throws IOException {
+  void noLogIsOpenedAfterAFailedFsync() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     bench.disk.fault =
@@ -237,7 +237,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void theDescriptorInReserveForcesADirectoryWhenThereIsNoOther() throws IOException {
+  void aDirectoryFsyncUsesTheReservedDescriptorAtTheLimit() throws IOException {
     PartitionStore store = openRolled();
     int open = bench.disk.openFiles.get();
     bench.disk.fault =
@@ -254,7 +254,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void withoutAnyDescriptorAForceIsTriedAgain() throws IOException {
+  void anFsyncWithoutAnyDescriptorIsRetried() throws IOException {
     PartitionStore store = openRolled();
     bench.disk.fault =
         (action, path) -> {
@@ -273,7 +273,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void underIntervalBytesAreForcedSoLongAfterTheFirst() throws IOException {
+  void underIntervalTheFsyncFollowsOneIntervalAfterTheFirstWrite() throws IOException {
     PartitionStore store = bench.open(LogBench.flush(FlushPolicy.INTERVAL, 500));
     bench.append(store, "a");
     bench.advanceMs(300);
@@ -292,7 +292,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void underNoneBytesAreForcedAfterThirtySeconds() throws IOException {
+  void underNoneBytesAreFsyncedAfterThirtySeconds() throws IOException {
     PartitionStore store = bench.open(LogBench.flush(FlushPolicy.NONE, 500));
     bench.append(store, "a");
     bench.advanceMs(29_999);
@@ -314,7 +314,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void unflushedBytesAreBoundedAndReliefIsTold() throws IOException {
+  void theUnflushedBytesLimitAppliesBackPressureUntilTheFsync() throws IOException {
     bench.directory.close();
     bench.settings =
         new DirectorySettingsBuilder().unflushedBytes(10_000).hotBytes(LogBench.MIB).build();
@@ -337,7 +337,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void underNoneNothingCountsAgainstTheBound() throws IOException {
+  void underNoneNoBytesCountAgainstTheUnflushedLimit() throws IOException {
     PartitionStore store = bench.open(LogBench.flush(FlushPolicy.NONE, 500));
 
     bench.append(store, 100, 1000);

@@ -57,13 +57,13 @@ class GroupCommitterTest {
   }
 
   @Test
-  void whoComesFirstWaitsForNobody() {
+  void theFirstRequestIsFsyncedAtOnce() {
     come(1);
     assertEquals(List.of("log"), forced);
   }
 
   @Test
-  void oneWhoComesAgainAndAgainWaitsForNobody() {
+  void aSingleSequentialWriterIsNeverDelayed() {
     for (int i = 0; i < 100; i++) {
       come(1);
       assertEquals(i + 1, forced.size());
@@ -71,7 +71,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void twoWhoTakeTurnsWaitForNobody() {
+  void twoAlternatingWritersAreNeverDelayed() {
     for (int i = 0; i < 20; i++) {
       log.meanwhile = () -> come(1);
       come(1);
@@ -80,7 +80,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void afterAForceForManyHalfOfThemAreWaitedFor() {
+  void afterALargeGroupTheNextFsyncWaitsForHalfAsManyRequests() {
     crowd();
 
     come(7);
@@ -90,7 +90,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void aBatchOfAppendsCountsAsSoMany() {
+  void aRequestForSeveralAppendsCountsEachOfThem() {
     crowd();
 
     committer.request(log, 8);
@@ -98,7 +98,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void theyAreWaitedForNoLongerThanAForceTakesAndNeverForMoreThanAMillisecond() {
+  void theCommitDelayEndsAfterAMillisecond() {
     crowd();
 
     come(1);
@@ -109,7 +109,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void whoComesLateWaitsForNobody() {
+  void aRequestAfterTheDelayHasPassedIsFsyncedAtOnce() {
     crowd();
     timers.advanceMs(1);
 
@@ -118,7 +118,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void aCrowdThatDoesNotComeAgainIsForgotten() {
+  void theCommitDelayStopsOnceLargeGroupsStop() {
     crowd();
     for (int i = 0; i < 40; i++) {
       come(1);
@@ -132,7 +132,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void aLogThatGathersHoldsUpNoOther() {
+  void theCommitDelayOfOneLogDoesNotDelayAnother() {
     crowd();
     come(1);
 
@@ -141,7 +141,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void aCompleteGroupStartsOneForcerHoweverManyMoreCome() {
+  void aCompleteGroupAndLaterRequestsShareOneFsync() {
     crowd();
     forcers.hold();
 
@@ -174,7 +174,7 @@ class GroupCommitterTest {
   }
 
   @Test
-  void whatComesWhileEveryForcerIsBusyIsForcedByTheNextThatIsFree() {
+  void requestsQueueInOrderWhileAllFlushThreadsAreBusy() {
     forcers.hold();
     for (int i = 0; i < 5; i++) {
       committer.request(new Log("log " + i), 1);

@@ -26,7 +26,7 @@ class AppendTimeTest {
   @TempDir Path data;
 
   @Test
-  void everyLookupIsTheModels() throws IOException {
+  void everyLookupMatchesTheModel() throws IOException {
     long seed = Long.getLong("seed", 1);
     System.out.println("AppendTimeTest -Dseed=" + seed);
     Random random = new Random(seed);
@@ -69,7 +69,7 @@ class AppendTimeTest {
   }
 
   @Test
-  void ofACompactedLogTheFirstRecordThatIsLeftCounts() throws IOException {
+  void aLookupInACompactedLogFindsTheFirstRemainingRecord() throws IOException {
     KeyedLog log = new KeyedLog(data);
     for (int i = 0; i < 40; i++) {
       log.bench.millis += 1000;
@@ -87,7 +87,7 @@ class AppendTimeTest {
   }
 
   @Test
-  void whatIsDamagedHasNoAppendTimeAndHidesNothingBehindIt() throws IOException {
+  void aCorruptRangeHasNoAppendTimeAndLaterRecordsKeepTheirs() throws IOException {
     LogBench bench = new LogBench(data);
     PartitionStore store = bench.open(LogBench.segments(2000));
     for (int i = 0; i < 4; i++) {
@@ -107,7 +107,7 @@ class AppendTimeTest {
   }
 
   @Test
-  void aMissingFirstSegmentIsNotPassedOver() throws IOException {
+  void aMissingFirstSegmentHasAnUnknownAppendTime() throws IOException {
     LogBench bench = new LogBench(data);
     PartitionStore store = bench.open(LogBench.segments(2000));
     for (int i = 0; i < 4; i++) {

@@ -34,7 +34,7 @@ class FetchFuzzTest {
   }
 
   @Test
-  void everyAnswerIsTheModels() throws IOException {
+  void everyReadMatchesTheModel() throws IOException {
     long seed = Long.getLong("seed", 1);
     System.out.println("FetchFuzzTest -Dseed=" + seed);
     Random random = new Random(seed);

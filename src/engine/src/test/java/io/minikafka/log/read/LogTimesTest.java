@@ -69,7 +69,7 @@ class LogTimesTest {
   }
 
   @Test
-  void everyLookupIsTheModels() throws IOException {
+  void everyLookupMatchesTheModel() throws IOException {
     long seed = Long.getLong("seed", 1);
     System.out.println("LogTimesTest -Dseed=" + seed);
     Random random = new Random(seed);
@@ -127,7 +127,7 @@ class LogTimesTest {
   }
 
   @Test
-  void theLatestTimeIsThatOfARecordThatCanBeRead() throws IOException {
+  void theLatestTimestampIgnoresCorruptRecords() throws IOException {
     LogBench bench = new LogBench(data);
     PartitionStore store = bench.open(LogBench.segments(1600));
     for (int i = 0; i < 8; i++) {

@@ -36,7 +36,7 @@ class ReadTest {
   }
 
   @Test
-  void anAnswerStartsWithTheMarkerThatStandsDirectlyBefore() throws IOException {
+  void aReadAtTheStartOfABatchIncludesItsHeader() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 3, 100);
     bench.append(store, 3, 100);
@@ -52,7 +52,7 @@ class ReadTest {
   }
 
   @Test
-  void anAnswerEndsAtAnEntryBoundaryAndNeverWithAMarker() throws IOException {
+  void aReadEndsAtAnEntryBoundaryAndNeverWithABatchHeader() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 2, 100);
     bench.append(store, 2, 100);
@@ -72,7 +72,7 @@ class ReadTest {
   }
 
   @Test
-  void anOffsetBehindTheEndIsDamageAndNotARecordThatIsYetToBeSeen() throws IOException {
+  void aStoredOffsetPastTheLogEndIsCorruption() throws IOException {
     PartitionStore store = bench.open();
     for (int i = 0; i < 3; i++) {
       bench.append(store, 1, 100);
@@ -89,7 +89,7 @@ class ReadTest {
   }
 
   @Test
-  void theFirstEntryComesWholeOnlyIfAsked() throws IOException {
+  void anOversizedFirstEntryIsReturnedOnlyIfRequested() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 2, 100);
 
@@ -103,7 +103,7 @@ class ReadTest {
   }
 
   @Test
-  void nothingAtOrAboveTheLimitIsGiven() throws IOException {
+  void nothingAtOrAboveTheLimitIsReturned() throws IOException {
     PartitionStore store = bench.open();
     for (int i = 0; i < 100; i++) {
       bench.append(store, 2, 100);
@@ -182,7 +182,7 @@ class ReadTest {
   }
 
   @Test
-  void releasedAnswersLeaveNoLeaseAndNoDescriptor() throws IOException {
+  void releasedReadsLeaveNoLeaseAndNoDescriptor() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(1024));
     for (int i = 0; i < 20; i++) {
       bench.append(store, 2, 100);
@@ -205,7 +205,7 @@ class ReadTest {
   }
 
   @Test
-  void noMoreSealedSegmentsAreOpenThanTheBound() throws IOException {
+  void theNumberOfOpenSealedSegmentsIsLimited() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(1024));
     for (int i = 0; i < 200; i++) {
       bench.append(store, 2, 100);
@@ -220,7 +220,7 @@ class ReadTest {
   }
 
   @Test
-  void freshBytesAreReadWithoutWaitingAndOldOnesMayWait() throws IOException {
+  void onlyReadsOfColdBytesMayBlock() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(64 << 20));
     bench.append(store, 100, 100);
     assertFalse(store.readMayBlock(0, 10_000));
@@ -234,7 +234,7 @@ class ReadTest {
   }
 
   @Test
-  void bytesWrittenLongAgoMayWait() throws IOException {
+  void readsOfBytesWrittenLongAgoMayBlock() throws IOException {
     bench.directory.close();
     bench.settings =
         new DirectorySettingsBuilder().unflushedBytes(LogBench.MIB).hotBytes(LogBench.MIB).build();

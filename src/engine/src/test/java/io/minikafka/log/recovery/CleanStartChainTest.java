@@ -96,7 +96,7 @@ class CleanStartChainTest {
   }
 
   @Test
-  void ofALargeSegmentOnlyTheFirstAndTheLastEntriesAreRead() throws IOException {
+  void aCleanStartReadsOnlyTheFirstAndLastEntriesOfALargeSegment() throws IOException {
     PartitionStore store = bench.open();
     for (int i = 0; i < 80; i++) {
       bench.append(store, 100, 300);
@@ -114,7 +114,7 @@ class CleanStartChainTest {
   }
 
   @Test
-  void segmentsThatChangedPlacesBetweenPartitionsAreDamage() throws IOException {
+  void segmentsExchangedBetweenPartitionsAreCorrupt() throws IOException {
     Path aside = data.resolve("aside");
     Files.move(file(LogBench.ID, 20), aside);
     Files.move(file(OTHER, 20), file(LogBench.ID, 20));
@@ -123,13 +123,13 @@ class CleanStartChainTest {
   }
 
   @Test
-  void segmentsThatChangedPlacesInAPartitionAreDamage() throws IOException {
+  void aSegmentOverwrittenWithItsNeighbourIsCorrupt() throws IOException {
     Files.copy(file(LogBench.ID, 10), file(LogBench.ID, 20), StandardCopyOption.REPLACE_EXISTING);
     assertDamaged(20, 30);
   }
 
   @Test
-  void aSegmentOfAnotherPartitionIsDamageAlsoWithoutItsIndex() throws IOException {
+  void aSegmentOfAnotherPartitionIsCorruptEvenWithoutItsIndex() throws IOException {
     Files.copy(file(OTHER, 0), file(LogBench.ID, 0), StandardCopyOption.REPLACE_EXISTING);
     Files.delete(LogFiles.offsetIndex(bench.partition(), 0));
     PartitionStore store = open();
@@ -139,14 +139,14 @@ class CleanStartChainTest {
   }
 
   @Test
-  void aMissingMiddleSegmentIsDamage() throws IOException {
+  void aMissingMiddleSegmentIsACorruptRange() throws IOException {
     Path aside = data.resolve("aside");
     Files.move(file(LogBench.ID, 20), aside);
     assertDamaged(20, 30);
   }
 
   @Test
-  void aMiddleSegmentThatIsBackIsServedAgain() throws IOException {
+  void aRestoredMiddleSegmentIsServedAgain() throws IOException {
     Path aside = data.resolve("aside");
     Files.move(file(LogBench.ID, 20), aside);
     open().close();
@@ -158,7 +158,7 @@ class CleanStartChainTest {
   }
 
   @Test
-  void aMiddleSegmentThatWasCutIsDamage() throws IOException {
+  void aTruncatedMiddleSegmentIsCorrupt() throws IOException {
     try (RandomAccessFile cut = new RandomAccessFile(file(LogBench.ID, 20).toFile(), "rw")) {
       cut.setLength(cut.length() - 1);
     }
@@ -166,7 +166,7 @@ class CleanStartChainTest {
   }
 
   @Test
-  void anEmptyMiddleSegmentIsDamage() throws IOException {
+  void anEmptyMiddleSegmentIsCorrupt() throws IOException {
     Files.write(file(LogBench.ID, 20), new byte[0]);
     assertDamaged(20, 30);
   }

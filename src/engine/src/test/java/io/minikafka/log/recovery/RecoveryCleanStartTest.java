@@ -63,7 +63,7 @@ class RecoveryCleanStartTest {
   }
 
   @Test
-  void aLastBatchLargerThanTheIndexReachesIsFound() throws IOException {
+  void aLastBatchLongerThanTheIndexIntervalNeedsNoScan() throws IOException {
     log.fill(3);
     String[] values = new String[2000];
     Arrays.fill(values, "one of many records in a batch of which only the front has a marker");
@@ -75,7 +75,7 @@ class RecoveryCleanStartTest {
   }
 
   @Test
-  void aShorterFileIsDamageNotATail() throws IOException {
+  void aShorterFileIsCorruptionAndNotATornTail() throws IOException {
     log.fill(8).writeIndexes();
     CheckpointEntry left = log.cleanCheckpoint();
     byte[] whole = Files.readAllBytes(log.lastFile());
@@ -94,7 +94,7 @@ class RecoveryCleanStartTest {
   }
 
   @Test
-  void bytesBehindTheEndAreDamageNotATail() throws IOException {
+  void extraBytesAfterTheEndAreCorruptionAndNotATornTail() throws IOException {
     log.fill(8).writeIndexes();
     CheckpointEntry left = log.cleanCheckpoint();
     byte[] whole = Files.readAllBytes(log.lastFile());
@@ -112,7 +112,7 @@ class RecoveryCleanStartTest {
   }
 
   @Test
-  void wholeBatchesBehindTheEndAreKept() throws IOException {
+  void wholeBatchesAfterTheCheckpointedEndAreKept() throws IOException {
     log.fill(8).writeIndexes();
     CheckpointEntry left = log.cleanCheckpoint();
     log.fill(2);
@@ -122,7 +122,7 @@ class RecoveryCleanStartTest {
   }
 
   @Test
-  void anotherLastBatchIsNoticed() throws IOException {
+  void aChangedLastBatchIsNoticed() throws IOException {
     log.fill(8).writeIndexes();
     CheckpointEntry left = log.cleanCheckpoint();
     Batch last = log.batch(-1);
@@ -141,7 +141,7 @@ class RecoveryCleanStartTest {
   }
 
   @Test
-  void anEndThatIsNotTheCheckpointsIsScanned() throws IOException {
+  void anEndThatDiffersFromTheCheckpointIsScanned() throws IOException {
     log.fill(8).writeIndexes();
     CheckpointEntry left = log.cleanCheckpoint();
     CheckpointEntry other =
@@ -154,7 +154,7 @@ class RecoveryCleanStartTest {
   }
 
   @Test
-  void indexesThatCannotBeTrustedAreMadeAnew() throws IOException {
+  void invalidIndexesAreRebuilt() throws IOException {
     log.fill(60).writeIndexes();
     Path offsets = LogFiles.offsetIndex(log.directory, 0);
     Path times = LogFiles.timeIndex(log.directory, 0);
@@ -204,7 +204,7 @@ class RecoveryCleanStartTest {
   }
 
   @Test
-  void anIndexThatStopsShortIsMadeAnewByAnUncleanStart() throws IOException {
+  void aTruncatedIndexIsRebuiltByAnUncleanStart() throws IOException {
     log.fill(60).roll().fill(5).writeIndexes();
     Path offsets = LogFiles.offsetIndex(log.directory, 0);
     byte[] good = Files.readAllBytes(offsets);

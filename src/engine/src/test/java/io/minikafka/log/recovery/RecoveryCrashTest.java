@@ -39,7 +39,7 @@ class RecoveryCrashTest {
   }
 
   @Test
-  void atAnyStepOfACutOverSeveralSegments() throws IOException {
+  void aCrashAtAnyStepOfTruncatingSeveralSegmentsGivesTheSameLog() throws IOException {
     WrittenLog log = new WrittenLog(data);
     log.fill(3).roll().fill(4).roll().fill(3).roll().fill(2).writeIndexes();
     Batch torn = log.batch(5);
@@ -53,7 +53,7 @@ class RecoveryCrashTest {
   }
 
   @Test
-  void atAnyStepOfKeepingDamageAndCuttingATail() throws IOException {
+  void aCrashAtAnyStepOfKeepingCorruptionAndTruncatingATailGivesTheSameLog() throws IOException {
     WrittenLog log = new WrittenLog(data);
     log.fill(3).roll().fill(4).roll().fill(3).writeIndexes();
     Batch hit = log.batch(4);

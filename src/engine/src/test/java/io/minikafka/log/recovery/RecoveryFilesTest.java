@@ -37,7 +37,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void aMissingSegmentInTheMiddleIsDamage() throws IOException {
+  void aMissingSegmentInTheMiddleIsACorruptRange() throws IOException {
     log.fill(3).roll().fill(3).roll().fill(3).writeIndexes();
     long from = log.segments.get(1);
     long to = log.segments.get(2);
@@ -50,7 +50,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void aMissingFirstSegmentAboveTheLogStartIsDamage() throws IOException {
+  void aMissingFirstSegmentAboveTheLogStartIsACorruptRange() throws IOException {
     log.fill(3).roll().fill(3).writeIndexes();
     Files.delete(log.file(0));
     RecoveredLog recovered = rig.unclean(log.checkpoint(log.end));
@@ -60,7 +60,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void aMissingSegmentBelowTheLogStartIsNone() throws IOException {
+  void aMissingSegmentBelowTheLogStartIsIgnored() throws IOException {
     log.fill(3).roll().fill(3).roll().fill(3).writeIndexes();
     Files.delete(log.file(0));
     RecoveredLog recovered = rig.unclean(withStart(log.batch(4).base()));
@@ -70,7 +70,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void whatRetentionLeftUndoneIsDone() throws IOException {
+  void recoveryFinishesAnInterruptedRetention() throws IOException {
     log.fill(3).roll().fill(3).roll().fill(3).writeIndexes();
     RecoveredLog recovered = rig.unclean(withStart(log.segments.get(2)));
     rig.assertOpenAt(recovered, log.end);
@@ -80,7 +80,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void withAnOlderCheckpointSegmentsMissingInFrontAreTakenForDeleted() throws IOException {
+  void withAnOlderCheckpointMissingFirstSegmentsCountAsDeleted() throws IOException {
     log.fill(3).roll().fill(3).writeIndexes();
     Files.delete(log.file(0));
     rig.startsAreExact = false;
@@ -90,7 +90,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void aMissingLastSegmentBelowTheDurableOffsetIsDamageAndRefusesAppends() throws IOException {
+  void aMissingLastSegmentBelowTheDurableOffsetIsCorruptionAndRefusesAppends() throws IOException {
     log.fill(3).roll().fill(3).writeIndexes();
     Files.delete(log.lastFile());
     RecoveredLog recovered = rig.unclean(log.checkpoint(log.batch(4).base()));
@@ -110,7 +110,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void aMissingDirectoryIsDamageIfTheCheckpointKnowsData() throws IOException {
+  void aMissingDirectoryIsCorruptionIfTheCheckpointHasRecords() throws IOException {
     log.fill(3);
     Files.delete(log.lastFile());
     for (int step = 0; step < 2; step++) {
@@ -139,7 +139,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void aMissingDirectoryOfALogThatWasTrimmedToItsEndGoesOnThere() throws IOException {
+  void aFullyTrimmedLogWithoutItsDirectoryContinuesAtItsEnd() throws IOException {
     Files.delete(log.lastFile());
     Files.delete(log.directory);
     RecoveredLog recovered =
@@ -163,7 +163,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void strangersAreToldOnceAndStay() throws IOException {
+  void unrecognizedFilesAreReportedOnceAndKept() throws IOException {
     log.fill(3);
     Files.writeString(log.directory.resolve("notes.txt"), "mine");
     Files.createDirectories(log.directory.resolve("00000000000000000900.log/sub"));
@@ -201,8 +201,7 @@ class RecoveryFilesTest {
 
   @Test
   @Timeout(30)
-  void whatHasTheNameOfTheSpareSegmentAndIsNoFileIsSetAside()
-      throws IOException, InterruptedException {
+  void aSpareSegmentThatIsNotARegularFileIsSetAside() throws IOException, InterruptedException {
     log.fill(3);
     Path spare = LogFiles.spare(log.directory);
     Process made = new ProcessBuilder("mkfifo", spare.toString()).start();
@@ -221,7 +220,7 @@ class RecoveryFilesTest {
 
   @Test
   @Timeout(30)
-  void aPipeInPlaceOfTheListOfDamageTakesThePartitionOffline()
+  void aPipeInPlaceOfTheCorruptionListTakesThePartitionOffline()
       throws IOException, InterruptedException {
     log.fill(3);
     String pipe = LogFiles.damage(log.directory).toString();
@@ -248,7 +247,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void theDataDirectorysStrangersNeverFailAStart() throws IOException {
+  void unrecognizedFilesInTheDataDirectoryNeverFailAStart() throws IOException {
     log.fill(1);
     UUID gone = new UUID(1, 2);
     Files.createDirectories(LogFiles.topic(data, gone).resolve("0"));
@@ -275,7 +274,7 @@ class RecoveryFilesTest {
   }
 
   @Test
-  void aStrangerThatCannotBeMovedIsLeftAndTold() throws IOException {
+  void anUnrecognizedFileThatCannotBeMovedIsKeptAndReported() throws IOException {
     UUID gone = new UUID(1, 2);
     Files.createDirectories(LogFiles.topic(data, gone));
     ((UnforcedDisk) rig.disk).fault =

@@ -42,7 +42,7 @@ class RecoveryOfflineTest {
   }
 
   @Test
-  void aMarkerOfANewerVersionTakesThePartitionOfflineAndNothingIsTouched() throws IOException {
+  void aBatchHeaderOfANewerVersionTakesThePartitionOfflineAndNothingIsTouched() throws IOException {
     log.fill(3).roll().fill(3);
     for (Batch batch : log.batches) {
       byte[] whole = Files.readAllBytes(log.file(batch.segment()));
@@ -98,7 +98,7 @@ class RecoveryOfflineTest {
   }
 
   @Test
-  void aFailedForceIsFinalForThePartition() throws IOException {
+  void aFailedFsyncTakesThePartitionOffline() throws IOException {
     log.fill(3);
     disk.fault =
         (action, path) -> {
@@ -112,7 +112,7 @@ class RecoveryOfflineTest {
   }
 
   @Test
-  void wantOfDescriptorsOrRoomIsNotThePartitionsFault() throws IOException {
+  void aLackOfDescriptorsOrSpaceIsThrownAndDoesNotTakeThePartitionOffline() throws IOException {
     log.fill(3);
     disk.fault =
         (action, path) -> {
@@ -134,7 +134,7 @@ class RecoveryOfflineTest {
   }
 
   @Test
-  void withoutRoomForItsCopyATornTailIsCutAllTheSame() throws IOException {
+  void onAFullDiskATornTailIsTruncatedWithoutACopy() throws IOException {
     log.fill(3);
     rig.truncate(log.lastFile(), Files.size(log.lastFile()) - 1);
     disk.fault =
@@ -150,7 +150,7 @@ class RecoveryOfflineTest {
   }
 
   @Test
-  void aListOfDamageOfANewerVersionIsNotOverwritten() throws IOException {
+  void aCorruptionListOfANewerVersionIsNotOverwritten() throws IOException {
     log.fill(3);
     ByteBuffer newer = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN);
     newer.put(new byte[] {'M', 'K', 'D', '1'}).putShort((short) 3).putShort((short) 0).putInt(0);

@@ -53,7 +53,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void tornTailIsCutAtTheLastWholeBatchWhereverItIsTorn() throws IOException {
+  void aTailTornAtAnyByteIsTruncatedToTheLastWholeBatch() throws IOException {
     log.fill(6);
     byte[] whole = Files.readAllBytes(log.lastFile());
     for (int cut = log.batch(-2).position(); cut < whole.length; cut++) {
@@ -71,7 +71,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void aTailThatIsNotWrittenWholeIsCutWhateverIsMissing() throws IOException {
+  void aPartlyWrittenTailIsTruncatedWhicheverBytesAreMissing() throws IOException {
     log.fill(6);
     byte[] whole = Files.readAllBytes(log.lastFile());
     Batch torn = log.batch(-2);
@@ -116,7 +116,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void wholeBatchesBehindATornOneGoWithIt() throws IOException {
+  void wholeBatchesAfterATornOneAreTruncatedWithIt() throws IOException {
     log.fill(6);
     Batch torn = log.batch(3);
     rig.flip(log.lastFile(), torn.end() - 1, 0);
@@ -127,7 +127,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void segmentsBehindATornOneGoWithIt() throws IOException {
+  void segmentsAfterATornBatchAreRemovedWithIt() throws IOException {
     log.fill(3).roll().fill(3).roll().fill(2).roll();
     Batch torn = log.batch(4);
     byte[] middle = Files.readAllBytes(log.file(torn.segment()));
@@ -150,7 +150,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void theIndexOfACutSegmentHoldsNothingThatWasCut() throws IOException {
+  void theIndexOfATruncatedSegmentHasNoTruncatedEntries() throws IOException {
     log.fill(40);
     Batch torn = log.batch(30);
     rig.flip(log.lastFile(), torn.end() - 1, 0);
@@ -163,7 +163,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void anotherStartAfterACutFindsNothingToDo() throws IOException {
+  void anotherStartAfterATruncationFindsNothingToDo() throws IOException {
     log.fill(6);
     rig.truncate(log.lastFile(), log.batch(-1).end() - 5);
     RecoveredLog first = rig.unclean(log.checkpoint(0));
@@ -174,7 +174,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void quarantineIsBoundedAndSaysSo() throws IOException {
+  void theQuarantineLimitIsEnforcedAndReported() throws IOException {
     log.fill(6);
     byte[] whole = Files.readAllBytes(log.lastFile());
     Batch torn = log.batch(-2);
@@ -209,7 +209,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void aBatchBelowTheCheckpointsEpochIsStaleFromItsOpenOffsetOn() throws IOException {
+  void aBatchOfAnOlderEpochIsStaleFromTheCheckpointsOpenOffset() throws IOException {
     log.fill(6);
     Batch stale = log.batch(4);
     CheckpointEntry known =
@@ -221,7 +221,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void aStaleBatchIsNoWitnessOfDurability() throws IOException {
+  void aStaleBatchDoesNotProveDurability() throws IOException {
     log.fill(3);
     log.durable = log.end;
     log.append("says that all before was durable");
@@ -235,7 +235,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void aBatchOfAnotherPartitionIsNotTaken() throws IOException {
+  void aBatchOfAnotherPartitionIsTruncated() throws IOException {
     log.fill(3);
     log.id = new PartitionId(WrittenLog.ID.topicId(), 4);
     Batch stray = log.append("strayed in");
@@ -245,7 +245,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void aRepeatedBatchIsNotTakenTwice() throws IOException {
+  void aRepeatedBatchIsTruncated() throws IOException {
     log.fill(3);
     byte[] whole = Files.readAllBytes(log.lastFile());
     Batch last = log.batch(-1);
@@ -260,7 +260,7 @@ class RecoveryTornTailTest {
   }
 
   @Test
-  void withoutACheckpointAllIsReadFromTheFirstSegmentOn() throws IOException {
+  void withoutACheckpointTheLogIsScannedFromItsFirstSegment() throws IOException {
     log.end = 500;
     Files.delete(log.lastFile());
     log.segments.clear();

@@ -70,8 +70,8 @@ class HistoryTest {
     "remote, true, 1",
     "remote, true, 2"
   })
-  void theLastSoundPointOutlivesADamagedVolume(String removed, boolean checkpointLost, int starts)
-      throws IOException {
+  void theLastSoundPointOutlivesFilesLostFromTheVolume(
+      String removed, boolean checkpointLost, int starts) throws IOException {
     Set<String> data = keys("data/");
     rig.disk.processKill();
     Disk.deleteTree(rig.disk, BackupRig.directory("orders").resolve(removed));

@@ -26,7 +26,7 @@ class OwnershipWatchTest {
   private long appends;
 
   @Test
-  void asksOnlyAfterAppendsAndTellsAnOutageFromATakeover() throws IOException {
+  void checksOnlyAfterAppendsAndDistinguishesAnOutageFromATakeover() throws IOException {
     MetaStore meta = new ModelDirectory(new SimDisk(1)).meta();
     claim(meta);
     var watch = new OwnershipWatch(bucket, meta, () -> rounds, () -> appends, clock::nanoTime);

@@ -51,7 +51,7 @@ class RepairAmongAppendsTest {
   }
 
   @Test
-  void aCutInTheMiddleOfAnAppendLeavesAPartitionThatGoesOnAtTheOldEnd() throws IOException {
+  void aTruncationDuringAnAppendLetsThePartitionContinueAtTheOldEnd() throws IOException {
     LogBench bench = new LogBench(Path.of("/data"), disk);
     PartitionStore store = bench.open(LogBench.segments(1600));
     Partition partition =

@@ -72,7 +72,7 @@ class RepairCompactedTest {
   }
 
   @Test
-  void whoReadsWhereRecordsWereReachesTheEndOfALogThatWasCutBehindThem() throws IOException {
+  void readersAtCompactedOffsetsReachTheEndOfATruncatedLog() throws IOException {
     KeyedLog log = damaged();
     repaired(log.store, RepairAction.CUT, 3);
     everyReaderReachesTheEnd(log);
@@ -82,7 +82,7 @@ class RepairCompactedTest {
   }
 
   @Test
-  void soDoesWhoReadsWhereAWholeBatchWas() throws IOException {
+  void readersAtARemovedBatchReachTheEndOfATruncatedLog() throws IOException {
     KeyedLog log = open();
     log.append("a=1", "b=1").append("c=1").append("d=1").append("b=2", "c=2").compact();
     damaged(log, 2 * BatchMarker.BYTES + 2 * RECORD_BYTES + GapEntry.BYTES);
@@ -105,7 +105,7 @@ class RepairCompactedTest {
   }
 
   @Test
-  void soDoesWhoReadsWhenAStartHadToEndTheCut() throws IOException {
+  void readersReachTheEndAfterAStartCompletesTheTruncation() throws IOException {
     cutHalfWay();
     KeyedLog log = open();
     everyReaderReachesTheEnd(log);
@@ -113,7 +113,7 @@ class RepairCompactedTest {
   }
 
   @Test
-  void soDoesWhoReadsWhereverThatStartLostPower() throws IOException {
+  void readersReachTheEndAfterAPowerLossAtAnyStepOfThatCompletion() throws IOException {
     int point = 0;
     for (boolean whole = false; !whole; point++) {
       disk = new SimDisk(point);

@@ -166,7 +166,7 @@ class RepairCrashTest {
 
   @ParameterizedTest
   @EnumSource
-  void whereverItEndsTheLogIsTheOldOrTheNewOne(Case what) throws IOException {
+  void aCrashAtAnyStepLeavesTheOldOrTheNewLog(Case what) throws IOException {
     int points = everyPoint(what, disk -> disk);
     System.out.println(what + ": " + points + " crash points");
     assertTrue(points > 10, "only " + points);
@@ -299,7 +299,7 @@ class RepairCrashTest {
 
   /** The same over a repair that forgets to force must fail. */
   @Test
-  void aRepairThatForcesTooLittleIsFound() {
+  void aRepairThatOmitsAnFsyncIsFound() {
     for (String action : List.of("new segment", "copy")) {
       try {
         everyPoint(Case.SKIP_IN_A_SEALED_SEGMENT, without(action));

@@ -56,7 +56,7 @@ class RepairEndTest {
   }
 
   @Test
-  void aRefusedEndIsCutAndTheLogGoesOnThereInANewEpoch() throws IOException {
+  void aRefusedEndIsTruncatedAndTheLogContinuesInANewEpoch() throws IOException {
     PartitionStore store = withRefusedEnd();
     int epoch = store.snapshot().epoch();
     Repair done = repaired(store, RepairAction.CUT, 37);
@@ -78,7 +78,7 @@ class RepairEndTest {
   }
 
   @Test
-  void aRefusedEndIsSkippedAndTheLogGoesOnBehindIt() throws IOException {
+  void aRefusedEndIsSkippedAndTheLogContinuesAfterIt() throws IOException {
     PartitionStore store = withRefusedEnd();
     Repair done = repaired(store, RepairAction.SKIP, 35);
     assertEquals(40, done.end());
@@ -91,7 +91,7 @@ class RepairEndTest {
   }
 
   @Test
-  void bytesBehindARefusedEndGoAndNoOffsetIsLost() throws IOException {
+  void truncatingExtraBytesAfterARefusedEndLosesNoOffset() throws IOException {
     PartitionStore store = rig.written();
     rig.bench.restart(store);
     Files.write(rig.bench.logFile(30), new byte[777], StandardOpenOption.APPEND);
@@ -108,7 +108,7 @@ class RepairEndTest {
   }
 
   @Test
-  void aLogOfWhichAllFilesAreGoneBeginsAgain() throws IOException {
+  void aLogWithoutAnyFilesAcceptsAppendsAfterARepair() throws IOException {
     for (RepairAction action : RepairAction.values()) {
       PartitionStore store = rig.written();
       rig.bench.restart(store);
@@ -131,7 +131,7 @@ class RepairEndTest {
   }
 
   @Test
-  void aLogThatIsServedIsCutInTheMiddle() throws IOException {
+  void anOnlineLogIsTruncatedInTheMiddle() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     rig.flip(10);
     verified(store);
@@ -152,7 +152,7 @@ class RepairEndTest {
   }
 
   @Test
-  void whatIsBeingSentStaysReadableWhileItsSegmentIsRepaired() throws IOException {
+  void aSliceInFlightStaysReadableWhileItsSegmentIsRepaired() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     rig.flip(10);
     var taken = (ReadResult.Entries) store.read(20, 1 << 20, true, 40);

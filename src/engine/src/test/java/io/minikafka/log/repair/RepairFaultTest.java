@@ -78,7 +78,7 @@ class RepairFaultTest {
   }
 
   @Test
-  void aDiskThatBecomesFullOnTheWayChangesNothing() throws IOException {
+  void aDiskThatFillsDuringARepairChangesNothing() throws IOException {
     for (RepairAction action : RepairAction.values()) {
       for (String where : List.of(".cut", LogFiles.CLEANED)) {
         bench.disk.fault =
@@ -97,7 +97,7 @@ class RepairFaultTest {
 
   /** As any segment that rolled; nothing was lost, and nothing is to be undone. */
   @Test
-  void anActiveSegmentThatWasSealedForARepairWithoutRoomStaysSealed() throws IOException {
+  void anActiveSegmentSealedForARepairOnAFullDiskStaysSealed() throws IOException {
     byte[] bytes = disk.bytes(bench.logFile(30));
     bytes[300] ^= 4;
     disk.replace(bench.logFile(30), bytes);
@@ -126,7 +126,7 @@ class RepairFaultTest {
   }
 
   @Test
-  void aCopyThatQuarantineDoesNotTakeIsNotDoneWithout() throws IOException {
+  void aRepairIsRefusedIfItsCopyExceedsTheQuarantineLimit() throws IOException {
     store.close();
     bench.directory.close();
     bench.settings = new DirectorySettingsBuilder().quarantineBytes(100).build();
@@ -139,7 +139,7 @@ class RepairFaultTest {
   }
 
   @Test
-  void aDiskThatFailsBeforeTheCopyIsThereChangesAndEndsNothing() throws IOException {
+  void anIoErrorBeforeTheCopyChangesNothingAndIsNotFatal() throws IOException {
     bench.disk.fault =
         (what, path) -> {
           if (what.equals("create") && path.toString().endsWith(".cut")) {
@@ -152,7 +152,7 @@ class RepairFaultTest {
   }
 
   @Test
-  void aSegmentThatRetentionTookIsNoDamageAnyMore() throws IOException {
+  void aCorruptRangeIsForgottenWhenItsSegmentIsDeleted() throws IOException {
     var check = store.maintenance().check();
     check.step(1);
     store.trimTo(20);
@@ -165,7 +165,7 @@ class RepairFaultTest {
   }
 
   @Test
-  void aCheckThatIsClosedReadsNoMoreAndHoldsNothing() throws IOException {
+  void aClosedCheckStopsReadingAndReleasesItsFiles() throws IOException {
     int before = bench.disk.openFiles.get();
     var check = store.maintenance().check();
     check.step(1);
@@ -178,7 +178,7 @@ class RepairFaultTest {
   }
 
   @Test
-  void whatTookTheLogOfflineDuringACutIsNotUndoneByIt() throws IOException {
+  void aTruncationDoesNotClearAnUnrelatedOfflineReason() throws IOException {
     bench.disk.fault =
         (what, path) -> {
           if (what.equals("write") && path.toString().endsWith(LogFiles.CLEANED)) {
@@ -190,7 +190,7 @@ class RepairFaultTest {
   }
 
   @Test
-  void aRepairThatAClosePassesSaysThatThePartitionWasClosed() throws IOException {
+  void aRepairInterruptedByACloseIsRefusedAsAnUnknownTopic() throws IOException {
     boolean[] closed = {false};
     bench.disk.fault =
         (what, path) -> {

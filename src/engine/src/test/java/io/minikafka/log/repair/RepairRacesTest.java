@@ -49,7 +49,7 @@ class RepairRacesTest {
   private final AtomicInteger repairs = new AtomicInteger();
 
   @Test
-  void everybodyGoesOnWhileDamageIsMadeFoundAndGivenUp() throws Exception {
+  void readersAndWritersContinueWhileCorruptionIsInjectedFoundAndSkipped() throws Exception {
     LogBench bench = new LogBench(data.resolve("for-batches"));
     ExecutorService forcers = Executors.newFixedThreadPool(4);
     ExecutorService worker = Executors.newFixedThreadPool(2);

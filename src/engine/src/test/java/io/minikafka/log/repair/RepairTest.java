@@ -53,7 +53,7 @@ class RepairTest {
   }
 
   @Test
-  void verifyNamesExactlyTheBatchThatWasHitAndRemembersIt() throws IOException {
+  void verifyReportsExactlyTheCorruptBatchAndRemembersIt() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     assertEquals(List.of(), verified(store));
     rig.flip(10);
@@ -74,7 +74,7 @@ class RepairTest {
   }
 
   @Test
-  void everyCheckNamesTheKnownDamageOfASegmentWithoutBytes() throws IOException {
+  void everyCheckReportsTheKnownCorruptionOfAnEmptySegment() throws IOException {
     PartitionStore store = rig.written();
     rig.bench.restart(store);
     Files.write(rig.bench.logFile(10), new byte[0]);
@@ -86,7 +86,7 @@ class RepairTest {
   }
 
   @Test
-  void everyCheckNamesTheKnownDamageOfALogWithoutFiles() throws IOException {
+  void everyCheckReportsTheKnownCorruptionOfALogWithoutFiles() throws IOException {
     PartitionStore store = rig.written();
     rig.bench.restart(store);
     for (int i = 0; i < 4; i++) {
@@ -101,7 +101,7 @@ class RepairTest {
   }
 
   @Test
-  void damageInASealedSegmentIsSkippedAndAllElseIsServed() throws IOException {
+  void corruptionInASealedSegmentIsSkippedAndTheRestIsServed() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     byte[] before = Files.readAllBytes(rig.bench.logFile(10));
     rig.flip(10);
@@ -128,7 +128,7 @@ class RepairTest {
   }
 
   @Test
-  void damageInTheActiveSegmentIsSkippedWhenThatWasSealed() throws IOException {
+  void corruptionInTheActiveSegmentIsSkippedAndAppendsContinue() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     flip(rig.bench.logFile(30), 300);
     verified(store);
@@ -140,7 +140,7 @@ class RepairTest {
   }
 
   @Test
-  void oneOfTwoDamagedRangesIsSkippedAndTheOtherStaysKnown() throws IOException {
+  void oneOfTwoCorruptRangesIsSkippedAndTheOtherStaysKnown() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     flip(rig.bench.logFile(10), 300);
     rig.flip(10);
@@ -156,7 +156,7 @@ class RepairTest {
   }
 
   @Test
-  void ofNeighboursThatAreDamagedTheLaterCanBeSkippedFirst() throws IOException {
+  void theLaterOfTwoAdjacentCorruptBatchesCanBeSkippedFirst() throws IOException {
     // Within a batch 50 is in its marker, 150 in its record.
     for (List<Integer> hits : List.of(List.of(224 + 50, 448 + 50), List.of(274, 374, 448 + 150))) {
       PartitionStore store = rig.open();
@@ -184,7 +184,7 @@ class RepairTest {
 
   /** What was damaged while the log was open, so that its end was not refused. */
   @Test
-  void aLogStartsWhoseLastBatchWasSkippedBeforeTheDamagedOneAheadOfIt() throws IOException {
+  void aLogOpensWithASkippedLastBatchAfterACorruptOne() throws IOException {
     for (boolean hasCheckpoint : List.of(true, false)) {
       for (int inBatch : List.of(50, 150)) {
         PartitionStore store = rig.open();
@@ -241,7 +241,7 @@ class RepairTest {
   }
 
   @Test
-  void repairsThatCannotBeAreRefusedAndChangeNothing() throws IOException {
+  void invalidRepairsAndDryRunsChangeNothing() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     assertEquals(
         "offset 3 is not corrupt; this partition has no known corruption",
@@ -283,7 +283,7 @@ class RepairTest {
   }
 
   @Test
-  void aLogThatIsClosedWaitsForARepairUnderWayWhichChangesNothingThen() throws Exception {
+  void closeWaitsForARepairInFlightWhichIsThenRefused() throws Exception {
     PartitionStore store = rig.reopened(rig.written());
     rig.flip(10);
     verified(store);
@@ -328,7 +328,7 @@ class RepairTest {
   }
 
   @Test
-  void damageThatIsFoundInALogThatIsGoneIsNotWrittenDown() throws IOException {
+  void corruptionFoundInADeletedLogIsNotRecorded() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     rig.flip(10);
     try (var check = store.maintenance().check()) {
@@ -350,7 +350,7 @@ class RepairTest {
   }
 
   @Test
-  void aLogIsNotGoneBeforeDamageThatIsBeingWrittenDownIs() throws Exception {
+  void deletionWaitsUntilTheCorruptionListIsWritten() throws Exception {
     PartitionStore store = rig.reopened(rig.written());
     rig.flip(10);
     Thread deleting =

@@ -355,7 +355,7 @@ class RetentionHoldTest {
   }
 
   @Test
-  void itsBytesAreTheGoldenOnes() throws IOException {
+  void holdStateMatchesTheGoldenBytes() throws IOException {
     var state =
         new HoldState(
             1,

@@ -107,7 +107,7 @@ class BrokenIndexTest {
   }
 
   @Test
-  void unreadableAndNotToBeReplaced() throws IOException {
+  void unreadableAndUndeletable() throws IOException {
     WatchedDisk.Fault unreadable = at(offsets, "open", new IOException("Input/output error"));
     WatchedDisk.Fault fixed = at(offsets, "delete", new IOException("Operation not permitted"));
     bench.disk.fault =
@@ -121,7 +121,7 @@ class BrokenIndexTest {
 
   /** Without descriptors nothing can be read, and the index may be as good as ever. */
   @Test
-  void ofAProcessWithoutDescriptorsItIsNotMadeAnew() throws IOException {
+  void anIndexIsNotRebuiltAtTheOpenFileLimit() throws IOException {
     PartitionStore store = bench.open();
     bench.disk.events.clear();
     bench.disk.fault =
@@ -174,7 +174,7 @@ class BrokenIndexTest {
   }
 
   @Test
-  void cutInsideAPair() throws IOException {
+  void truncatedInsideAPair() throws IOException {
     Files.write(offsets, Arrays.copyOf(goodOffsets, goodOffsets.length - 3));
 
     assertRebuilt();
@@ -195,7 +195,7 @@ class BrokenIndexTest {
   }
 
   @Test
-  void notRising() throws IOException {
+  void positionsThatDoNotIncrease() throws IOException {
     Files.write(offsets, changed(goodOffsets, file -> file.putInt(84, file.getInt(76))));
 
     assertRebuilt();
@@ -225,7 +225,7 @@ class BrokenIndexTest {
   }
 
   @Test
-  void ofAnotherSegment() throws IOException {
+  void indexOfAnotherSegment() throws IOException {
     Files.copy(
         LogFiles.offsetIndex(bench.partition(), bench.bases().get(1)),
         offsets,
@@ -235,7 +235,7 @@ class BrokenIndexTest {
   }
 
   @Test
-  void timesThatNameNoBatch() throws IOException {
+  void timeIndexEntryWithoutABatch() throws IOException {
     Files.write(times, changed(goodTimes, file -> file.putInt(36, file.getInt(36) + 1)));
 
     assertRebuilt();

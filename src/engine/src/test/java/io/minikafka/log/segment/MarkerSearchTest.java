@@ -41,7 +41,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void aBatchInsideAWholeRecordIsNotTakenWhenTheMarkerBeforeItIsDamaged() throws IOException {
+  void aBatchEmbeddedInAnIntactRecordIsIgnoredAfterACorruptBatchHeader() throws IOException {
     log.fill(2);
     Batch host = appendWithForgery(1, 0);
     log.fill(3);
@@ -55,7 +55,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void aBatchInsideADamagedRecordIsNotTaken() throws IOException {
+  void aBatchEmbeddedInACorruptRecordIsIgnored() throws IOException {
     log.fill(2);
     Batch host = appendWithForgery(1, 500);
     log.fill(3);
@@ -69,7 +69,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void aBatchInsideADamagedRecordIsNotTakenBeforeATornTailEither() throws IOException {
+  void aBatchEmbeddedInACorruptRecordIsIgnoredBeforeATornTail() throws IOException {
     log.fill(2);
     Batch host = appendWithForgery(1, 500);
     log.fill(3);
@@ -84,7 +84,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void aBatchInsideATornTailIsCutWithIt() throws IOException {
+  void aBatchEmbeddedInATornTailIsTruncatedWithIt() throws IOException {
     log.fill(4);
     long end = log.end;
     Batch host = appendWithForgery(1, 500);
@@ -101,7 +101,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void anEarlierBatchInsideARecordIsNeverTaken() throws IOException {
+  void aCopyOfAnEarlierBatchInsideARecordIsIgnored() throws IOException {
     log.fill(3);
     Batch copied = log.batch(1);
     BatchBuilder builder = new BatchBuilder(256);
@@ -115,7 +115,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void whatLooksLikeARepairsGapInsideADamagedRecordDoesNotMoveTheEnd() throws IOException {
+  void aGapEntryEmbeddedInACorruptRecordDoesNotMoveTheEnd() throws IOException {
     log.fill(2);
     byte[] value = new byte[500 + GapEntry.BYTES];
     ByteBuffer out = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
@@ -130,7 +130,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void manyForgeriesSideBySideDoNotHideTheLog() throws IOException {
+  void manyForgedBatchHeadersDoNotHideLaterBatches() throws IOException {
     log.fill(2);
     int count = 2000;
     int reach = 150_000;
@@ -156,7 +156,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void aMarkerAtEveryDistanceIsFound() throws IOException {
+  void aBatchHeaderAtEveryDistanceIsFound() throws IOException {
     for (int length : LongStream.rangeClosed(1, 70).mapToInt(i -> (int) i * 3).toArray()) {
       for (String name : rig.disk.list(log.directory)) {
         rig.disk.delete(log.directory.resolve(name));
@@ -172,7 +172,7 @@ class MarkerSearchTest {
   }
 
   @Test
-  void aMarkerBeyondTheFirstWindowIsFound() throws IOException {
+  void aBatchHeaderBeyondTheFirstWindowIsFound() throws IOException {
     log.fill(1);
     Batch first = log.append("a".repeat(1_500_000), "b".repeat(700_000));
     Batch second = log.append("c".repeat(3_000_000));

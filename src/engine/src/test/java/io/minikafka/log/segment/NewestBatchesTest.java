@@ -17,7 +17,7 @@ class NewestBatchesTest {
   @TempDir Path data;
 
   @Test
-  void theNewestAreRememberedAndWhatIsOlderIsForgotten() {
+  void onlyTheNewestBatchesAreRemembered() {
     NewestBatches newest = new NewestBatches(BASE);
     int last = 3 * NewestBatches.COUNT;
 
@@ -43,7 +43,7 @@ class NewestBatchesTest {
   }
 
   @Test
-  void whoReadsAtTheEndReadsLittleMoreThanTheHeadsOfTheFirstEntries() throws IOException {
+  void aReadAtTheLogEndReadsOnlyTheHeadersOfItsFirstEntries() throws IOException {
     LogBench bench = new LogBench(data);
     PartitionStore store = bench.open();
     for (int i = 0; i < 100; i++) {

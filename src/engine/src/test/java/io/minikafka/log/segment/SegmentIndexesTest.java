@@ -76,7 +76,7 @@ class SegmentIndexesTest {
   }
 
   @Test
-  void whereTheFirstRecordIsDueItsMarkerIsTaken() {
+  void theFirstRecordOfABatchIsIndexedAtItsBatchHeader() {
     SegmentIndexes indexes = new SegmentIndexes(0, 200);
 
     indexes.addMarker(0, 0, 1, 1);
@@ -134,7 +134,7 @@ class SegmentIndexesTest {
   }
 
   @Test
-  void aFloorIsThePairAtOrBelow() {
+  void floorLookupsFindTheLastPairAtOrBelow() {
     OffsetIndex index = new OffsetIndex(10);
     index.add(12, 100);
     index.add(20, 300);
@@ -149,7 +149,7 @@ class SegmentIndexesTest {
   }
 
   @Test
-  void aPairThatDoesNotRiseIsRefused() {
+  void aPairThatDoesNotIncreaseIsRefused() {
     OffsetIndex index = new OffsetIndex(0);
     index.add(5, 100);
 
@@ -158,7 +158,7 @@ class SegmentIndexesTest {
   }
 
   @Test
-  void filesThatCannotBeAnOffsetIndexAreRefused() {
+  void invalidOffsetIndexFilesAreRefused() {
     assertEquals(Optional.empty(), offsets(new int[] {1, 100, 1, 200}));
     assertEquals(Optional.empty(), offsets(new int[] {2, 100, 1, 200}));
     assertEquals(Optional.empty(), offsets(new int[] {1, 200, 2, 100}));
@@ -181,7 +181,7 @@ class SegmentIndexesTest {
   }
 
   @Test
-  void filesThatCannotBeATimeIndexAreRefused() {
+  void invalidTimeIndexFilesAreRefused() {
     assertEquals(Optional.empty(), times(new long[] {5, 100, 1, 4, 100, 2}));
     assertEquals(Optional.empty(), times(new long[] {5, 100, 1, 5, 99, 2}));
     assertEquals(Optional.empty(), times(new long[] {5, 100, 1, 5, 100, 1}));

@@ -95,7 +95,7 @@ class SegmentScanTest {
   }
 
   @Test
-  void aDamagedGapIsABadRange() throws IOException {
+  void aCorruptGapIsABadRange() throws IOException {
     put(entry(BASE, Entry.KIND_GAP, 50));
     int damaged = out.position();
     batch(BASE + 50, 1, 0, entry(BASE + 50, Entry.PLAIN, 1));
@@ -108,7 +108,7 @@ class SegmentScanTest {
   }
 
   @Test
-  void nothingReachesBeyondTheNextSegment() throws IOException {
+  void aBatchThatOverlapsTheNextSegmentIsABadRange() throws IOException {
     batch(BASE, 10, 0, entry(BASE, Entry.KIND_COMPRESSED, 10));
     batch(BASE + 10, 10, 0, entry(BASE + 10, Entry.KIND_COMPRESSED, 10));
     assertEquals(List.of("batch 100+10", "bad range 110…?", "end 110"), scan(119));
@@ -116,7 +116,7 @@ class SegmentScanTest {
   }
 
   @Test
-  void numbersThatNoBrokerWritesAreBad() throws IOException {
+  void invalidBatchHeaderFieldsMakeABadRange() throws IOException {
     batch(BASE, 1, 0, entry(BASE, Entry.PLAIN, 1));
     int second = out.position();
     batch(BASE + 1, 1, 0, entry(BASE + 1, Entry.PLAIN, 1));
@@ -161,7 +161,7 @@ class SegmentScanTest {
   }
 
   @Test
-  void indexesAreThoseTheBrokerMadeWhileItWrote() throws IOException {
+  void scannedIndexesEqualThoseBuiltWhileWriting() throws IOException {
     long seed = Long.getLong("seed", 1);
     System.out.println("seed=" + seed);
     Random random = new Random(seed);

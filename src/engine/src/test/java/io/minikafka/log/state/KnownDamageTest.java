@@ -25,7 +25,7 @@ class KnownDamageTest {
    * Both batches became durable by one force, so that the second bears no witness for the first.
    */
   @Test
-  void whatStandsBehindDamageThatWasNamedIsNoTornTail() throws IOException {
+  void batchesAfterKnownCorruptionAreNotATornTail() throws IOException {
     SimDisk sim = new SimDisk(1);
     LogBench bench = new LogBench(DATA, sim);
     PartitionStore store = bench.open();

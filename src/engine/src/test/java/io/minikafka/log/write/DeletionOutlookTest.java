@@ -47,7 +47,7 @@ class DeletionOutlookTest {
   }
 
   @Test
-  void sealedSegmentGoesAtTheVeryTimeThatWasForetold() throws IOException {
+  void sealedSegmentIsDeletedExactlyAtThePredictedTime() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, RETENTION_MS));
     fill(store, 30);
     long offset = 42;
@@ -74,7 +74,7 @@ class DeletionOutlookTest {
   }
 
   @Test
-  void activeSegmentThatIsRolledSoonerGoesWhenItsNewestBatchHasExpired() throws IOException {
+  void activeSegmentThatRollsEarlierIsDeletedWhenItsNewestBatchExpires() throws IOException {
     PartitionStore store = bench.open(LogBench.segmentMs(10_000, RETENTION_MS));
     fill(store, 3);
     DeletionOutlook outlook = store.maintenance().deletionOutlook(0);
@@ -94,7 +94,7 @@ class DeletionOutlookTest {
   }
 
   @Test
-  void bytesThatWereForetoldAreTheBytesItTakes() throws IOException {
+  void sizeRetentionDeletesAfterExactlyThePredictedBytes() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, 20_000, -1));
     fill(store, 20);
     long offset = 42;
@@ -111,7 +111,7 @@ class DeletionOutlookTest {
   }
 
   @Test
-  void logThatIsOnlyCompactedOrNotBoundedDeletesNothing() throws IOException {
+  void logThatIsOnlyCompactedOrHasNoRetentionLimitDeletesNothing() throws IOException {
     StoreSettings bounded = LogBench.retention(SEGMENT, 20_000, RETENTION_MS);
     PartitionStore store =
         bench.open(bounded.withCleanup(new Cleanup(CleanupPolicy.COMPACT, 60_000, 0.5, 0)));
@@ -122,7 +122,7 @@ class DeletionOutlookTest {
   }
 
   @Test
-  void retentionWithoutEndDoesNotWrapAround() throws IOException {
+  void maximumRetentionDoesNotOverflow() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, Long.MAX_VALUE));
     fill(store, 20);
     assertEquals(OptionalLong.of(Long.MAX_VALUE), store.maintenance().deletionOutlook(3).atMs());

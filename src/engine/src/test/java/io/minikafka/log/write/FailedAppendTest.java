@@ -78,7 +78,7 @@ class FailedAppendTest {
   }
 
   @Test
-  void whatAFailedWriteLeftIsCutAndForcedAndTheEpochRises() throws IOException {
+  void aPartialWriteIsTruncatedAndFsyncedAndTheEpochRises() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     store.flush(1);
@@ -103,7 +103,7 @@ class FailedAppendTest {
   }
 
   @Test
-  void anAppendOverARollIsTakenBackWhole() throws IOException {
+  void aFailedAppendAcrossARollIsUndoneCompletely() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(1024));
     bench.append(store, 3, 100);
     long size = Files.size(bench.logFile(0));
@@ -140,7 +140,7 @@ class FailedAppendTest {
   }
 
   @Test
-  void aDirectoryThatCannotBeForcedAtTheFirstAppendIsFinal() throws IOException {
+  void aFailedDirectoryFsyncAtTheFirstAppendIsFatal() throws IOException {
     Path topic = LogFiles.topic(data, LogBench.ID.topicId());
     for (Path failing : List.of(topic, data)) {
       PartitionStore store = bench.open();
@@ -161,7 +161,7 @@ class FailedAppendTest {
   }
 
   @Test
-  void aDirectoryThatIsMadeButCannotBeForcedAtTheFirstAppendIsFinal() throws IOException {
+  void aFailedFsyncWhileCreatingTheDirectoryIsFatal() throws IOException {
     PartitionStore store = bench.open();
     bench.disk.fault =
         (action, path) -> {
@@ -205,7 +205,7 @@ class FailedAppendTest {
   }
 
   @Test
-  void aNewSegmentThatCannotBeMadeRefusesTheAppend() throws IOException {
+  void aNewSegmentThatCannotBeCreatedRefusesTheAppend() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(1024));
     bench.append(store, 3, 100);
     bench.disk.fault =
@@ -224,7 +224,7 @@ class FailedAppendTest {
   }
 
   @Test
-  void aRepairThatFailsTakesTheLogOffline() throws IOException {
+  void aFailedTruncationOfAPartialWriteTakesTheLogOffline() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     writePartly(bench.logFile(0), 77);
@@ -247,7 +247,7 @@ class FailedAppendTest {
   }
 
   @Test
-  void aRepairThatCannotBeForcedIsFinal() throws IOException {
+  void aFailedFsyncAfterTruncatingAPartialWriteIsFatal() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
     writePartly(bench.logFile(0), 77);

@@ -52,7 +52,7 @@ class RetentionTest {
   }
 
   @Test
-  void whatRemainsIsTheTargetAndLessThanASegmentMore() throws IOException {
+  void sizeRetentionKeepsTheTargetPlusLessThanOneSegment() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, TARGET, -1));
     fill(store, 30);
 
@@ -101,7 +101,7 @@ class RetentionTest {
   }
 
   @Test
-  void deletingEveryRecordGivesBackItsBytes() throws IOException {
+  void deletingEveryRecordFreesItsBytes() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, -1));
     fill(store, 30);
     long end = store.snapshot().end();
@@ -120,7 +120,7 @@ class RetentionTest {
   }
 
   @Test
-  void withoutRoomForASegmentTheRecordsAreDeletedAllTheSame() throws IOException {
+  void recordsAreDeletedAlthoughNoNewSegmentFitsOnTheDisk() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, -1));
     fill(store, 3);
     bench.disk.fault =
@@ -137,7 +137,7 @@ class RetentionTest {
   }
 
   @Test
-  void segmentsGoOldestFirst() throws IOException {
+  void segmentsAreDeletedOldestFirst() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, -1));
     fill(store, 30);
     List<Long> before = bench.bases();
@@ -154,7 +154,7 @@ class RetentionTest {
   }
 
   @Test
-  void timeRetentionGoesByAppendTimeAndNotByTheFilesTime() throws IOException {
+  void timeRetentionUsesTheAppendTimeAndNotTheModificationTime() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, 60_000));
     fill(store, 6);
     bench.millis += 50_000;
@@ -196,7 +196,7 @@ class RetentionTest {
   }
 
   @Test
-  void whatIsNotDurableIsNotGivenUp() throws IOException {
+  void retentionKeepsUnflushedRecords() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, 0, -1));
     bench.forcers.hold();
     for (int i = 0; i < 30; i++) {
@@ -231,7 +231,7 @@ class RetentionTest {
   }
 
   @Test
-  void deletedRecordsAreGoneForGood() throws IOException {
+  void deletedRecordsStayDeletedAfterARestart() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, -1));
     fill(store, 30);
 
@@ -248,7 +248,7 @@ class RetentionTest {
   }
 
   @Test
-  void whatIsNotDurableCannotBeDeleted() throws IOException {
+  void unflushedRecordsCannotBeDeleted() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
 
@@ -256,7 +256,7 @@ class RetentionTest {
   }
 
   @Test
-  void aFailedCheckpointGivesUpNothing() throws IOException {
+  void aFailedCheckpointDeletesNothing() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, -1));
     fill(store, 30);
     List<Long> before = bench.bases();
@@ -328,7 +328,7 @@ class RetentionTest {
   }
 
   @Test
-  void aSegmentWhoseNewestBatchIsDamagedIsNotAsOldAsTheOneBefore() throws IOException {
+  void aSegmentWhoseNewestBatchIsCorruptDoesNotExpireEarly() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(1600, -1, 100_000));
     bench.append(store, 5, 100);
     bench.advanceMs(90_000);

@@ -157,7 +157,7 @@ class RollTest {
   }
 
   @Test
-  void theNextSegmentIsMadeAhead() throws IOException {
+  void theNextSegmentIsCreatedInAdvance() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(4096));
     bench.append(store, 10, 100);
     assertFalse(Files.exists(LogFiles.spare(bench.partition())));
@@ -171,7 +171,7 @@ class RollTest {
   }
 
   @Test
-  void withoutASpareARollMayBlock() throws IOException {
+  void withoutASpareSegmentARollMayBlock() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(4096));
     assertTrue(store.appendMayBlock(100), "directory and file are still to be made");
     bench.worker.hold();
@@ -186,7 +186,7 @@ class RollTest {
 
   @Test
   @Timeout(30)
-  void aPipeWithTheNameOfTheSpareSegmentIsLeftAndRollsGoOn()
+  void aPipeNamedLikeTheSpareSegmentIsKeptAndRollsContinue()
       throws IOException, InterruptedException {
     PartitionStore store = bench.open(LogBench.segments(1024));
     bench.append(store, 2, 100);

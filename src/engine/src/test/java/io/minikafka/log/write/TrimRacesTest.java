@@ -77,7 +77,7 @@ class TrimRacesTest {
   }
 
   @Test
-  void deletingRecordsThatACutTakesIsRefused() throws Exception {
+  void deletingRecordsThatAConcurrentTruncationRemovesIsRefused() throws Exception {
     LogBench bench = new LogBench(data);
     PartitionStore store = cutBeside(bench, LogBench.segments(1000), log -> log.trimTo(16));
     assertEquals("offset 16 is above the durable offset 8", failures.getFirst().getMessage());
@@ -86,7 +86,7 @@ class TrimRacesTest {
   }
 
   @Test
-  void retentionNeverMovesTheStartBeyondTheEndOfACut() throws Exception {
+  void retentionNeverMovesTheStartBeyondTheEndOfATruncation() throws Exception {
     LogBench bench = new LogBench(data);
     PartitionStore store =
         cutBeside(
@@ -99,7 +99,7 @@ class TrimRacesTest {
   }
 
   @Test
-  void aSegmentThatIsGivenUpWhileItIsForcedIsNoFailedForce() throws Exception {
+  void deletingASegmentDuringItsFsyncIsNotAFailedFsync() throws Exception {
     LogBench bench = new LogBench(data);
     PartitionStore store = bench.open(LogBench.segments(500));
     bench.append(store, 1, 300);
@@ -123,7 +123,7 @@ class TrimRacesTest {
   }
 
   @Test
-  void aClosedLogIsNotTrimmedAndSaysSo() throws IOException {
+  void trimmingAClosedLogThrows() throws IOException {
     LogBench bench = new LogBench(data);
     PartitionStore store = bench.open();
     bench.append(store, 5, 100);

@@ -49,7 +49,7 @@ class RemoteRetentionTest {
 
   @ParameterizedTest
   @CsvSource({"9000,-1,false", "-1,3300000,false", "9000,2100000,false", "-1,3300000,true"})
-  void deletesWhatItDeletesOnTheVolume(long bytes, long ms, boolean rollsByTime)
+  void deletesTheSameRecordsAsLocalRetention(long bytes, long ms, boolean rollsByTime)
       throws IOException {
     StoreSettings before = rollsByTime ? LogBench.segmentMs(STEP_MS, -1) : OffloadRig.SETTINGS;
     StoreSettings after =

@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** How a partition ends. */
-class PartitionEndTest {
+class PartitionCloseTest {
   @Test
-  void closeFinishesWhatWasOfferedAndRefusesWhatComesLater() {
+  void closeCompletesQueuedBatchesAndRefusesLaterOnes() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     assertTrue(bench.offer("a", Bench.batch(1), Durability.TOPIC));
     CompletableFuture<Void> done = bench.partition.close(BrokerError.SHUTTING_DOWN, "stopping");
@@ -32,7 +32,7 @@ class PartitionEndTest {
   }
 
   @Test
-  void closeFailsWhatTheStoreCouldNotMakeDurable() {
+  void closeFailsBatchesThatTheStoreCouldNotFsync() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 1, Durability.TOPIC);
     bench.store.closeFailure = Optional.of(new IOException("Input/output error"));
@@ -45,7 +45,7 @@ class PartitionEndTest {
   }
 
   @Test
-  void aSecondCloseIsTheFirst() {
+  void aSecondCloseKeepsTheReasonOfTheFirst() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     CompletableFuture<Void> first = bench.partition.close(BrokerError.UNKNOWN_TOPIC, "deleted");
     CompletableFuture<Void> second = bench.partition.close(BrokerError.SHUTTING_DOWN, "stopping");
@@ -57,7 +57,7 @@ class PartitionEndTest {
 
   /** The batch passed the first look before the close and was queued behind it. */
   @Test
-  void aBatchThatSlippedInBehindTheCloseIsToldSo() {
+  void aBatchThatRacesWithTheCloseIsRefused() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.onClock = () -> bench.partition.close(BrokerError.UNKNOWN_TOPIC, "the topic was deleted");
     bench.append("a", 1, Durability.TOPIC);
@@ -66,7 +66,7 @@ class PartitionEndTest {
   }
 
   @Test
-  void aStoreThatThrowsOnCloseStillEndsTheClose() {
+  void aStoreThatThrowsOnCloseFailsTheCloseAndItsPendingBatches() {
     FakeStore store =
         new FakeStore() {
           @Override

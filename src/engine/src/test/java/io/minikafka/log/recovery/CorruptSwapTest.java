@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file with the name of a complete compacted segment that is none costs no record. */
-class DamagedSwapTest {
+class CorruptSwapTest {
   @TempDir Path data;
   KeyedLog log;
 
@@ -201,7 +201,7 @@ class DamagedSwapTest {
     "foreign, false",
     "short, false"
   })
-  void aSwapThatIsNotWholeIsSetAsideAndItsOriginalsStayTheLog(String what, boolean clean)
+  void anIncompleteSwapIsSetAsideAndItsOriginalsAreKept(String what, boolean clean)
       throws IOException {
     Files.write(swap(), bad(what));
 
@@ -236,8 +236,7 @@ class DamagedSwapTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whereOriginalsAreGoneTheDamageOfTheSwapIsNamedByTheFirstStart(boolean clean)
-      throws IOException {
+  void aCorruptSwapWithoutItsOriginalsIsReportedByTheFirstStart(boolean clean) throws IOException {
     for (String name : logs().subList(1, logs().size())) {
       Files.delete(log.bench.partition().resolve(name));
     }
@@ -263,7 +262,7 @@ class DamagedSwapTest {
 
   @ParameterizedTest
   @CsvSource({"empty, true", "foreign, true", "empty, false", "foreign, false"})
-  void ofASwapAndOriginalsThatAreBothNotWholeTheOneThatLacksLessIsTheLog(String what, boolean clean)
+  void ifSwapAndOriginalsAreBothIncompleteTheMoreCompleteOneIsKept(String what, boolean clean)
       throws IOException {
     Files.delete(log.bench.partition().resolve(logs().get(1)));
     long from = Long.parseLong(logs().get(1).substring(0, 20));

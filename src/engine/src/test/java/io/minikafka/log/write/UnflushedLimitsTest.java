@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** For how long bytes may be unforced, and how many. */
-class UnforcedBytesTest {
+class UnflushedLimitsTest {
   @TempDir Path data;
 
   @Test
@@ -30,7 +30,7 @@ class UnforcedBytesTest {
   }
 
   @Test
-  void whatAForceCoveredBeforeItWasCountedDoesNotCountForEver() throws IOException {
+  void bytesFsyncedBeforeTheyWereCountedDoNotStayUnflushed() throws IOException {
     LogBench bench = new LogBench(data);
     bench.directory.close();
     bench.settings =

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Cuts by a repair among appends, and what a partition says that takes none any more. */
-class PartitionCutTest {
+class PartitionTruncationTest {
   /** Readings of the clock: at the offer, then before and after the write. */
   private static final int BEFORE_WRITE = 2;
 
@@ -39,7 +39,7 @@ class PartitionCutTest {
   }
 
   @Test
-  void anAppendUnderWayIsWrittenBeforeACutAndTheNextAtTheNewEnd() {
+  void anAppendInFlightPrecedesATruncationAndLaterOnesUseTheNewEnd() {
     Bench bench = new Bench(FlushPolicy.NONE);
     bench.append("a", 5, Durability.TOPIC);
     cutWithin(bench, BEFORE_WRITE, 3);
@@ -53,7 +53,7 @@ class PartitionCutTest {
   }
 
   @Test
-  void whatACutTookIsRefusedAndNeverAnsweredAsDurable() {
+  void aTruncatedBatchFailsAndIsNeverAcknowledgedAsDurable() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 5, Durability.TOPIC);
     bench.store.force();
@@ -66,7 +66,7 @@ class PartitionCutTest {
   }
 
   @Test
-  void aFlushBehindACutEnds() {
+  void aPendingFlushCompletesAfterATruncation() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 5, Durability.TOPIC);
     CompletableFuture<Void> flushed = bench.partition.flush();
@@ -77,7 +77,7 @@ class PartitionCutTest {
   }
 
   @Test
-  void aPartitionThatABugEndedIsOfflineInEveryViewAndARepairDoesNotHideIt() {
+  void aPartitionThatABugTookOfflineStaysOfflineAfterARepair() {
     List<String> heard = new ArrayList<>();
     EngineObserver observer =
         new EngineObserver() {

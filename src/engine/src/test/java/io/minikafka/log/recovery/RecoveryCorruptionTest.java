@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What lies below the durable offset stays, and what is not damaged is served. */
-class RecoveryDamageTest {
+class RecoveryCorruptionTest {
   @TempDir Path data;
 
   private RecoveryRig rig;
@@ -35,7 +35,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void aFlippedBitDamagesItsBatchBelowTheDurableOffsetAndEndsTheLogAbove() throws IOException {
+  void aFlippedBitCorruptsItsBatchBelowTheDurableOffsetAndEndsTheLogAbove() throws IOException {
     log.fill(8);
     byte[] whole = Files.readAllBytes(log.lastFile());
     long durable = log.batch(4).base();
@@ -68,7 +68,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void aListOfDamageThatCannotBeReadIsNamedAndTheLogReadAgain() throws IOException {
+  void anUnreadableCorruptionListIsReportedAndTheLogRescanned() throws IOException {
     log.fill(8);
     Batch hit = log.batch(2);
     rig.flip(log.lastFile(), hit.position() + 40, 3);
@@ -86,7 +86,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void aFlippedBitInTheLastBatchOfADurableLogIsDamage() throws IOException {
+  void aFlippedBitInTheLastBatchOfADurableLogIsCorruption() throws IOException {
     log.fill(5);
     byte[] whole = Files.readAllBytes(log.lastFile());
     Batch last = log.batch(-1);
@@ -102,7 +102,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void aLaterMarkerWitnessesWhatWasDurable() throws IOException {
+  void aLaterBatchHeaderProvesThatACorruptBatchWasDurable() throws IOException {
     log.fill(4);
     log.durable = log.end;
     log.fill(2);
@@ -118,7 +118,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void severalDamagedBatchesAreSeveralRanges() throws IOException {
+  void severalCorruptBatchesAreSeveralRanges() throws IOException {
     log.fill(9);
     List<Batch> hit = List.of(log.batch(0), log.batch(1), log.batch(4), log.batch(8));
     for (Batch batch : hit) {
@@ -136,7 +136,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void aBurstOverSeveralBatchesIsOneRange() throws IOException {
+  void corruptionAcrossSeveralBatchesIsOneRange() throws IOException {
     log.fill(9);
     Batch first = log.batch(2);
     Batch last = log.batch(4);
@@ -153,7 +153,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void aTornTailBehindDamageIsCutAndTheDamageKept() throws IOException {
+  void aTornTailAfterCorruptionIsTruncatedAndTheCorruptRangeKept() throws IOException {
     log.fill(9);
     Batch burst = log.batch(2);
     Batch torn = log.batch(-1);
@@ -172,7 +172,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void damageUpToTheEndRefusesAppendsAndNeverLowersTheEnd() throws IOException {
+  void corruptionUpToTheEndRefusesAppendsAndNeverLowersTheEnd() throws IOException {
     log.fill(6);
     Batch hit = log.batch(4);
     for (int cut : new int[] {hit.position(), hit.position() + 50, hit.end() - 1, hit.end()}) {
@@ -210,7 +210,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void damageInAnEarlierSegmentIsFoundWhereTheCheckpointSaysToLook() throws IOException {
+  void corruptionInAnEarlierSegmentIsFoundByTheScanFromTheCheckpoint() throws IOException {
     log.fill(4).roll().fill(4).roll().fill(4);
     Batch hit = log.batch(1);
     rig.flip(log.file(hit.segment()), hit.position() + 100, 1);
@@ -229,7 +229,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void knownDamageIsStillKnownAndItsSegmentIsReadAgainAfterACrash() throws IOException {
+  void knownCorruptionIsKeptAndItsSegmentIsRescannedAfterACrash() throws IOException {
     log.fill(4).roll().fill(4);
     Batch hit = log.batch(1);
     rig.flip(log.file(hit.segment()), hit.position() + 100, 1);
@@ -245,7 +245,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void aDamagedListOfDamageMakesTheWholeLogBeReadAgain() throws IOException {
+  void aFlippedBitInTheCorruptionListCausesAFullScan() throws IOException {
     log.fill(4).roll().fill(4);
     Batch hit = log.batch(1);
     rig.flip(log.file(hit.segment()), hit.position() + 100, 1);
@@ -260,7 +260,7 @@ class RecoveryDamageTest {
   }
 
   @Test
-  void theListOfDamageGoesWithTheDamage() throws IOException {
+  void theCorruptionListIsDeletedOnceTheCorruptionIsGone() throws IOException {
     log.fill(4).roll().fill(4);
     byte[] whole = Files.readAllBytes(log.lastFile());
     Batch hit = log.batch(5);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A start ends a cut that was begun, whatever gaps lie in what was to go. */
-class InterruptedCutTest {
+class InterruptedTruncationTest {
   private static final Path DATA = Path.of("/data");
 
   private final SimDisk sim = new SimDisk(1);
@@ -53,7 +53,7 @@ class InterruptedCutTest {
   }
 
   @Test
-  void alsoBeforeWhatAnEarlierRepairSkipped() throws IOException {
+  void anInterruptedTruncationCompletesBeforeARangeThatARepairSkipped() throws IOException {
     LogBench bench = new LogBench(DATA, sim);
     StoreSettings settings = LogBench.segments(1600);
     PartitionStore store = bench.open(settings);
@@ -70,7 +70,7 @@ class InterruptedCutTest {
   }
 
   @Test
-  void alsoBeforeWhatCompactionEmptied() throws IOException {
+  void anInterruptedTruncationCompletesBeforeARangeThatCompactionEmptied() throws IOException {
     StoreSettings settings = KeyedLog.compacting(1024);
     KeyedLog log = new KeyedLog(new LogBench(DATA, sim), settings);
     log.append("x=" + "x".repeat(900)).append("a=1").append("b=" + "b".repeat(700));

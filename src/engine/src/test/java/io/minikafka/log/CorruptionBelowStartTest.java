@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damage that nobody can read any more, in a segment that stays for what is behind it. */
-class DamageBelowStartTest {
+class CorruptionBelowStartTest {
   @TempDir Path data;
   private LogBench bench;
   private PartitionStore store;
@@ -34,7 +34,7 @@ class DamageBelowStartTest {
   }
 
   @Test
-  void aTimeIsFoundBehindIt() throws IOException {
+  void aLookupByTimeSkipsCorruptionBelowTheLogStart() throws IOException {
     // The marker's offset in front.
     RepairRig.flip(bench.logFile(0), 6);
     verified(store);
@@ -45,7 +45,7 @@ class DamageBelowStartTest {
   }
 
   @Test
-  void theLogIsNotCutRightBehindItButCanBeSkippedThere() throws IOException {
+  void truncationAtALogStartAfterCorruptionIsRefusedButSkippingWorks() throws IOException {
     RepairRig.flip(bench.logFile(0), 300);
     RepairRig.flip(bench.logFile(0), 1200);
     verified(store);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bytes of the offsets log that changed after a clean end, which the next start does not read. */
-class OffsetsLogDamageTest {
+class OffsetsLogCorruptionTest {
   private static final int COMMITS = 100;
 
   @TempDir Path dir;
@@ -136,19 +136,19 @@ class OffsetsLogDamageTest {
   }
 
   @Test
-  void aMarkerHitAfterACleanEndIsNamedDamageAndGroupsAreServed() throws IOException {
+  void aCorruptBatchHeaderAfterACleanShutdownIsReportedAndGroupsAreServed() throws IOException {
     hit(BatchMarker.SPAN + 5);
     isNamedAndPassedOver();
   }
 
   @Test
-  void aRecordHitAfterACleanEndIsNamedDamageAndGroupsAreServed() throws IOException {
+  void aCorruptRecordAfterACleanShutdownIsReportedAndGroupsAreServed() throws IOException {
     hit(BatchMarker.BYTES + 20);
     isNamedAndPassedOver();
   }
 
   @Test
-  void corruptBytesThatACheckDoesNotFindLeaveGroupsUnservedAndItIsSaid() {
+  void corruptionThatVerificationMissesMakesGroupsUnavailableWithTheReason() {
     FakeStore store = new FakeStore();
     Rig rig = new Rig(store).started();
     rig.commit("g", 0, 7);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An open log of which recovery kept a part that cannot be read. */
-class DamagedLogTest {
+class CorruptLogTest {
   private static final int RECORDS = 10;
 
   @TempDir Path data;
@@ -64,7 +64,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void whatIsBeforeAndBehindTheDamageIsServedAndAppendsGoOn() throws IOException {
+  void recordsAroundCorruptionAreServedAndAppendsContinue() throws IOException {
     PartitionStore store = damagedInTheMiddle();
 
     assertEquals(List.of(0L, 9L), firstAndLast(store.read(0, 1 << 20, true, end(store))));
@@ -76,7 +76,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void theEndOfADamagedLogIsCleanAndTheDamageIsKnownAfterIt() throws IOException {
+  void corruptionIsStillKnownAfterACleanShutdown() throws IOException {
     PartitionStore store = damagedInTheMiddle();
     scannedBytes.clear();
     for (int i = 0; i < 2; i++) {
@@ -90,7 +90,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void damageInASealedSegmentCostsNoScan() throws IOException {
+  void knownCorruptionInASealedSegmentCausesNoScan() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(2000));
     for (int i = 0; i < 4; i++) {
       bench.append(store, RECORDS, 100);
@@ -106,7 +106,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void damageThatARebuildFindsIsKnownAfterARestart() throws IOException {
+  void corruptionFoundByAnIndexRebuildIsKnownAfterARestart() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(2000));
     for (int i = 0; i < 4; i++) {
       bench.append(store, RECORDS, 100);
@@ -124,7 +124,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aBadMarkerFoundByAReadIsDamageUpToTheNextGoodBatchOnly() throws IOException {
+  void aCorruptBatchHeaderFoundByAReadAffectsOffsetsUpToTheNextValidBatch() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(8000));
     for (int i = 0; i < 12; i++) {
       bench.append(store, RECORDS, 100);
@@ -155,7 +155,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void damageIsLookedForOnceAndNotWithEveryRead() throws IOException {
+  void readsOfAKnownCorruptRangeDoNotScanAgain() throws IOException {
     PartitionStore store = written();
     int batch = (int) Files.size(bench.logFile(0)) / 4;
     bench.restart(store);
@@ -172,7 +172,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void onAnEventLoopNothingIsLookedForBehindABadMarker() throws IOException {
+  void anEventLoopDoesNotScanPastACorruptBatchHeader() throws IOException {
     PartitionStore store = written();
     int batch = (int) Files.size(bench.logFile(0)) / 4;
     smash(bench.logFile(0), batch, 60);
@@ -187,7 +187,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aCheckOfEveryByteNarrowsARangeThatIsKnownTooWide() throws IOException {
+  void verificationNarrowsACorruptRangeThatIsTooWide() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(8000));
     for (int i = 0; i < 12; i++) {
       bench.append(store, RECORDS, 100);
@@ -217,7 +217,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void anEntryThatIsAskedForAloneIsCheckedAndItsBatchNamedIfItIsBad() throws IOException {
+  void aSingleEntryReadIsVerifiedAndReportsItsBatchIfCorrupt() throws IOException {
     PartitionStore store = written();
     int batch = (int) Files.size(bench.logFile(0)) / 4;
     // In the value of offset 12, and in a field of the last marker that leads nobody anywhere.
@@ -234,7 +234,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void anEntryThatIsGoodIsGivenAsOftenAsItIsAskedForAndNothingElseIsRead() throws IOException {
+  void aRepeatedReadOfAValidEntryDoesNotScanTheSegment() throws IOException {
     PartitionStore store = written();
     store.read(15, 1, true, end(store));
     long before = bench.disk.bytesRead.get();
@@ -258,7 +258,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aDamagedEndRefusesAppendsUntilItIsRepaired() throws IOException {
+  void aCorruptEndRefusesAppendsUntilItIsRepaired() throws IOException {
     PartitionStore store = written();
     bench.restart(store);
     try (RandomAccessFile file = new RandomAccessFile(bench.logFile(0).toFile(), "rw")) {
@@ -279,7 +279,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aMissingFirstSegmentIsDamageForEveryRequest() throws IOException {
+  void aMissingFirstSegmentIsACorruptRangeForEveryRequest() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(2000));
     for (int i = 0; i < 4; i++) {
       bench.append(store, RECORDS, 100);
@@ -312,7 +312,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aMissingDirectoryIsDamageForEveryRequest() throws IOException {
+  void aMissingDirectoryIsACorruptRangeForEveryRequest() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(2000));
     for (int i = 0; i < 4; i++) {
       bench.append(store, RECORDS, 100);
@@ -337,7 +337,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void anEndThatWasRefusedIsNeverCutByALaterStart() throws IOException {
+  void aRefusedEndIsNeverTruncatedByALaterStart() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(2000));
     for (int i = 0; i < 4; i++) {
       bench.append(store, RECORDS, 100);
@@ -364,7 +364,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void anEndThatWasRefusedIsNotCutWhenItsSegmentIsRenamedLater() throws IOException {
+  void aRefusedEndIsNotTruncatedWhenItsSegmentIsRenamedLater() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(2000));
     for (int i = 0; i < 4; i++) {
       bench.append(store, RECORDS, 100);
@@ -384,7 +384,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void bytesBehindACleanEndStayRefusedOverStarts() throws IOException {
+  void extraBytesAfterACleanShutdownKeepTheLogOfflineAcrossRestarts() throws IOException {
     PartitionStore store = written();
     bench.restart(store);
     Files.write(bench.logFile(0), new byte[5000], StandardOpenOption.APPEND);
@@ -406,7 +406,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aFileWithOnlyANameBehindACleanEndIsNoPartOfTheLog() throws IOException {
+  void anEmptyExtraSegmentAfterACleanShutdownDoesNotMoveTheEnd() throws IOException {
     PartitionStore store = written();
     bench.restart(store);
     Files.createFile(bench.logFile(99_999));
@@ -419,7 +419,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aDamageFileThatCannotBeReadLetsNothingBeCut() throws IOException {
+  void anUnreadableCorruptionListPreventsTruncation() throws IOException {
     PartitionStore store = written();
     bench.restart(store);
     Files.write(bench.logFile(0), new byte[5000], StandardOpenOption.APPEND);

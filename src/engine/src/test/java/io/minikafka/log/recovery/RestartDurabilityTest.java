@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What one process left undone when it was killed, and the next builds on: it must be on the disk
  * before the power goes. What a disk forgets then is chance, so each test tries many.
  */
-class NextLifeTest {
+class RestartDurabilityTest {
   private static final Path DATA = Path.of("/data");
   private static final int SEEDS = 60;
 
@@ -51,7 +51,7 @@ class NextLifeTest {
   }
 
   @Test
-  void whatAFailedForceLeftIsDurableWhenTheNextProcessServesIt() throws IOException {
+  void recordsLeftByAFailedFsyncAreDurableBeforeTheNextProcessServesThem() throws IOException {
     onManyDisks(
         disk -> {
           LogBench first = new LogBench(DATA, disk);
@@ -81,7 +81,7 @@ class NextLifeTest {
   }
 
   @Test
-  void pagesThatGoBetweenTheScanAndTheForceAreNotServed() throws IOException {
+  void pagesLostBetweenTheScanAndTheFsyncAreNotServed() throws IOException {
     WrittenLog log = new WrittenLog(directory);
     log.fill(8);
     UnforcedDisk disk = new UnforcedDisk();
@@ -105,7 +105,7 @@ class NextLifeTest {
   }
 
   @Test
-  void aCheckpointWhoseForceFailedIsDurableWhenTheNextProcessBelievesIt() throws IOException {
+  void aCheckpointWhoseFsyncFailedIsDurableBeforeTheNextProcessUsesIt() throws IOException {
     onManyDisks(
         disk -> {
           disk.createDirectories(DATA);
@@ -131,7 +131,7 @@ class NextLifeTest {
   }
 
   @Test
-  void aValueWhoseNameAKilledProcessDidNotForceStays() throws IOException {
+  void aValueWhoseRenameAKilledProcessDidNotFsyncSurvivesAPowerLoss() throws IOException {
     onManyDisks(
         disk -> {
           MetaStore first = new LogBench(DATA, disk).directory.meta();
