@@ -381,7 +381,7 @@ class RestApiTest {
   }
 
   @Test
-  void aLongListingComesInParts() throws IOException {
+  void aLongListingIsStreamedCompletely() throws IOException {
     for (int i = 0; i < 100; i++) {
       sim.register("s" + i % 2, SimRegistry.schema(i + "x".repeat(2000)));
     }
