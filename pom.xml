@@ -66,7 +66,7 @@
     <chaos>false</chaos>
 
     <!-- Those that boot Quarkus, and those whose threads race. -->
-    <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HttpWindows|Race|Races|Stress))Test.class]</tests.apart>
+    <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HealthAndMetrics|Race|Races|Stress))Test.class]</tests.apart>
     <!-- The unit tests that a plain verify leaves to -Pextended: simulations, races, the tests of ports and front
          ends, those that run Helm or a shell, and other slow ones. Surefire allows no space after the comma. -->
     <unit.extended>${tests.apart},%regex[(?x) io/minikafka/(

@@ -16,7 +16,7 @@ class ConsoleLogFilterTest {
   }
 
   @Test
-  void onlyTheMissingHostIsNoError() {
+  void onlyTheMissingHostHeaderErrorIsFiltered() {
     ConsoleLogFilter filter = new ConsoleLogFilter();
 
     assertFalse(

@@ -272,7 +272,7 @@ class EngineAuditTest {
 
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void itWorksWithOneWorker() {
+  void theTrailWorksWithOneWorker() {
     start("storage.workers", "1");
     broker.createTopic("orders", 1);
     assertEquals(List.of("audit.start", "topic.create"), actions());
@@ -458,7 +458,7 @@ class EngineAuditTest {
   }
 
   @Test
-  void whoMaySeeADeletedTopicSeesOnlyTheNameOfWhoDeletedIt() throws Exception {
+  void aDeletedTopicShowsOnlyTheDeletersNameAndOnlyToAuthorizedUsers() throws Exception {
     Path password = Files.writeString(dir.resolve("password"), TestAcls.PASSWORD);
     start(
         "security.enabled",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EngineSettingsTest {
   @Test
-  void clientsAreToldTheDataPortUnlessItHasAnotherNumberOutside() {
+  void theAdvertisedPortDefaultsToTheDataPort() {
     Path data = Path.of("data");
 
     assertEquals(4711, EngineSettings.advertisedPort(TestSettings.of(data), () -> 4711).getAsInt());

@@ -69,7 +69,7 @@ class EngineTest {
   }
 
   @Test
-  void whatWasAcknowledgedIsThereAfterAnOrderlyStopAndNothingIsScanned() throws Exception {
+  void acknowledgedRecordsSurviveACleanShutdownAndNothingIsScanned() throws Exception {
     Engine first = bench.started(settings());
     bench.createTopic(first, "t", 2);
     produce(first, "a", "b", "c");
@@ -84,7 +84,7 @@ class EngineTest {
   }
 
   @Test
-  void whileItRecoversProgressIsSeenAndThePortIsClosed() throws Exception {
+  void duringRecoveryProgressIsReportedAndThePortIsClosed() throws Exception {
     leaveTopicUnclean();
     CountDownLatch held = bench.holdOpening("1/00000000000000000000.log");
     Engine engine = bench.engine(settings("storage.parallel-recoveries", "1"));
@@ -124,7 +124,7 @@ class EngineTest {
   }
 
   @Test
-  void aStopWhileTheGroupsAreReadIsNoError() throws Exception {
+  void aStopWhileGroupsAreLoadingLogsNoError() throws Exception {
     CountDownLatch held = bench.holdOpening("0/00000000000000000000.log");
     Engine engine = bench.engine(settings());
     try (LogLines said = new LogLines("io.minikafka.coordinator")) {
@@ -142,7 +142,7 @@ class EngineTest {
   }
 
   @Test
-  void aRecoveryThatHangsDoesNotHoldTheStop() throws Exception {
+  void aRecoveryThatHangsDoesNotBlockTheStop() throws Exception {
     leaveTopicUnclean();
     CountDownLatch held = bench.holdOpening("0/00000000000000000000.log");
     Engine engine = bench.engine(settings("shutdown.flush-timeout-ms", "0"));
@@ -174,7 +174,7 @@ class EngineTest {
   }
 
   @Test
-  void aFailedForceIsFatalAndLeavesNoCleanEnd() throws Exception {
+  void aFailedFsyncIsFatalAndPreventsACleanShutdown() throws Exception {
     Engine engine = bench.started(settings());
     bench.createTopic(engine, "t", 1);
     produce(engine, "a");
@@ -199,7 +199,7 @@ class EngineTest {
   }
 
   @Test
-  void aStopOnAFullDiskIsToldInALineWithoutATrace() throws Exception {
+  void aStopOnAFullDiskIsLoggedWithoutAStackTrace() throws Exception {
     Engine engine = bench.started(settings());
     List<LogRecord> told = Collections.synchronizedList(new ArrayList<>());
     Handler handler =
@@ -236,7 +236,7 @@ class EngineTest {
   }
 
   @Test
-  void aForceThatHangsDoesNotHoldTheStop() throws Exception {
+  void anFsyncThatHangsDoesNotBlockTheStop() throws Exception {
     Engine engine =
         bench.started(
             settings("shutdown.flush-timeout-ms", "50", "shutdown.drain-timeout-ms", "50"));
@@ -260,7 +260,7 @@ class EngineTest {
   }
 
   @Test
-  void afterTheDelayBeginsEverythingIsServedAsBefore() throws Exception {
+  void requestsAreServedDuringTheShutdownDelay() throws Exception {
     Engine engine = bench.started(settings("shutdown.delay-ms", "6000"));
     bench.createTopic(engine, "t", 1);
     CompletableFuture<Void> stop = CompletableFuture.runAsync(engine::stop);
@@ -271,7 +271,7 @@ class EngineTest {
   }
 
   @Test
-  void aPortTakenDuringRecoveryIsToldInOneLineAndTheDirectoryIsLeftClean() throws Exception {
+  void aPortTakenDuringRecoveryIsReportedInOneLineAndTheDirectoryIsLeftClean() throws Exception {
     leaveTopicUnclean();
     int port = FreePorts.next();
     try (ServerSocket taken = new ServerSocket()) {
@@ -330,7 +330,7 @@ class EngineTest {
   }
 
   @Test
-  void aDirectoryInUseIsToldInOneLine() throws Exception {
+  void aDirectoryInUseIsReportedInOneLine() throws Exception {
     bench.started(settings());
     StartRefused refused = assertThrows(StartRefused.class, () -> bench.engine(settings()).start());
     assertEquals(
@@ -341,7 +341,7 @@ class EngineTest {
   }
 
   @Test
-  void whoeverHasThePortAndTheDirectoryIsToldOfBothAtOnce() throws Exception {
+  void aPortAndADirectoryInUseAreReportedTogether() throws Exception {
     Engine first = bench.started(settings());
     String port = "" + first.port();
     StartRefused refused =
@@ -355,7 +355,7 @@ class EngineTest {
   }
 
   @Test
-  void aDirectoryOfANewerVersionIsToldInOneLine() throws Exception {
+  void aDirectoryOfANewerVersionIsReportedInOneLine() throws Exception {
     ByteBuffer checkpoint = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
     checkpoint.put("MKC1".getBytes(StandardCharsets.US_ASCII)).putShort((short) 99).position(20);
     CRC32C crc = new CRC32C();
@@ -373,7 +373,7 @@ class EngineTest {
   }
 
   @Test
-  void aDamagedCatalogIsToldInOneLineAndNothingIsChanged() throws Exception {
+  void aCorruptCatalogIsReportedInOneLineAndNothingIsChanged() throws Exception {
     leaveTopicUnclean();
     Path catalog = data().resolve("meta").resolve("topics");
     byte[] damaged = Files.readAllBytes(catalog);

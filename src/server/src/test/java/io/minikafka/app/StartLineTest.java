@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class StartLineTest {
   @Test
-  void anOrdinaryStartSaysWhereAndWhatAndThatNothingIsWrong() {
+  void anOrdinaryStartListsPortsDirectoryAndRecoveryFigures() {
     assertEquals(
         "minikafka 1.2 serves: data port 9092, HTTP port 8080, data directory /d, flush policy"
             + " commit; recovered 1 topic with 3 partitions in 0.042 s, 0 bytes checked, no damage;"
@@ -22,7 +22,7 @@ class StartLineTest {
   }
 
   @Test
-  void whatIsWrongIsCounted() {
+  void truncatedBytesCorruptRangesAndOfflinePartitionsAreCounted() {
     assertEquals(
         "minikafka 1.2 serves: data port 9092, HTTP port 8080, data directory /d, flush policy"
             + " commit; recovered 2 topics with 1 partition in 61.500 s, 123456 bytes checked, 1 byte"

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class StopLineTest {
   @Test
-  void itSaysWhetherTheNextStartHasToLook() {
+  void reportsWhetherTheShutdownWasClean() {
     assertEquals(
         "minikafka 1.0 stopped cleanly", new StopLine("1.0", Path.of("/d"), true).toString());
     assertEquals(

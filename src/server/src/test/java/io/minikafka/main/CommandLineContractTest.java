@@ -274,14 +274,14 @@ class CommandLineContractTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void unknownOptionIsAskedWronglyOfEachCommand(String command) {
+  void unknownOptionIsAUsageErrorOfEachCommand(String command) {
     assertEquals(2, run(command + " --no-such-option"));
     assertOneLine(command);
   }
 
   @ParameterizedTest
   @FieldSource("WRONG_LINES")
-  void whatTheLineItselfGetsWrongIsSaidInOneLineWithCode2(String line) {
+  void usageErrorIsOneLineWithCode2(String line) {
     assertEquals(2, run(line));
     assertOneLine("");
     assertEquals("", out.toString());
@@ -289,7 +289,7 @@ class CommandLineContractTest {
 
   @ParameterizedTest
   @FieldSource("WRONG_LINES")
-  void withJsonItIsAnObjectWithItsReason(String line) {
+  void usageErrorInJsonIsAnObjectWithItsReason(String line) {
     assertEquals(2, run((line + " --output json").strip()));
     JsonObject error = new JsonObject(err.toString());
     assertTrue(error.getString("command").startsWith("minikafka"), error::encode);
@@ -299,14 +299,14 @@ class CommandLineContractTest {
 
   @ParameterizedTest
   @FieldSource("RIGHT_LINES")
-  void brokerThatIsNotThereIsAFailureWithCode1(String line) {
+  void unreachableBrokerIsAFailureWithCode1(String line) {
     assertEquals(1, run(line + nowhere(line)));
     assertTrue(err.toString().contains("cannot connect to " + NOWHERE), err::toString);
   }
 
   @ParameterizedTest
   @FieldSource("RIGHT_LINES")
-  void withJsonThatHasItsReasonToo(String line) {
+  void unreachableBrokerInJsonHasItsReason(String line) {
     assertEquals(1, run(line + nowhere(line) + " --output json"));
     JsonObject error = new JsonObject(err.toString());
     assertEquals("NO_CONNECTION", error.getString("reason"));
@@ -316,7 +316,7 @@ class CommandLineContractTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 10_001})
-  void partitionsOutOfBoundsAreToldTheBoundsThatTheHelpNames(int partitions) {
+  void partitionCountOutOfRangeIsRefusedWithTheRangeInTheHelp(int partitions) {
     assertEquals(2, run("topic create t --partitions " + partitions));
     assertTrue(err.toString().contains(" from 1 to 10000"), err::toString);
     assertEquals(0, run("topic create --help"));
@@ -330,7 +330,7 @@ class CommandLineContractTest {
     "produce t --linger-ms -1,     --linger-ms, from 0 to 86400000",
     "produce t --linger-ms 86400001, --linger-ms, from 0 to 86400000"
   })
-  void whatBatchesAreBoundedByIsToldByTheNameOfTheOptionAndInTheHelp(
+  void batchOptionOutOfRangeIsRefusedByNameWithTheRangeInTheHelp(
       String line, String option, String bounds) {
     assertEquals(2, run(line));
     assertTrue(err.toString().startsWith("minikafka produce: " + option + ": "), err::toString);
@@ -343,7 +343,7 @@ class CommandLineContractTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--batch 1", "--batch 1000000", "--linger-ms 0", "--linger-ms 86400000"})
-  void batchesAtTheirBoundsAreWhatTheClientTakes(String option) {
+  void batchOptionsAtTheirLimitsAreAcceptedByTheClient(String option) {
     String line = "produce t --file pom.xml " + option;
     assertEquals(1, run(line + nowhere(line)));
     assertTrue(err.toString().contains("cannot connect to "), err::toString);
@@ -351,7 +351,7 @@ class CommandLineContractTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"serve", "bench produce"})
-  void settingWithoutAValueIsToldInOneSentence(String command) {
+  void settingWithoutAValueIsRefusedInOneSentence(String command) {
     assertEquals(2, run(command + " -D foo"));
     assertEquals(
         "minikafka %s: -D is 'foo', must be NAME=VALUE (see --help)\n".formatted(command),
@@ -359,14 +359,14 @@ class CommandLineContractTest {
   }
 
   @Test
-  void nameOfAGroupThatIsTooLongIsToldByItsOption() {
+  void groupNameThatIsTooLongIsRefusedWithItsOption() {
     assertEquals(2, run("consume t --group " + "g".repeat(201)));
     assertTrue(
         err.toString().contains(": --group has 201 characters, must be 1 to 200"), err::toString);
   }
 
   @Test
-  void everyCommandThatAsksABrokerIsAmongTheRightLines() {
+  void everyCommandThatCallsABrokerHasAValidLineInThisTest() {
     Set<String> missing = new TreeSet<>(commands().toList());
     missing.removeIf(command -> RIGHT_LINES.stream().anyMatch(line -> line.startsWith(command)));
     missing.removeIf(command -> command.startsWith("bench "));

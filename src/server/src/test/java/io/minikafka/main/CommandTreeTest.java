@@ -54,7 +54,7 @@ class CommandTreeTest {
     "help serve, serve --help",
     "help help, --help",
   })
-  void helpIsAskedForAsACommandToo(String words, String option) {
+  void helpWorksAsACommandToo(String words, String option) {
     assertEquals(0, run(option.split(" ")));
     String told = out.toString();
     out.getBuffer().setLength(0);
@@ -63,7 +63,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void helpOfWhatIsNoCommandIsRefusedInOneLine() {
+  void helpForAnUnknownCommandIsRefusedInOneLine() {
     for (String words : List.of("help srve", "help topic craete", "topic help craete")) {
       assertEquals(2, run(words.split(" ")), words);
       assertTrue(said().contains("; did you mean "), this::said);
@@ -73,7 +73,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void nameThatReadsHelpIsNoQuestion() {
+  void argumentNamedHelpIsNotAHelpRequest() {
     for (String words : List.of("topic create help", "produce help", "group describe help")) {
       assertArrayEquals(words.split(" "), CommandTree.withHelpAsOption(words.split(" ")));
     }
@@ -87,7 +87,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void everyCommandTellsTheVersion() {
+  void everyCommandPrintsTheVersion() {
     for (String[] words : new String[][] {{"topic", "-V"}, {"topic", "create", "--version"}}) {
       assertEquals(0, run(words));
       assertTrue(out.toString().startsWith("minikafka "), out::toString);
@@ -96,7 +96,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void propertiesThatNobodyReadsAreRefused() {
+  void unknownPropertiesAreRefused() {
     for (String name :
         new String[] {
           "MINIKAFKA_LOG_FLUSH_POLICY",
@@ -115,13 +115,13 @@ class CommandTreeTest {
   }
 
   @Test
-  void httpPortOutOfBoundsIsRefusedAsAPropertyToo() {
+  void httpPortOutOfRangeIsRefusedAsAPropertyToo() {
     assertEquals(2, run("serve", "-Dquarkus.http.port=-5"));
     assertEquals("minikafka serve: quarkus.http.port is -5, must be 0 to 65535\n", said());
   }
 
   @Test
-  void oneNumberForBothPortsIsRefusedBeforeAnythingIsMade(@TempDir Path dir) {
+  void equalDataAndHttpPortsAreRefusedBeforeAnythingIsCreated(@TempDir Path dir) {
     Path data = dir.resolve("data");
     assertEquals(
         2, run("serve", "--port", "9092", "--http-port", "9092", "--data-dir", data.toString()));
@@ -133,7 +133,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void noCommandIsRefusedInOneLineThatNamesThem() {
+  void missingCommandIsRefusedInOneLineThatListsTheCommands() {
     assertEquals(2, run("topic"));
     assertEquals(
         "minikafka topic: missing command; valid commands: create, list, describe, alter, delete-records,"
@@ -167,26 +167,26 @@ class CommandTreeTest {
         "serve --bootstrap-server h:1, '--bootstrap-server'",
         "topic lits, 'lits'; did you mean list?",
       })
-  void whatNobodyTakesIsNamedWithWhatMayHaveBeenMeant(String words, String told) {
+  void unmatchedArgumentIsNamedWithASuggestion(String words, String told) {
     assertEquals(2, run(words.split(" ")));
     assertTrue(said().endsWith(": " + told + " (see --help)\n"), this::said);
   }
 
   @Test
-  void flagOutOfBoundsIsRefusedInItsOwnName() {
+  void flagOutOfRangeIsRefusedByItsOwnName() {
     assertEquals(2, run("serve", "--segment-bytes", "10"));
     assertEquals(
         "minikafka serve: --segment-bytes is 10, must be 1024 to 1073741824 bytes\n", said());
   }
 
   @Test
-  void settingOutOfBoundsIsRefusedInItsFullName() {
+  void settingOutOfRangeIsRefusedByItsFullName() {
     assertEquals(2, run("serve", "-Dminikafka.storage.forcers=65"));
     assertEquals("minikafka serve: minikafka.storage.forcers is 65, must be 1 to 64\n", said());
   }
 
   @Test
-  void numberBeyondItsTypeIsRefusedWithItsBound() {
+  void numberBeyondItsTypeIsRefusedWithItsRange() {
     assertEquals(2, run("serve", "--segment-bytes", "99999999999"));
     assertEquals(
         "minikafka serve: --segment-bytes is 99999999999, must be 1024 to 1073741824 bytes\n",
@@ -194,7 +194,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void hostThatIsNoAddressIsNamedWithItsFlag() {
+  void unresolvableHostIsNamedWithItsFlag() {
     assertEquals(1, run("serve", "--host", "256.0.0.1"));
     assertEquals(
         "minikafka serve: --host is \"256.0.0.1\", which is not an address or a resolvable "
@@ -211,7 +211,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void httpPortOutOfBoundsIsRefused() {
+  void httpPortOutOfRangeIsRefused() {
     assertEquals(2, run("serve", "--http-port", "65536"));
     assertEquals("minikafka serve: --http-port is 65536, must be 0 to 65535\n", said());
   }
@@ -223,7 +223,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void everyProblemIsSaidInTheSameLine() {
+  void allProblemsAreReportedInOneLine() {
     assertEquals(2, run("serve", "--flush", "sometimes", "-P", "minikafka.log.size=3"));
     assertEquals(
         "minikafka serve: --flush is \"sometimes\", must be one of commit, interval, none; "
@@ -232,7 +232,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void commandsAreFoundByTheNameTheyCallThemselves() {
+  void registeredNamesMatchTheCommandsOwn() {
     Commands.ALL.forEach(
         command ->
             assertEquals(
@@ -240,14 +240,14 @@ class CommandTreeTest {
   }
 
   @Test
-  void wordsThatNameACommandMakeThatOneOnly() {
+  void onlyTheNamedCommandIsBuilt() {
     assertEquals(Set.of("topic"), treeOf("topic", "list").getSubcommands().keySet());
     assertTrue(treeOf("--help").getSubcommands().size() > Commands.ALL.size());
     assertTrue(treeOf("completion", "bash").getSubcommands().size() > Commands.ALL.size());
   }
 
   @Test
-  void coloursAreOffUnlessAsked() {
+  void coloursAreOffByDefault() {
     run("--help");
     assertFalse(out.toString().contains("\u001b["), out::toString);
   }

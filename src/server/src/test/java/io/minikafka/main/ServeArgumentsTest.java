@@ -31,7 +31,7 @@ class ServeArgumentsTest {
   }
 
   @Test
-  void serveAloneIsServe() {
+  void serveWithoutFlagsIsParsed() {
     assertEquals(Optional.of(new ServeArguments(Map.of(), Map.of(), false)), parseSimple("serve"));
   }
 

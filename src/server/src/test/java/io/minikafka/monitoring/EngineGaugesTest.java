@@ -12,7 +12,7 @@ class EngineGaugesTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
   @Test
-  void topicsAndPartitionsAreAddedUpWhenSomebodyLooks() {
+  void gaugesSumTopicsAndPartitions() {
     List<Topic> topics =
         List.of(
             StillTopics.of("a", 2),

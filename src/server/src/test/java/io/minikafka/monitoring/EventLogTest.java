@@ -57,7 +57,7 @@ class EventLogTest {
   }
 
   @Test
-  void refusalsForWantOfRoomAreToldOnceAndThenCounted() {
+  void fullDiskRefusalsAreLoggedOnceAndThenCounted() {
     refuse(1000);
     assertEquals(
         List.of(
@@ -82,7 +82,7 @@ class EventLogTest {
   }
 
   @Test
-  void compactionsGivenUpOnAFullDiskAreToldOnceAndThenCounted() {
+  void compactionsAbortedOnAFullDiskAreLoggedOnceAndThenCounted() {
     for (int i = 0; i < 100; i++) {
       log.onCompactionFailed(new PartitionId(ORDERS, i), true, "0 bytes are free");
     }
@@ -100,7 +100,7 @@ class EventLogTest {
   }
 
   @Test
-  void refusalAfterAnIntervalWithoutOneIsToldAtOnce() {
+  void refusalAfterAQuietIntervalIsLoggedAtOnce() {
     refuse(1);
     timers.advanceMs(10_000);
     assertEquals(1, lines.size());
@@ -112,7 +112,7 @@ class EventLogTest {
   }
 
   @Test
-  void appendsThatFailOtherwiseAreEachTold() {
+  void otherAppendFailuresAreEachLogged() {
     for (int i = 0; i < 3; i++) {
       log.onWriteFailed(new PartitionId(ORDERS, 0), false, "broken");
     }
@@ -120,7 +120,7 @@ class EventLogTest {
   }
 
   @Test
-  void recoverySaysTheNameOfTheTopicAndWhereItsFilesAre() {
+  void recoveryLogsTheTopicNameAndItsDirectory() {
     log.onRecovered(new PartitionId(ORDERS, 2), 10, 1000, 7, 0);
     log.onDamage(new PartitionId(ORDERS, 2), 5, 9, "a checksum is wrong");
     log.onRecovered(new PartitionId(UNKNOWN, 2), 10, 1000, 7, 0);
@@ -138,7 +138,7 @@ class EventLogTest {
   }
 
   @Test
-  void upkeepThatFailsIsOneLineWithTheNameOfTheTopic() {
+  void failedHousekeepingIsLoggedInOneLineWithTheTopicName() {
     log.onUpkeepFailed(new PartitionId(ORDERS, 1), "retention", "Input/output error");
 
     assertEquals(
@@ -149,7 +149,7 @@ class EventLogTest {
   }
 
   @Test
-  void fileOfATopicIsToldWithItsName() {
+  void unrecognizedFileIsLoggedWithItsTopicName() {
     log.onStranger("/data/%s/0/x".formatted(ORDERS_ID), "is nothing of a broker's; left alone");
     log.onStranger("/data/quarantine", "is full: of the torn tail of %s/0".formatted(ORDERS_ID));
     log.onStranger("/data/%s".formatted(UNKNOWN), "belongs to no topic");

@@ -39,7 +39,7 @@ class HealthTest {
   }
 
   @Test
-  void damageOfTheOffsetsLogIsNamedWithTheGroups() {
+  void corruptionOfTheOffsetsLogIsReportedWithTheAffectedGroups() {
     Status.Missing missing = new Status.Missing(5, 9, 0, List.of("a", "b"));
     Status status = new Status.Serving(new Status.Loaded(2, 0, 0, 0, List.of(missing)));
     assertEquals(

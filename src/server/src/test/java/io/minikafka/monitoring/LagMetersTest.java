@@ -56,7 +56,7 @@ class LagMetersTest {
   }
 
   @Test
-  void lagIsWhatTheLastLookSaw() {
+  void lagShowsTheLatestScan() {
     look(SomeLag.of("g", "t", 3));
     assertEquals(2, value(RECORDS, "2"));
     assertEquals(3, value(SECONDS, "2"));
@@ -73,7 +73,7 @@ class LagMetersTest {
   }
 
   @Test
-  void whatWasDeletedUnreadIsMeasuredUntilTheGroupHasReadOn() {
+  void deletedUnreadRecordsAreMeasuredUntilTheGroupPassesThem() {
     look(SomeLag.group("g", 0, List.of(behind(995))));
     assertEquals(995, value(DELETED, "0"));
     assertEquals(5, value(RECORDS, "0"));
@@ -90,7 +90,7 @@ class LagMetersTest {
   }
 
   @Test
-  void unknownTimeIsNoNumberAndUnknownLagNoSeries() {
+  void unknownTimeIsNanAndUnknownLagHasNoSeries() {
     look(
         SomeLag.group(
             "g",
@@ -107,7 +107,7 @@ class LagMetersTest {
   }
 
   @Test
-  void noMoreThanTheBoundAreMeasuredAndTheRestIsCounted() {
+  void partitionsBeyondTheSeriesLimitAreOnlyCounted() {
     look(SomeLag.of("a", "t", 2), SomeLag.of("b", "t", 4));
     assertEquals(Set.of("a t-0", "a t-1", "b t-0"), measured(RECORDS));
     assertEquals(measured(RECORDS), measured(SECONDS));
@@ -116,7 +116,7 @@ class LagMetersTest {
   }
 
   @Test
-  void groupThatGoesTakesItsSeriesAlongAndMakesRoomForTheNextLook() {
+  void removedGroupFreesItsSeriesForTheNextScan() {
     look(SomeLag.of("a", "t", 2), SomeLag.of("b", "t", 2));
     look(SomeLag.of("b", "t", 2));
     assertEquals(Set.of("b t-0"), measured(RECORDS));
@@ -128,7 +128,7 @@ class LagMetersTest {
   }
 
   @Test
-  void whileNobodyCanTellThereAreNoSeries() {
+  void unavailableLagRemovesAllSeries() {
     look(SomeLag.of("a", "t", 4));
     meters.begin();
     meters.add(SomeLag.of("a", "t", 4));

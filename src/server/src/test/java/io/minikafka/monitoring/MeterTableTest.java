@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** docs/reference/metrics.md says what Prometheus sees. */
 class MeterTableTest {
   @Test
-  void everyMetricStandsInTheDocumentWithItsTypeAndLabels() throws IOException {
+  void everyMetricIsDocumentedWithItsTypeAndLabels() throws IOException {
     assertEquals(inLines(ofTheRegistry()), inLines(ofTheDocument()));
   }
 

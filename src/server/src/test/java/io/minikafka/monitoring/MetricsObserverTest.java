@@ -38,7 +38,7 @@ class MetricsObserverTest {
   }
 
   @Test
-  void aForceCountsTheLogsItMadeDurable() {
+  void anFsyncCountsTheLogsItMadeDurable() {
     observer.onForce(3, 2_000_000);
     observer.onForce(1, 2_000_000);
     assertEquals(4, count("minikafka.forced.logs"));
@@ -69,7 +69,7 @@ class MetricsObserverTest {
   }
 
   @Test
-  void aVersionThatNobodyAskedForHasNoSeries() {
+  void anUnusedApiVersionHasNoSeries() {
     assertEquals(0, registry.find("minikafka.request").timers().size());
 
     observer.onRequest("PRODUCE", 1, 0, 1000);
@@ -78,7 +78,7 @@ class MetricsObserverTest {
   }
 
   @Test
-  void aRequestThatIsInNoTableIsLeftOut() {
+  void aRequestOfAnUnknownApiOrVersionIsNotCounted() {
     observer.onRequest("SING", 0, 0, 1000);
     observer.onRequest("HELLO", 0, 0, 1000);
     observer.onRequest("HELLO", 7, 0, 1000);
@@ -87,7 +87,7 @@ class MetricsObserverTest {
   }
 
   @Test
-  void connectionsAreThoseOpenedAndNotClosed() {
+  void connectionGaugeIsOpenedMinusClosed() {
     observer.onConnection(true);
     observer.onConnection(true);
     observer.onConnection(false);
@@ -107,7 +107,7 @@ class MetricsObserverTest {
 
   /** Event loops report each batch and each request; a collector must not pay for it. */
   @Test
-  void whatHappensOnceABatchAllocatesNothing() {
+  void perBatchEventsAllocateNothing() {
     ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     MetricsObserver measured =
         new MetricsObserver(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));

@@ -15,7 +15,7 @@ class PartitionMetersTest {
   private final PartitionMeters meters = new PartitionMeters(registry, 3);
 
   @Test
-  void aPartitionIsMeasuredAsItStands() {
+  void gaugesShowThePartitionsCurrentState() {
     meters.onCreated(StillTopics.of("t", 1));
     assertEquals(700, value("minikafka.log.size"));
     assertEquals(2, value("minikafka.segments"));
@@ -26,7 +26,7 @@ class PartitionMetersTest {
   }
 
   @Test
-  void noMoreThanTheBoundAreMeasured() {
+  void partitionsBeyondTheLimitAreOnlyCounted() {
     meters.onCreated(StillTopics.of("a", 2));
     meters.onCreated(StillTopics.of("b", 2));
     assertEquals(Set.of("a-0", "a-1", "b-0"), measured());
@@ -34,7 +34,7 @@ class PartitionMetersTest {
   }
 
   @Test
-  void aTopicThatGoesMakesRoomForTheOthers() {
+  void aDeletedTopicFreesItsSeriesForOthers() {
     Topic first = StillTopics.of("a", 2);
     meters.onCreated(first);
     meters.onCreated(StillTopics.of("b", 2));
@@ -53,7 +53,7 @@ class PartitionMetersTest {
 
   /** At start the topics are told once by their creation and once by the start itself. */
   @Test
-  void aTopicToldTwiceIsMeasuredOnce() {
+  void aTopicReportedTwiceIsMeasuredOnce() {
     meters.onCreated(StillTopics.of("a", 2));
     meters.onCreated(StillTopics.of("a", 1));
     meters.onDeleted(StillTopics.of("a", 2));

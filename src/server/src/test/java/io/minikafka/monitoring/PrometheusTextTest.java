@@ -13,7 +13,7 @@ class PrometheusTextTest {
   private static final String HISTOGRAM = "# HELP h H.\n# TYPE h histogram\n";
 
   @Test
-  void whatIsInTheFormatIsRead() {
+  void validTextIsParsed() {
     var families =
         PrometheusText.parse(
             HEAD
@@ -47,7 +47,7 @@ class PrometheusTextTest {
         HISTOGRAM + "h_bucket{le=\"+Inf\"} 1\nh_sum 1\nh_count 2\n",
         HISTOGRAM + "h_bucket{le=\"+Inf\"} 1\nh_sum 1\n",
       })
-  void whatIsNotIsRefused(String text) {
+  void malformedTextIsRefused(String text) {
     assertThrows(IllegalArgumentException.class, () -> PrometheusText.parse(text));
   }
 }

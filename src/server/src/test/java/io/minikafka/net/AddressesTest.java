@@ -14,7 +14,7 @@ class AddressesTest extends DataPortHarness {
   }
 
   @Test
-  void isReachedOverBothFamilies() throws Exception {
+  void portIsReachableOverIpv4AndIpv6() throws Exception {
     for (String host : new String[] {"127.0.0.1", "::1"}) {
       try (WireClient client = new WireClient(host, port)) {
         assertEquals(0, client.ask(Requests.hello(1)).error(), host);

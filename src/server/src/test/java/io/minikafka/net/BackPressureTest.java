@@ -45,7 +45,7 @@ class BackPressureTest extends DataPortHarness {
   }
 
   @Test
-  void slowReaderPinsLittleAndStopsNobody() throws Exception {
+  void slowReaderHoldsFewLeasesAndDoesNotBlockOthers() throws Exception {
     Topic topic = filled(20);
     WireClient slow = connect(4096);
     int count = 60;
@@ -90,7 +90,7 @@ class BackPressureTest extends DataPortHarness {
   }
 
   @Test
-  void producerIsNotReadFromWhileItsAnswersAreNotTaken() throws Exception {
+  void producerIsPausedWhileItsPendingRequestsFillItsMemoryLimit() throws Exception {
     Topic topic = create("t", 1);
     broker.store(topic, 0).forceOnFlush = false;
     var commit = List.of(io.minikafka.topic.SettingChange.set("flush.policy", "commit"));
@@ -139,7 +139,7 @@ class BackPressureTest extends DataPortHarness {
   }
 
   @Test
-  void framesWaitForMemoryAndAreServedWhenThereIsSome() throws Exception {
+  void framesWaitForMemoryAndAreServedOnceItIsFree() throws Exception {
     Topic topic = create("t", 1);
     memory.release(-TOTAL_BYTES - 1);
     WireClient first = connect().send(Requests.produce0(1, "t", 0, RECORD));
@@ -153,7 +153,7 @@ class BackPressureTest extends DataPortHarness {
   }
 
   @Test
-  void clientsThatGoAwayGiveEverythingBack() throws Exception {
+  void disconnectedClientsReleaseAllResources() throws Exception {
     Topic topic = filled(20);
     for (int round = 0; round < 200; round++) {
       WireClient client = new WireClient("127.0.0.1", port, 4096);
@@ -174,7 +174,7 @@ class BackPressureTest extends DataPortHarness {
   }
 
   @Test
-  void frameAsLargeAsAllowedIsServedAlthoughItIsLargerThanTheBound() throws Exception {
+  void largeFrameIsServedAlthoughItExceedsTheConnectionsMemoryLimit() throws Exception {
     Topic topic = create("t", 1);
     var larger = List.of(io.minikafka.topic.SettingChange.set("max.message.bytes", "2000000"));
     broker.topics.alter("t", larger, false).get();

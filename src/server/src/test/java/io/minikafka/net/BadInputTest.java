@@ -139,7 +139,7 @@ class BadInputTest extends DataPortHarness {
   }
 
   @Test
-  void oneFlippedBitInTheMarker() throws Exception {
+  void oneFlippedBitInTheBatchHeader() throws Exception {
     byte[] batch = Wire.batch(RECORD);
     batch[50] ^= 4;
     assertRefused(
@@ -357,7 +357,7 @@ class BadInputTest extends DataPortHarness {
   }
 
   @Test
-  void kindsThatTheClientMustKnow() throws Exception {
+  void fetchWithoutTheRequiredEntryKinds() throws Exception {
     byte[] fetch = Wire.body().u32(0).u32(0).u32(100).u32(1).u32(0).frame(4, 1, 7);
     assertRefused(fetch, ErrorCode.INVALID_REQUEST, "bits 0 (batch header) and 1");
   }

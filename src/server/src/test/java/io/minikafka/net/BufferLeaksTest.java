@@ -13,7 +13,7 @@ class BufferLeaksTest {
   }
 
   @Test
-  void bufferThatIsReleasedIsNot() {
+  void releasedBufferIsNotReported() {
     assertEquals(
         List.of(), leaksOf(() -> PooledByteBufAllocator.DEFAULT.directBuffer(64).release()));
   }

@@ -27,7 +27,7 @@ class ConnectionLimitTest {
   }
 
   @Test
-  void theLongestIdleConnectionOfTheLargestAddressGoesOnlyAfterALogin() {
+  void theLongestIdleConnectionOfTheLargestAddressIsEvictedOnlyAfterALogin() {
     fill("quiet", 1).getFirst().setIdleMs(9000);
     List<Slot> leaked = fill("leak", LIMIT - 1);
     leaked.get(3).setIdleMs(5000);

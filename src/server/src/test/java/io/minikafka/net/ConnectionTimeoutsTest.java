@@ -127,7 +127,7 @@ class ConnectionTimeoutsTest {
   }
 
   @Test
-  void whoTakesEnoughIsNotClosedHoweverItIsCounted() {
+  void readerAtTheMinimumRateStaysOpenByEitherByteCounter() {
     answer(100_000);
     assertEquals(Optional.empty(), check());
     unsent.removeBytes(LEAST_BYTES);
@@ -138,7 +138,7 @@ class ConnectionTimeoutsTest {
   }
 
   @Test
-  void whoHoldsNothingThatOthersWaitForMayBeSlow() {
+  void slowReaderIsClosedOnlyIfItHoldsContendedMemory() {
     answer(100_000);
     assertEquals(Optional.empty(), check());
     heldBytes = LEAST_BYTES - 1;
@@ -151,7 +151,7 @@ class ConnectionTimeoutsTest {
   }
 
   @Test
-  void whoHasTakenAllIsNotSlow() {
+  void readerWithNothingPendingIsNotSlow() {
     assertEquals(Optional.empty(), check());
     assertEquals(Optional.empty(), check());
     answer(100_000);

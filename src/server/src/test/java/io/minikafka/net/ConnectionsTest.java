@@ -32,7 +32,7 @@ class ConnectionsTest extends GroupPortHarness {
   }
 
   @Test
-  void connectionIsToldAsItIs() throws Exception {
+  void connectionIsDescribedWithItsCurrentFigures() throws Exception {
     WireClient client = connect();
     byte[] hello = Wire.body().str("a client").str("1").frame(11, 1, 1);
     byte[] answer = client.send(hello).readFrame();
@@ -61,7 +61,7 @@ class ConnectionsTest extends GroupPortHarness {
   }
 
   @Test
-  void connectionThatHasAskedNothingHasNoVersion() throws Exception {
+  void connectionWithoutARequestHasNoVersion() throws Exception {
     int before = connections().count();
     connect();
     await("it is in", () -> connections().count() == before + 1);
@@ -71,7 +71,7 @@ class ConnectionsTest extends GroupPortHarness {
   }
 
   @Test
-  void memberIsToldAsLongAsTheConnectionSpeaksForIt() throws Exception {
+  void memberIsListedWithItsConnectionUntilItLeaves() throws Exception {
     WireClient client = connect();
     GroupWire.Joined0 joined =
         GroupWire.Joined0.of(askInTime(client, GroupWire.join0("g", "", SESSION_MS, "orders")));
@@ -92,7 +92,7 @@ class ConnectionsTest extends GroupPortHarness {
   }
 
   @Test
-  void connectionsAreListedByNumberFromAnyOn() throws Exception {
+  void connectionsAreListedInIdOrderAfterACursor() throws Exception {
     for (int i = 0; i < 6; i++) {
       connect().ask(Requests.hello(9));
     }
@@ -106,7 +106,7 @@ class ConnectionsTest extends GroupPortHarness {
   }
 
   @Test
-  void closedConnectionEndsWithAReasonOfItsOwnAndIsUnknownThen() throws Exception {
+  void connectionClosedByAnOperatorHasItsOwnReasonAndIsForgotten() throws Exception {
     WireClient other = connect();
     other.ask(Requests.hello(9));
     WireClient client = connect();
@@ -121,7 +121,7 @@ class ConnectionsTest extends GroupPortHarness {
   }
 
   @Test
-  void fetchThatWaitsIsGivenUpWithItsConnection() throws Exception {
+  void parkedFetchIsCancelledWithItsConnection() throws Exception {
     WireClient client = connect();
     client.send(Requests.fetch1(1, 30_000, 1, topic.id(), 0, RECORDS));
     await("it is parked", () -> broker.parkedFetches.count() == 1);
@@ -131,7 +131,7 @@ class ConnectionsTest extends GroupPortHarness {
   }
 
   @Test
-  void nobodyIsKnownOnceThePortIsClosed() throws Exception {
+  void noConnectionIsListedOnceThePortIsClosed() throws Exception {
     connect().ask(Requests.hello(9));
     server.stop(10_000).get(20, TimeUnit.SECONDS);
     assertEquals(0, connections().count());

@@ -166,7 +166,7 @@ class DepartureTest {
   /** As librdkafka does when it closes during a rebalance. */
   @ParameterizedTest
   @EnumSource
-  void departureBehindItsOwnJoinTakesEffect(Ending ending) throws Exception {
+  void departurePipelinedAfterItsOwnJoinTakesEffect(Ending ending) throws Exception {
     String absent = CLASSIC_V1.join(connect(), group, "");
     int audited = broker.auditEvents("group").size();
     leaveBehindJoin();

@@ -29,7 +29,7 @@ class DescriptorsTest {
   @TempDir Path directory;
 
   @Test
-  void whoIsConnectedIsServedWhileNobodyElseCanConnect() throws Exception {
+  void openConnectionsAreServedAtTheDescriptorLimit() throws Exception {
     Process process = start();
     List<WireClient> crowd = new ArrayList<>();
     try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {

@@ -56,7 +56,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void framesComeOutAsTheyWentInHoweverTheyAreCut() {
+  void framesAreReassembledFromAnyFragments() {
     Long only = Long.getLong("seed");
     long base = only == null ? 1 : only;
     for (int round = 0; round < (only == null ? 60 : 1); round++) {
@@ -115,7 +115,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void littleIsNotWorthAReadOfItsOwn() {
+  void aShortRemainderGetsNoDedicatedRead() {
     byte[] sent = frame(new byte[100_000]);
     feed(Arrays.copyOf(sent, sent.length - FrameDecoder.LARGE_BYTES + 1));
     assertNull(decoder.restOfLargeFrame());
@@ -124,7 +124,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void aReadOfNothingAndAnEndInTheMidstOfOneLoseNoMemory() {
+  void anEmptyReadAndAnEndDuringAReadLeakNoMemory() {
     byte[] sent = frame(new byte[100_000]);
     feed(Arrays.copyOf(sent, 2000));
     rest().release();
@@ -137,7 +137,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void impossibleLengthsEndItWithoutAskingTheGate() {
+  void invalidLengthsEndDecodingWithoutRequestingMemory() {
     for (int length :
         new int[] {
           0, 5, MAX_FRAME_BYTES + OversizedFrame.MAX_EXCESS_BYTES + 1, Integer.MAX_VALUE, -1
@@ -154,7 +154,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void frameAsksForMemoryOnlyOnceItsHeadHasArrived() {
+  void frameRequestsMemoryOnlyOnceItsHeadHasArrived() {
     byte[] content = new byte[100_000];
     new Random(1).nextBytes(content);
     byte[] sent = frame(content);
@@ -171,7 +171,7 @@ class FrameDecoderTest {
 
   /** Netty reads all there is from a client that has ended, whether reading is on or off. */
   @Test
-  void whatAClientThatHasEndedSentIsNotHeldWithoutBound() {
+  void backlogOfADisconnectedClientIsLimited() {
     gate.open = false;
     byte[] sent = frame(new byte[300_000]);
     feed(Arrays.copyOf(sent, 2000));
@@ -185,7 +185,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void closedGateHoldsWhatWasReadAndStopsReading() {
+  void closedGateBuffersItsInputAndStopsReading() {
     gate.open = false;
     byte[] first = {1, 2, 3, 4, 5, 6};
     byte[] second = {7, 7, 7, 7, 7, 7, 7};
@@ -220,7 +220,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void endDropsWhatIsHeldAndWhatComes() {
+  void endDropsBufferedAndLaterInput() {
     feed(Wire.concat(Wire.body().u32(100).bytes(), new byte[50]));
     decoder.end();
     feed(new byte[200]);
@@ -234,7 +234,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void whereOthersWaitLittleIsReadSinceItIsHeld() {
+  void readsShrinkWhileMemoryIsShortOrContended() {
     RecvByteBufAllocator.Handle reads = new FrameReads(decoder, gate.spooler, false).newHandle();
     ByteBuf usual = reads.allocate(channel.alloc());
     gate.memoryShort = true;

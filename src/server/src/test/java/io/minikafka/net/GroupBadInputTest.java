@@ -82,7 +82,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void sessionsOutOfBounds() throws Exception {
+  void sessionTimeoutsOutOfRange() throws Exception {
     for (long session : new long[] {0, -1, Integer.MAX_VALUE}) {
       assertRefused(
           GroupWire.join1("g", "m", session, "orders"), ErrorCode.INVALID_REQUEST, "session");
@@ -90,7 +90,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void sessionsOutOfBoundsAreClampedInVersion0() throws Exception {
+  void sessionTimeoutsOutOfRangeAreClampedInVersion0() throws Exception {
     for (long session : new long[] {0, -1, Integer.MAX_VALUE}) {
       Joined0 joined =
           Joined0.of(askInTime(bad, GroupWire.join0("g" + session, "", session, "orders")));
@@ -120,7 +120,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void offsetsThatAreNotThere() throws Exception {
+  void commitsOfOffsetsOutOfRange() throws Exception {
     Owned mine = new Owned(topic.id(), 0, 0);
     for (long offset : new long[] {-1, Long.MIN_VALUE, RECORDS + 1, Long.MAX_VALUE}) {
       assertEquals(
@@ -140,7 +140,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void commitsUnderAForeignAnOldOrAFutureGrant() throws Exception {
+  void commitsWithAForeignOldOrFutureAssignmentEpoch() throws Exception {
     Owned theirs = undisturbed.owned().getFirst();
     Answer foreign = bad.ask(GroupWire.commit1("calm", "stranger", theirs, 1, ""));
     assertEquals(ErrorCode.UNKNOWN_MEMBER.code(), foreign.error());
@@ -155,7 +155,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void heartbeatsAndLeavesOfStrangers() throws Exception {
+  void heartbeatsAndLeavesOfUnknownMembers() throws Exception {
     List1 nothing = new List1(0, 0, false, List.of());
     assertRefused(
         GroupWire.heartbeat1("calm", "stranger", nothing, 0), ErrorCode.UNKNOWN_MEMBER, "stranger");
@@ -165,7 +165,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void moreMembersThanTheBound() throws Exception {
+  void moreMembersThanTheLimit() throws Exception {
     int bound = TestLimits.GROUPS.maxMembers();
     joinMany(bound, i -> GroupWire.join1("g", "m" + i, 600_000, "orders"));
     assertRefused(
@@ -176,7 +176,7 @@ class GroupBadInputTest extends GroupPortHarness {
 
   @Test
   @Slow
-  void moreGroupsThanTheBound() throws Exception {
+  void moreGroupsThanTheLimit() throws Exception {
     int bound = TestLimits.GROUPS.maxGroups();
     // The neighbour's is one of them.
     joinMany(bound - 1, i -> GroupWire.join1("g" + i, "m", 600_000, "orders"));
@@ -200,7 +200,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void aMemberThatNeverLetsGoIsExpelledAndItsPartitionsMove() throws Exception {
+  void aMemberThatNeverReleasesItsPartitionsIsExpelledAndTheyMove() throws Exception {
     WireClient other = connect();
     List1 all = List1.ofJoin(askInTime(bad, GroupWire.join1("g", "a", 10_000, "orders")));
     List1 waiting = List1.ofJoin(askInTime(other, GroupWire.join1("g", "b", 60_000, "orders")));
@@ -231,7 +231,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void joinsWhoseAnswersAreNeverReadLeaveNothingBehind() throws Exception {
+  void membersThatDisconnectDuringTheirJoinKeepNoPartitions() throws Exception {
     for (int i = 0; i < 50; i++) {
       WireClient lost = connect();
       lost.send(GroupWire.join1("g", "m" + i, 10_000, "orders"));
@@ -247,7 +247,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
-  void aParkedHeartbeatGoesWithItsConnection() throws Exception {
+  void aParkedHeartbeatIsReleasedWithItsConnection() throws Exception {
     WireClient lost = connect();
     List1 list = List1.ofJoin(askInTime(lost, GroupWire.join1("g", "m", 60_000, "orders")));
     lost.send(GroupWire.heartbeat1("g", "m", list, 20_000));

@@ -69,7 +69,7 @@ class GroupResetTest extends GroupPortHarness {
   }
 
   @Test
-  void lateCommitOfBeforeIsRefusedAndTheOwnerIsToldItsNewGrantAtOnce() throws Exception {
+  void staleCommitIsRefusedAndTheOwnerGetsItsNewAssignmentEpochAtOnce() throws Exception {
     WireClient member = connect();
     List1 list = List1.ofJoin(member.ask(GroupWire.join1("g", "m", SESSION_MS, "orders")));
     Owned first = list.owned().getFirst();
@@ -105,7 +105,7 @@ class GroupResetTest extends GroupPortHarness {
   }
 
   @Test
-  void memberOfVersion0SeesOneAnswerWithoutThePartition() throws Exception {
+  void memberOfVersion0GetsOneAssignmentWithoutThePartition() throws Exception {
     WireClient member = connect();
     Joined0 joined = Joined0.of(member.ask(GroupWire.join0("g", "", SESSION_MS, "orders")));
     assertEquals(List.of(0, 1, 2, 3), joined.partitions());

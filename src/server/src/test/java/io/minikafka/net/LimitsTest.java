@@ -23,7 +23,7 @@ class LimitsTest extends DataPortHarness {
   }
 
   @Test
-  void oneMoreThanMayConnectIsClosedAndCounted() throws Exception {
+  void connectionAboveTheLimitIsClosedAndCounted() throws Exception {
     List<WireClient> open = List.of(connect(), connect(), connect());
     for (WireClient client : open) {
       assertEquals(0, client.ask(Requests.hello(1)).error());
@@ -62,7 +62,7 @@ class LimitsTest extends DataPortHarness {
   }
 
   @Test
-  void readerThatTakesNothingIsClosedAndGivesBackItsLeases() throws Exception {
+  void stalledReaderIsClosedAndReleasesItsLeases() throws Exception {
     Topic topic = create("t", 1);
     WireClient client = connect();
     byte[] record = Wire.record(0, 1234, "k", new byte[90_000]);
@@ -78,7 +78,7 @@ class LimitsTest extends DataPortHarness {
   }
 
   @Test
-  void readerThatTakesItsTimeIsNotClosed() throws Exception {
+  void slowReaderThatMakesProgressIsNotClosed() throws Exception {
     Topic topic = create("t", 1);
     WireClient client = connect();
     byte[] record = Wire.record(0, 1234, "k", new byte[90_000]);
@@ -118,7 +118,7 @@ class LimitsTest extends DataPortHarness {
   }
 
   @Test
-  void stopAnswersWhatIsUnderWayAndThenCloses() throws Exception {
+  void stopCompletesRequestsInFlightAndThenCloses() throws Exception {
     Topic topic = create("t", 1);
     var commit = List.of(io.minikafka.topic.SettingChange.set("flush.policy", "commit"));
     broker.topics.alter("t", commit, false).get();
@@ -144,7 +144,7 @@ class LimitsTest extends DataPortHarness {
   }
 
   @Test
-  void stopDoesNotWaitForEver() throws Exception {
+  void stopClosesConnectionsAtItsTimeout() throws Exception {
     Topic topic = create("t", 1);
     var commit = List.of(io.minikafka.topic.SettingChange.set("flush.policy", "commit"));
     broker.topics.alter("t", commit, false).get();

@@ -29,7 +29,7 @@ class LongPollTest extends DataPortHarness {
   }
 
   @Test
-  void waitsExactlyAsLongAsAsked() throws Exception {
+  void waitsExactlyForMaxWait() throws Exception {
     Topic topic = create("t", 1);
     WireClient client = connect().send(Requests.fetch1(1, 700, 1, topic.id(), 0, 0));
     awaitParked(1);
@@ -43,7 +43,7 @@ class LongPollTest extends DataPortHarness {
   }
 
   @Test
-  void version0WaitsExactlyAsLongAsAsked() throws Exception {
+  void version0WaitsExactlyForMaxWait() throws Exception {
     create("t", 1);
     WireClient client = connect().send(Requests.fetch0(1, 700, "t", 0, 0, 100));
     awaitParked(1);
@@ -65,7 +65,7 @@ class LongPollTest extends DataPortHarness {
   }
 
   @Test
-  void wakesWhenARecordComes() throws Exception {
+  void wakesWhenARecordIsAppended() throws Exception {
     Topic topic = create("t", 1);
     WireClient one = connect().send(Requests.fetch1(1, 700, 1, topic.id(), 0, 0));
     WireClient zero = connect().send(Requests.fetch0(2, 700, "t", 0, 0, 100));
@@ -79,7 +79,7 @@ class LongPollTest extends DataPortHarness {
   }
 
   @Test
-  void waitsForAsManyBytesAsAsked() throws Exception {
+  void waitsForMinBytes() throws Exception {
     Topic topic = create("t", 2);
     int batchBytes = 96 + RECORD.length;
     byte[] fetch =
@@ -112,7 +112,7 @@ class LongPollTest extends DataPortHarness {
   }
 
   @Test
-  void givesWhatThereIsWhenTheTimeIsOver() throws Exception {
+  void returnsTheAvailableRecordsAtMaxWait() throws Exception {
     Topic topic = create("t", 1);
     WireClient client = connect().send(Requests.fetch1(1, 700, 10_000, topic.id(), 0, 0));
     awaitParked(1);
@@ -123,21 +123,21 @@ class LongPollTest extends DataPortHarness {
   }
 
   @Test
-  void askingForNoBytesIsAskingNotToWait() throws Exception {
+  void minBytesOfZeroDoesNotWait() throws Exception {
     Topic topic = create("t", 1);
     Answer answer = connect().ask(Requests.fetch1(1, 700, 0, topic.id(), 0, 0));
     assertEquals(0, entriesBytes(answer));
   }
 
   @Test
-  void errorOfOnePartitionAnswersAtOnce() throws Exception {
+  void errorOfOnePartitionCompletesTheFetchAtOnce() throws Exception {
     Topic topic = create("t", 1);
     Answer answer = connect().ask(Requests.fetch1(1, 700, 1, topic.id(), 0, 5));
     assertEquals(ErrorCode.OFFSET_OUT_OF_RANGE.code(), answer.body().getShort(10 + 4 + 20));
   }
 
   @Test
-  void oneMoreThanMayWaitIsRefused() throws Exception {
+  void fetchAboveTheParkedLimitIsRefused() throws Exception {
     Topic topic = create("t", 1);
     WireClient waiting = connect();
     for (int i = 0; i < MAX_PARKED; i++) {
@@ -158,7 +158,7 @@ class LongPollTest extends DataPortHarness {
   }
 
   @Test
-  void closedConnectionFreesWhatItParked() throws Exception {
+  void closedConnectionFreesItsParkedFetches() throws Exception {
     Topic topic = create("t", 1);
     WireClient gone = connect();
     gone.send(
@@ -172,7 +172,7 @@ class LongPollTest extends DataPortHarness {
   }
 
   @Test
-  void deletedTopicAnswersWhoWaitsForIt() throws Exception {
+  void topicDeletionCompletesItsParkedFetches() throws Exception {
     Topic topic = create("t", 1);
     WireClient one = connect().send(Requests.fetch1(1, 700, 1, topic.id(), 0, 0));
     WireClient zero = connect().send(Requests.fetch0(1, 700, "t", 0, 0, 100));

@@ -69,7 +69,7 @@ class OwnDelayTest extends DataPortHarness {
   }
 
   @Test
-  void steadySenderAndTheOneBehindItFinishWithinTheFrameTimeout() throws Exception {
+  void steadySenderAndTheNextInTheQueueFinishWithinTheFrameTimeout() throws Exception {
     var waiting = new Sender();
     var steady = new Sender();
     steady.send(3 * CHUNK_BYTES);
@@ -111,7 +111,7 @@ class OwnDelayTest extends DataPortHarness {
   }
 
   @Test
-  void lateCheckClosesNobodyButThePunctualOneAfterItDoes() throws Exception {
+  void lateCheckClosesNoConnectionButTheNextPunctualOneDoes() throws Exception {
     contendedSender(9);
 
     pause(60_000);
@@ -134,7 +134,7 @@ class OwnDelayTest extends DataPortHarness {
   }
 
   @Test
-  void checkSeesWhatArrivedWhileTheEventLoopsDidNotRun() throws Exception {
+  void checkSeesInputThatArrivedWhileTheEventLoopsWereStalled() throws Exception {
     Sender sender = contendedSender(9);
     var resumed = new CompletableFuture<Void>();
     var running = new AtomicInteger();

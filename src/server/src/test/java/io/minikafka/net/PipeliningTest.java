@@ -12,7 +12,7 @@ class PipeliningTest extends DataPortHarness {
   private static final byte[] RECORD = Wire.record(0, "k", "v");
 
   @Test
-  void version0AnswersComeInTheOrderOfTheRequests() throws Exception {
+  void version0ResponsesKeepTheOrderOfTheRequests() throws Exception {
     Topic topic = create("t", 1);
     broker.store(topic, 0).cold = true; // The fetch is read elsewhere, and takes longer.
     WireClient client = connect();
@@ -29,7 +29,7 @@ class PipeliningTest extends DataPortHarness {
   }
 
   @Test
-  void version0FetchThatWaitsHoldsBackTheAnswersBehindIt() throws Exception {
+  void version0FetchThatWaitsHoldsBackLaterResponses() throws Exception {
     create("t", 1);
     WireClient client = connect();
     client.send(
@@ -57,7 +57,7 @@ class PipeliningTest extends DataPortHarness {
   }
 
   @Test
-  void producesOfOneReadAreOneWrite() throws Exception {
+  void producesFromOneSocketReadShareWrites() throws Exception {
     Topic topic = create("t", 1);
     WireClient client = connect();
     byte[][] requests = new byte[8][];
@@ -78,7 +78,7 @@ class PipeliningTest extends DataPortHarness {
   }
 
   @Test
-  void manyRequestsInOneWriteAreAllAnswered() throws Exception {
+  void manyPipelinedRequestsAllGetAResponse() throws Exception {
     Topic topic = create("t", 4);
     WireClient client = connect();
     int count = 5_000;

@@ -53,7 +53,7 @@ class RelayedConnectionLimitTest extends DataPortHarness {
   }
 
   @Test
-  void theyCountByTheirOwnAddressesAndKeepTheirRequests() throws Exception {
+  void relayedConnectionsCountByTheirClientsAddressAndKeepTheirRequests() throws Exception {
     Topic topic = create("t", 1);
     standby.setOpen(true);
     follow();

@@ -178,7 +178,7 @@ class ResponseEncoderTest {
   }
 
   @Test
-  void frameThatIsTooLongLeavesNoTrace() throws IOException {
+  void oversizedFrameLeavesNoPartialOutput() throws IOException {
     assertTrue(encode(1, Bytes.of(content(0, 10))));
     byte[] expected = frame(1, 0, Wire.body().u32(1).blob(content(0, 10)).bytes());
     List<Blob> blobs = List.of(slice(0, 3 << 20), loan(5000), loan(5), slice(0, 5), slice(0, 1500));
@@ -191,7 +191,7 @@ class ResponseEncoderTest {
   }
 
   @Test
-  void answersLeaveEachOtherAQuarterOfTheMemoryAndALittleInAnyCase() {
+  void responsesShareAQuarterOfTheMemoryAndEachGetsAMinimum() {
     assertEquals(16 << 20, encoder.room());
     memory.addAnswers(10 << 20);
     assertEquals(6 << 20, encoder.room());
@@ -201,7 +201,7 @@ class ResponseEncoderTest {
   }
 
   @Test
-  void blobThatCannotBeReadLeavesNoTraceAndReleasesThoseBehindIt() throws IOException {
+  void unreadableBlobLeavesNoPartialFrameAndReleasesLaterBlobs() throws IOException {
     NativeResponse.error(encoder, 1, ErrorCode.UNKNOWN_API);
     FileSlice beyondTheEnd = slice(FILE_BYTES - 5, 10);
     Blob chain = Chain.of(List.of(slice(0, 2000), beyondTheEnd, slice(0, 5)));
@@ -213,7 +213,7 @@ class ResponseEncoderTest {
   }
 
   @Test
-  void whatIsNotSentIsReleased() {
+  void unsentBlobsAreReleased() {
     assertTrue(encode(1, slice(0, 3 << 20), loan(5000), slice(0, 5)));
     encoder.dropAll();
     assertEquals(0, encoder.bytes());
@@ -242,7 +242,7 @@ class ResponseEncoderTest {
   }
 
   @Test
-  void answersCountAsMemoryUntilTheyAreTaken() {
+  void responsesCountAsMemoryUntilTheirWriteIsReleased() {
     assertTrue(encode(1, Bytes.of(content(0, 100)), slice(0, 5000), loan(3000)));
     ResponseEncoder.PendingWrite pendingWrite =
         encoder.writeTo(socket, taken::addAndGet, socket.newPromise());
@@ -256,7 +256,7 @@ class ResponseEncoderTest {
   }
 
   @Test
-  void whoSendsIsToldOfEveryByteThatWasTakenOnce() throws IOException {
+  void everySentByteIsReportedOnce() throws IOException {
     assertTrue(encode(1, slice(0, 3 << 20), loan(20_000), Bytes.of(content(0, 100)), loan(3000)));
     long announced = encoder.bytes();
     ResponseEncoder.PendingWrite pendingWrite =

@@ -61,7 +61,7 @@ class SlowReadersTest extends DataPortHarness {
   }
 
   @Test
-  void slowReadersKeepNobodyWaitingWhoProduces() throws Exception {
+  void slowReadersDoNotDelayProducers() throws Exception {
     List<WireClient> slow = slow(20, 50);
     await("answers that nobody takes", memory::hasManyAnswers);
 
@@ -86,7 +86,7 @@ class SlowReadersTest extends DataPortHarness {
   }
 
   @Test
-  void slowReadersWhoHoldWhatOthersWaitForAreClosed() throws Exception {
+  void slowReadersThatHoldContendedMemoryAreClosed() throws Exception {
     slow(READERS, 3);
     WireClient waiting = connect();
     // If all fetches were admitted before their responses filled the memory, none of them waits.

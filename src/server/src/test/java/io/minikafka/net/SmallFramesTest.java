@@ -16,7 +16,7 @@ class SmallFramesTest extends DataPortHarness {
   }
 
   @Test
-  void answersLongerThanAFrameAreRefused() throws Exception {
+  void responsesLongerThanAFrameAreRefused() throws Exception {
     create("t", 10_000);
     WireClient client = connect();
     Answer answer = client.ask(Wire.body().u32(0).frame(2, 1, 1));

@@ -79,7 +79,7 @@ class SpooledFrameTest {
   }
 
   @Test
-  void framesAreThoseOfADecoderThatNeverSpools() {
+  void framesEqualThoseOfADecoderThatNeverSpools() {
     int spooled = 0;
     for (long seed : seeds()) {
       var random = new Random(seed);

@@ -71,7 +71,7 @@ class Version0FramesTest extends DataPortHarness {
   }
 
   @Test
-  void fetchOfWhatIsNotThere() throws Exception {
+  void fetchOfUnknownTopicsPartitionsAndOffsets() throws Exception {
     create("t1", 1);
     WireClient client = connect();
     exchange(

@@ -23,7 +23,7 @@ class Version0GroupTest extends GroupPortHarness {
   private static final String MEMBER = UUID.randomUUID().toString();
 
   @Test
-  void itJoinsLearnsOfRebalancesCommitsAndLeavesAmongMembersOfVersion1() throws Exception {
+  void memberJoinsRebalancesCommitsAndLeavesAmongMembersOfVersion1() throws Exception {
     WireClient old = connect();
     WireClient young = connect();
     Joined0 alone = Joined0.of(askInTime(old, GroupWire.join0("g", "", SESSION_MS, "orders")));
@@ -92,7 +92,7 @@ class Version0GroupTest extends GroupPortHarness {
 
   @ParameterizedTest
   @ValueSource(strings = {"orders", "unknown"})
-  void whatWasNeverCommittedIsNotFound(String topic) throws Exception {
+  void partitionWithoutACommitHasNoOffset(String topic) throws Exception {
     Answer answer = connect().ask(GroupWire.offset0("nobody", topic, 0));
     assertEquals(0, answer.error());
     assertEquals(0, answer.body().get());
@@ -100,7 +100,7 @@ class Version0GroupTest extends GroupPortHarness {
   }
 
   @Test
-  void aNewcomerWhoseConnectionClosesBeforeItsFirstHeartbeatHoldsNothing() throws Exception {
+  void aNewMemberThatDisconnectsBeforeItsFirstHeartbeatKeepsNoPartitions() throws Exception {
     for (int i = 0; i < 50; i++) {
       WireClient lost = connect();
       lost.send(GroupWire.join0("g", "", SESSION_MS, "orders"));
@@ -125,7 +125,7 @@ class Version0GroupTest extends GroupPortHarness {
   }
 
   @Test
-  void aStopOfTheBrokerAnswersParkedHeartbeats() throws Exception {
+  void aBrokerShutdownFailsParkedHeartbeats() throws Exception {
     WireClient client = connect();
     List1 list = List1.ofJoin(askInTime(client, GroupWire.join1("g", MEMBER, 60_000, "orders")));
     client.send(GroupWire.heartbeat1("g", MEMBER, list, 20_000));
@@ -136,7 +136,7 @@ class Version0GroupTest extends GroupPortHarness {
 
   @Test
   @Slow
-  void noSessionRunsOutWhileTheBrokerDoesNotReadFromTheConnection() throws Exception {
+  void noSessionExpiresWhileTheConnectionIsPaused() throws Exception {
     WireClient busy = connect();
     List1 list = List1.ofJoin(askInTime(busy, GroupWire.join1("g", MEMBER, SESSION_MS, "orders")));
     // The second fetch waits for its turn, and until then nothing behind it is read.

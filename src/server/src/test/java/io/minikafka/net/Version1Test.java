@@ -35,7 +35,7 @@ class Version1Test extends DataPortHarness {
   }
 
   @Test
-  void helloSaysWhatIsSpoken() throws Exception {
+  void helloListsTheSupportedApisAndVersions() throws Exception {
     Answer answer = connect().ask(Wire.body().str("me").str("1").frame(11, 1, 8));
     assertEquals(8, answer.correlationId());
     assertEquals(0, answer.error());
@@ -54,7 +54,7 @@ class Version1Test extends DataPortHarness {
   }
 
   @Test
-  void clientNamesAreBounded() throws Exception {
+  void clientNameLengthIsLimited() throws Exception {
     Answer answer = connect().ask(Wire.body().str("x".repeat(201)).str("1").frame(11, 1, 8));
     assertFails(answer, ErrorCode.INVALID_REQUEST, "the limit is 200");
   }
@@ -149,7 +149,7 @@ class Version1Test extends DataPortHarness {
   }
 
   @Test
-  void producedBatchIsFetchedAsItStandsInTheLog() throws Exception {
+  void producedBatchIsFetchedAsStored() throws Exception {
     Topic topic = create("t", 1);
     WireClient client = connect();
     byte[] batch = Wire.batch(RECORD, RECORD);
@@ -187,7 +187,7 @@ class Version1Test extends DataPortHarness {
   }
 
   @Test
-  void writtenAndFlushedAreSaidApart() throws Exception {
+  void responseDistinguishesWrittenFromFlushed() throws Exception {
     Topic topic = create("t", 1);
     WireClient client = connect();
     Answer written = client.ask(produce(topic.id(), 0, 0, 1, Wire.batch(RECORD)));
@@ -197,7 +197,7 @@ class Version1Test extends DataPortHarness {
   }
 
   @Test
-  void produceErrorsNameWhatIsWrong() throws Exception {
+  void produceErrorsNameTheirCause() throws Exception {
     Topic topic = create("t", 1);
     UUID id = topic.id();
     WireClient client = connect();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Clients of other protocols that connect to the data port. */
 class WrongProtocolTest extends DataPortHarness {
   @Test
-  void httpClientIsToldTheHttpPort() throws Exception {
+  void httpClientGetsAnErrorThatNamesTheHttpPort() throws Exception {
     for (String method : List.of("GET", "POST", "DELETE")) {
       WireClient client = connect().send(ascii(method + " /q/health HTTP/1.1\r\nHost: x\r\n\r\n"));
       String response =

@@ -83,7 +83,7 @@ class ConsumersAfterLossTest extends LossRig {
   }
 
   @Test
-  void aFetchThatIsParkedDuringACutIsFenced() throws Exception {
+  void aFetchThatIsParkedDuringATruncationIsFenced() throws Exception {
     produce("t", "lost", 4);
     try (var wire = new KafkaWire(broker.port())) {
       var fetch = TOPIC.fetch(7).setMinBytes(1).setMaxWaitMs(60_000);
@@ -146,7 +146,7 @@ class ConsumersAfterLossTest extends LossRig {
   }
 
   @Test
-  void aNewConsumerMaySeekAndAnOldOneFindsTheCutAfterARestart() throws Exception {
+  void aNewConsumerMaySeekAndAnOldOneFindsTheTruncationAfterARestart() throws Exception {
     cutAndRestart();
   }
 

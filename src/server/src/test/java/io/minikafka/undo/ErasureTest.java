@@ -41,7 +41,7 @@ class ErasureTest extends UndoRig {
   }
 
   @Test
-  void rolledBackRecordsGoAlthoughTheyShareASegmentWithLiveOnes() throws Exception {
+  void rolledBackRecordsAreErasedAlthoughTheyShareASegmentWithLiveOnes() throws Exception {
     broker.createTopic("t", 1, "segment.bytes", "1024");
     List<String> kept = produceRemote("t", "kept");
     awaitPoints(1);
@@ -70,7 +70,8 @@ class ErasureTest extends UndoRig {
   @Slow
   @ParameterizedTest
   @ValueSource(strings = {"1024", "1000000"})
-  void recordsBelowTheLogStartGoFromARemoteOrActiveSegment(String segmentBytes) throws Exception {
+  void recordsBelowTheLogStartAreErasedFromARemoteOrActiveSegment(String segmentBytes)
+      throws Exception {
     broker.createTopic("t", 1, "segment.bytes", segmentBytes);
     produce("t", "secret", 6);
     try (var transactional = broker.producer("transactional.id", "x", "linger.ms", "1000")) {

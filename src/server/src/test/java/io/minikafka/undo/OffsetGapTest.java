@@ -350,7 +350,7 @@ class OffsetGapTest extends LossRig {
   }
 
   @Test
-  void aCutThatAStartCompletesLeavesTheGap() throws Exception {
+  void aTruncationThatAStartCompletesLeavesTheGap() throws Exception {
     produce("t", "lost", 1);
     // Flushes the record, so that only the repair can truncate it.
     broker.restart();
@@ -379,7 +379,7 @@ class OffsetGapTest extends LossRig {
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "REPLACE"})
-  void noRecordGoesUntilTheResumeOffsetIsStored(Event event) throws Exception {
+  void noRecordIsRemovedUntilTheResumeOffsetIsStored(Event event) throws Exception {
     produce("other", "", 1);
     delete("other");
     TopicHistory.Request replace = as("t", true);

@@ -20,7 +20,7 @@ class HttpAddressTest {
   @TempDir Path dir;
 
   @Test
-  void aTakenPortIsNamedAndNothingIsMade() throws Exception {
+  void aTakenPortIsNamedAndNoDirectoryIsCreated() throws Exception {
     Path data = dir.resolve("data");
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
@@ -35,7 +35,7 @@ class HttpAddressTest {
   }
 
   @Test
-  void aFreePortCanStillBeOpenedAfterItWasLookedAt() throws Exception {
+  void aFreePortCanStillBeOpenedAfterTheCheck() throws Exception {
     int port = FreePorts.next();
     assertEquals(Optional.empty(), new HttpAddress("127.0.0.1", port).error(dir));
     new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
@@ -51,7 +51,7 @@ class HttpAddressTest {
     "127.0.0.1, 8080, 127.0.0.1, 9092, false",
     "127.0.0.1, 0, 127.0.0.1, 0, false"
   })
-  void onePortIsNotForBothWhereTheAddressesMeet(
+  void httpAndDataPortClashOnlyOnOverlappingAddresses(
       String host, int port, String dataHost, int dataPort, boolean clash) {
     BrokerSettings settings = TestSettings.of(dir, "host", dataHost, "port", "" + dataPort);
     assertEquals(clash, new HttpAddress(host, port).clash(settings).isPresent());

@@ -19,14 +19,14 @@ class DataDirectoryTest {
   @TempDir Path dir;
 
   @Test
-  void aMissingDirectoryIsMadeWithItsParents() {
+  void aMissingDirectoryIsCreatedWithItsParents() {
     Path data = dir.resolve("a/b");
     DataDirectory.prepare(new LocalDisk(), data);
     assertTrue(Files.isDirectory(data));
   }
 
   @Test
-  void aFileInItsPlaceIsTold() throws IOException {
+  void aFileInThePathIsReported() throws IOException {
     Path file = Files.createFile(dir.resolve("file"));
     StartRefused refused =
         assertThrows(
@@ -39,7 +39,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void whoMayNotWriteIsToldWhoAndWhereAndWhatToDo() {
+  void deniedAccessNamesTheUserThePathAndTheRemedy() {
     StartRefused refused =
         DataDirectory.refused(dir.resolve("a/b"), new AccessDeniedException("x"));
     String message = String.valueOf(refused.getMessage());
@@ -64,7 +64,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aFileInItThatIsDeniedIsNamed() throws IOException {
+  void aDeniedFileInsideItIsNamed() throws IOException {
     Path file = Files.createFile(dir.resolve("checkpoint"));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("-w-------"));
 
@@ -84,7 +84,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void whatCannotBeMadeInItIsTheFaultOfTheDirectory() {
+  void aDeniedCreationInsideItBlamesTheDirectory() {
     StartRefused refused =
         DataDirectory.refused(dir, new AccessDeniedException(dir.resolve("meta").toString()));
     String message = String.valueOf(refused.getMessage());
@@ -92,7 +92,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aUserWithoutANameIsToldByItsNumber() throws IOException {
+  void aUserWithoutANameIsReportedByUid() throws IOException {
     assumeTrue(Files.exists(Path.of("/proc/self")), "no /proc here");
     Object uid = Files.getAttribute(Files.createFile(dir.resolve("mine")), "unix:uid");
     assertEquals("the user with uid " + uid, DataDirectory.user("?"));
@@ -100,7 +100,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anythingElseIsToldInTheSystemsWords() {
+  void otherErrorsCarryTheSystemsMessage() {
     IOException full = new FileSystemException("/d/x", null, "No space left on device");
     assertEquals(
         ("the data directory %s cannot be used: No space left on device (change it with "

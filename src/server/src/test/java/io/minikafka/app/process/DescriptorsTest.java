@@ -16,7 +16,7 @@ class DescriptorsTest {
   }
 
   @Test
-  void connectionsOfTheHttpPortDoNotEither() {
+  void httpConnectionsAreLimitedByTheDescriptorLimit() {
     assertEquals(75, new Descriptors(1_200, 10_000, 25, 256, 512).httpConnections());
     assertEquals(256, new Descriptors(1_048_576, 10_000, 25, 256, 512).httpConnections());
     assertEquals(4, new Descriptors(2, 10_000, 25, 256, 512).httpConnections());
@@ -24,7 +24,7 @@ class DescriptorsTest {
   }
 
   @Test
-  void limitThatLeavesNoneForAPartitionIsRefusedWithWhatIsNeeded() {
+  void tooLowALimitIsRefusedWithTheRequiredNumber() {
     assertEquals(
         Optional.of(
             "the process may have 100 files open (ulimit -n), but the broker needs 1117: 256 for the "
@@ -36,7 +36,7 @@ class DescriptorsTest {
   }
 
   @Test
-  void whatIsSaidToBeNeededIsEnoughAndOneLessIsNot() {
+  void theRequiredNumberIsEnoughAndOneLessIsNot() {
     for (int sealed : new int[] {8, 9, 10, 11, 512, 100_000}) {
       for (int connections : new int[] {1, 10, 10_000}) {
         for (int percent : new int[] {1, 25, 90}) {

@@ -35,7 +35,7 @@ class TimerThreadTest {
   }
 
   @Test
-  void workIsDoneNotEarlierThanAsked() throws Exception {
+  void aTimerNeverRunsEarly() throws Exception {
     long began = timers.nanoTime();
     CompletableFuture<Long> ran = new CompletableFuture<>();
     timers.after(MILLISECONDS.toNanos(20), () -> ran.complete(timers.nanoTime()));
@@ -43,7 +43,7 @@ class TimerThreadTest {
   }
 
   @Test
-  void cancelledWorkIsNotDone() throws Exception {
+  void aCancelledTimerDoesNotRun() throws Exception {
     AtomicInteger done = new AtomicInteger();
     // Keeps the timer thread busy, in case this thread pauses before it cancels.
     CompletableFuture<Void> cancelled = new CompletableFuture<>();
@@ -58,7 +58,7 @@ class TimerThreadTest {
 
   /** As fetches at the end of a log do it: each waits, and is answered. */
   @Test
-  void waitsThatAreCancelledWakeNobody() throws Exception {
+  void cancelledTimersDoNotWakeTheThread() throws Exception {
     timers.after(SECONDS.toNanos(30), () -> {}).cancel();
     long before = waits();
     long began = timers.nanoTime();
@@ -72,7 +72,7 @@ class TimerThreadTest {
   }
 
   @Test
-  void withoutNewWaitsItSleepsUntilTheNextEnds() throws Exception {
+  void withoutNewTimersTheThreadSleepsUntilTheNextIsDue() throws Exception {
     CompletableFuture<Void> first = new CompletableFuture<>();
     timers.after(MILLISECONDS.toNanos(200), () -> first.complete(null));
     first.get(30, SECONDS);
@@ -89,7 +89,7 @@ class TimerThreadTest {
   }
 
   @Test
-  void whatOneTimerThrowsHurtsNoOther() throws Exception {
+  void aTimerThatThrowsDoesNotAffectOthers() throws Exception {
     CompletableFuture<Void> ran = new CompletableFuture<>();
     timers.after(
         0,

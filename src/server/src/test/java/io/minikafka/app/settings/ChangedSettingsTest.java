@@ -30,13 +30,13 @@ class ChangedSettingsTest {
   }
 
   @Test
-  void withoutAWordNothingIsChanged() {
+  void withoutOverridesNoSettingIsListed() {
     // Some follow others by default: those are not changed, either.
     assertEquals(List.of(), changed(builder -> builder));
   }
 
   @Test
-  void whatFollowsAChangedSettingIsNotChangedItself() {
+  void settingsDerivedFromAChangedOneAreNotListed() {
     System.setProperty("minikafka.host", "127.0.0.1");
     assertEquals(
         List.of(
@@ -45,7 +45,7 @@ class ChangedSettingsTest {
   }
 
   @Test
-  void settingToItsDefaultIsNoChange() {
+  void aSettingSetToItsDefaultIsNotListed() {
     System.setProperty("minikafka.port", "9092");
     assertEquals(List.of(), changed(builder -> builder));
   }

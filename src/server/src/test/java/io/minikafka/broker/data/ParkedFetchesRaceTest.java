@@ -103,7 +103,7 @@ class ParkedFetchesRaceTest {
   }
 
   @Test
-  void everyRecordReachesEveryoneWhoWaits() throws Exception {
+  void everyRecordReachesEveryParkedFetch() throws Exception {
     Long only = Long.getLong("seed");
     long base = only == null ? 1 : only;
     for (int round = 0; round < (only == null ? ROUNDS : 1); round++) {

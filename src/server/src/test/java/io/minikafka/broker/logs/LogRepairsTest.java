@@ -107,7 +107,7 @@ class LogRepairsTest {
   }
 
   @Test
-  void aFetchThatWaitsBehindACutIsToldWhereTheLogEnds() {
+  void aParkedFetchBeyondATruncationGetsOutOfRangeWithTheNewEnd() {
     repair(RepairAction.CUT, 1, false);
     Fetch.Answer answer = answer();
     assertEquals(ErrorCode.OFFSET_OUT_OF_RANGE, ErrorCode.of(answer.error()));
@@ -126,7 +126,7 @@ class LogRepairsTest {
   }
 
   @Test
-  void aFetchThatWaitsWhileDamageIsSkippedIsAnsweredAndTheNextGoesOn() {
+  void aParkedFetchReturnsEmptyWhenCorruptionIsSkippedAndTheNextOneWorks() {
     repair(RepairAction.SKIP, 1, false);
     Fetch.Answer answer = answer();
     assertEquals(ErrorCode.NONE, ErrorCode.of(answer.error()));
@@ -138,7 +138,7 @@ class LogRepairsTest {
   }
 
   @Test
-  void aFetchThatWaitsIsNotDisturbedByAPlan() {
+  void aParkedFetchIsNotAffectedByADryRun() {
     repair(RepairAction.CUT, 1, true);
     assertEquals(List.of(), replies);
     assertEquals(1, broker.parkedFetches.count());

@@ -274,7 +274,7 @@ class AuditTest extends GroupChangesBench {
   }
 
   @Test
-  void everyChangeHasALineThatSaysWhoDidWhatFromWhereAndATrialHasNone() {
+  void everyChangeIsLoggedWithUserActionAndAddressAndADryRunIsNot() {
     commit("g", "a", 0, 40);
     broker.connections().add(11);
     changes()
@@ -295,7 +295,7 @@ class AuditTest extends GroupChangesBench {
   }
 
   @Test
-  void noChangeIsForgottenHere() {
+  void everyMutatingMethodIsCoveredByThisTest() {
     assertEquals(
         AdminDescriptors.methods().stream()
             .filter(method -> !ELSEWHERE.contains(method.getService().getName()))

@@ -37,7 +37,7 @@ class BrokerServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void descriptionSaysWhatTheBrokerIsAndHowItsStartWent() {
+  void descriptionHasTheBrokersIdentityAndStartupFigures() {
     BrokerServiceDescribeResponse told = describe();
     assertEquals(7, told.getBroker().getNodeId());
     assertEquals("cluster", told.getBroker().getClusterId());
@@ -57,13 +57,13 @@ class BrokerServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void uptimeGoesOnFromWhereTheStartEnded() {
+  void uptimeIncludesTheStartup() {
     broker.timers().advanceMs(60_000);
     assertEquals(duration(62, 500_000_000), describe().getBroker().getUptime());
   }
 
   @Test
-  void settingsThatAreNotAsByDefaultAreToldWithWhoSaidSo() {
+  void changedSettingsAreListedWithTheirSource() {
     List<BrokerSetting> told = describe().getChangedSettingsList();
     assertEquals(2, told.size());
     assertEquals("minikafka.port", told.getFirst().getKey());
@@ -77,7 +77,7 @@ class BrokerServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void descriptionSaysWhatTheDiskHoldsAndHowMuchOfEverythingThereIs() {
+  void descriptionHasDiskUsageAndResourceCounts() {
     broker.startGroups();
     client.create("a", 3);
     client.create("b", 2);
@@ -113,7 +113,7 @@ class BrokerServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void connectionIsToldInFull() {
+  void connectionIsListedWithAllItsFields() {
     broker.connections().add(12);
     Connection told = page(0, "").getConnections(0);
     assertEquals(12, told.getId());
@@ -148,7 +148,7 @@ class BrokerServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void pageOfConnectionsIsBounded() {
+  void pageSizeOfConnectionsIsLimited() {
     for (long id = 1; id <= 1_001; id++) {
       broker.connections().add(id);
     }
@@ -164,14 +164,14 @@ class BrokerServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void pageTokenThatNoListGaveIsRefused() {
+  void invalidPageTokenIsRefused() {
     Refusal refusal = refused(() -> page(0, "no token"));
     assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code());
     assertEquals(List.of("page_token"), List.copyOf(refusal.fields().keySet()));
   }
 
   @Test
-  void connectionIsClosedOnceAndUnknownThen() {
+  void closingAConnectionTwiceReturnsNotFound() {
     broker.connections().add(5);
     broker.connections().add(6);
     assertEquals(5, close(5, false).getId());

@@ -86,7 +86,7 @@ class EveryServiceTest extends TopicServiceBench {
       Pattern.compile("Exception|\\.java|\\bjava\\.|io\\.minikafka|\\bnull\\b|\\bat \\w+\\.");
 
   @Test
-  void thereAreServicesToBeLookedAt() {
+  void descriptorsHaveMethodsAndRequiredFieldsToCheck() {
     assertTrue(
         AdminDescriptors.methods().size() >= 17, () -> AdminDescriptors.methods().toString());
     int needed =
@@ -95,7 +95,7 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void withoutABrokerEveryCallSaysWhy() {
+  void everyCallReportsWhyTheBrokerIsUnavailable() {
     for (Why why : Why.values()) {
       broker.unavailable(why, "it is so: " + why);
       each(
@@ -108,7 +108,7 @@ class EveryServiceTest extends TopicServiceBench {
 
   /** The timeout goes out as a header only, so that it is the server alone that keeps it. */
   @Test
-  void noCallOutlivesItsDeadlineThoughNoWorkerIsFree() {
+  void deadlinesExpireWhileNoWorkerIsFree() {
     CountDownLatch gate = broker.occupyWorker();
     Channel hurried = within("200m");
     List<String> late = new ArrayList<>();
@@ -134,7 +134,7 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void deadlineThatIsOverFromTheBeginningIsSaidSo() {
+  void expiredDeadlineReturnsDeadlineExceeded() {
     for (String timeout : List.of("0n", "1n", "0S", "999u")) {
       Channel hurried = within(timeout);
       each(
@@ -147,7 +147,7 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void deadlineThatIsNoneIsRefused() {
+  void malformedDeadlineIsRefused() {
     for (String timeout : List.of("abc", "5", "-1S", "1.5S", "123456789S", "1s")) {
       Channel strange = within(timeout);
       each(
@@ -165,7 +165,7 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void whatIsMissingInARequestIsNamedByItsField() {
+  void missingRequiredFieldIsNamed() {
     client.create("x", 1);
     broker.startGroups();
     each(
@@ -187,7 +187,7 @@ class EveryServiceTest extends TopicServiceBench {
 
   /** Nothing is missing in what is refused for another reason, or not at all. */
   @Test
-  void whatNeedsNothingTakesTheEmptyRequest() {
+  void methodsWithoutRequiredFieldsAcceptAnEmptyRequest() {
     each(
         method -> {
           if (needed(method).isEmpty()) {
@@ -201,7 +201,7 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void requestThatIsTooLargeIsToldTheLimit() {
+  void oversizedRequestIsRefusedWithTheLimit() {
     UnknownFieldSet much =
         UnknownFieldSet.newBuilder()
             .addField(
@@ -288,7 +288,7 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void bugShowsNothingOfTheInsides() throws ReflectiveOperationException {
+  void internalErrorRevealsNoDetails() throws ReflectiveOperationException {
     broker.broken();
     List<String> found = new ArrayList<>();
     each(
@@ -311,7 +311,7 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void whatChangesSomethingCanBeTried() {
+  void mutatingMethodsSupportValidateOnly() {
     Set<String> cannot = new TreeSet<>();
     AdminDescriptors.methods()
         .forEach(
@@ -396,7 +396,7 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void healthOfAServiceThatIsNotThereIsNotFoundAndWatchedAsUnknown() {
+  void healthOfAnUnknownServiceIsNotFoundAndWatchedAsUnknown() {
     HealthGrpc.HealthBlockingStub health =
         HealthGrpc.newBlockingStub(client.channel).withDeadlineAfter(20, TimeUnit.SECONDS);
     HealthCheckRequest request = HealthCheckRequest.newBuilder().setService("nobody").build();

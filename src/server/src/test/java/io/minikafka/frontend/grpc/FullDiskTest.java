@@ -30,7 +30,7 @@ class FullDiskTest extends GroupChangesBench {
   }
 
   @Test
-  void topicIsNotMade() {
+  void topicIsNotCreated() {
     broker.stores().full = true;
     assertFull(() -> client.create("new", 3));
     assertEquals(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(FakeBrokerProfile.class)
 class GroupDeletionTest extends GroupChangesBench {
   @Test
-  void groupIsDeletedWithAllItHasCommitted() {
+  void groupIsDeletedWithAllItsOffsets() {
     commit("g", "b", 0, 0);
     commit("g", "a", 2, 7);
     var told = groups.delete(deletion("g").setValidateOnly(true).build());
@@ -70,7 +70,7 @@ class GroupDeletionTest extends GroupChangesBench {
   }
 
   @Test
-  void whatIsWrongWithTheDeletionOfOffsetsIsNamedWhereItStands() {
+  void invalidOffsetDeletionNamesItsFields() {
     assertEquals(
         Map.of("partitions", "At least one partition is required"),
         refused(() -> groups.deleteOffsets(offsets("g").clearPartitions().build())).fields());

@@ -64,7 +64,7 @@ class GroupServiceTest extends GroupChangesBench {
   }
 
   @Test
-  void listTellsTheSumsOfEachGroup() {
+  void listHasTheTotalsOfEachGroup() {
     commit("g", "a", 0, 40);
     commit("g", "a", 1, 90);
     join("g", "m1", "a", "b");
@@ -79,7 +79,7 @@ class GroupServiceTest extends GroupChangesBench {
 
   /** What is behind a token stays behind it, whatever goes meanwhile. */
   @Test
-  void pagesGoOnWhenTheGroupTheyEndedWithIsDeleted() {
+  void pagingContinuesIfThePagesLastGroupIsDeleted() {
     for (String name : List.of("a", "b", "c")) {
       commit(name, "a", 0, 40);
     }
@@ -91,7 +91,7 @@ class GroupServiceTest extends GroupChangesBench {
   }
 
   @Test
-  void pageThatNobodyCanGiveIsRefused() {
+  void invalidPageSizeOrTokenIsRefused() {
     var size = refused(() -> list(-1, ""));
     assertEquals(Status.Code.INVALID_ARGUMENT, size.code());
     assertEquals("INVALID_REQUEST", size.reason());
@@ -102,7 +102,7 @@ class GroupServiceTest extends GroupChangesBench {
   }
 
   @Test
-  void membersAreDescribedWithWhatTheyOwnAndWhatIsComing() {
+  void membersAreDescribedWithOwnedAndPendingPartitions() {
     join("g", "m1", "a");
     long began = broker.timers().nanoTime();
     broker.timers().advanceMs(1_450);
@@ -148,7 +148,7 @@ class GroupServiceTest extends GroupChangesBench {
   }
 
   @Test
-  void partitionsAreThoseCommittedOwnedOrSubscribedTo() {
+  void descriptionListsCommittedOwnedAndSubscribedPartitions() {
     commit("g", "b", 0, 0);
     commit("g", "a", 1, 30);
     assertEquals(List.of("a-1", "b-0"), partitions());
@@ -181,7 +181,7 @@ class GroupServiceTest extends GroupChangesBench {
   }
 
   @Test
-  void whileGroupsAreNotServedEveryCallSaysSo() {
+  void everyCallIsUnavailableWhileGroupsAreNotServed() {
     broker.restart();
     for (Supplier<?> call : calls()) {
       var refusal = refused(call);
@@ -191,7 +191,7 @@ class GroupServiceTest extends GroupChangesBench {
   }
 
   @Test
-  void whileThereIsNoBrokerEveryCallSaysSo() {
+  void everyCallIsUnavailableWhileTheBrokerStarts() {
     broker.unavailable(BrokerAccess.Why.STARTING, "the broker is starting");
     for (Supplier<?> call : calls()) {
       var refusal = refused(call);
@@ -209,7 +209,7 @@ class GroupServiceTest extends GroupChangesBench {
 
   /** Whoever looks while a group reads on sees a state that there was, and no lag below 0. */
   @Test
-  void whatIsSeenWhileOthersCommitIsNeverImpossible() throws Exception {
+  void lagStaysConsistentDuringConcurrentCommits() throws Exception {
     commit("g", "a", 0, 0);
     Thread writer =
         Thread.ofVirtual()
@@ -237,7 +237,7 @@ class GroupServiceTest extends GroupChangesBench {
   }
 
   @Test
-  void groupsComeAndGoWhileTheyAreListed() throws Exception {
+  void listingStaysSortedWhileGroupsAreCreated() throws Exception {
     Thread changes =
         Thread.ofVirtual()
             .start(

@@ -46,7 +46,7 @@ class HttpEdgeTest {
   }
 
   @Test
-  void oldRequestNeedsNoHost() throws IOException {
+  void http10RequestNeedsNoHost() throws IOException {
     String answer = http1("GET /q/health/live HTTP/1.0\r\n\r\n");
 
     assertTrue(answer.startsWith("HTTP/1.0 200 "), answer);
@@ -54,7 +54,7 @@ class HttpEdgeTest {
 
   /** By our bound 20,000, by what HTTP/2 takes in 100,000: that its clients keep themselves. */
   @Test
-  void callWhoseHeadersAreTooLargeIsRefusedAndNoOtherOfItsConnection() {
+  void callWithOversizedHeadersIsRefusedAndItsConnectionSurvives() {
     try (ControlPlane client = new ControlPlane(http)) {
       broker.restart();
       broker.startGroups();
@@ -89,7 +89,7 @@ class HttpEdgeTest {
   }
 
   @Test
-  void callBeyondTheBoundOfRequestsIsToldIt() {
+  void callAboveTheRequestSizeLimitIsRefusedWithTheLimit() {
     try (ControlPlane client = new ControlPlane(http)) {
       Refusal refusal = refused(() -> client.create("t".repeat(300_000), 1));
 

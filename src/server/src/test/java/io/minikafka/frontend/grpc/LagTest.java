@@ -292,7 +292,7 @@ class LagTest {
   }
 
   @Test
-  void nothingIsLeftWhenAllIsConsumed() {
+  void lagIsZeroWhenEverythingIsConsumed() {
     create("orders", 2, Map.of());
     appendEverySecond(10, 10);
     commit(GROUP, "orders", 0, 10);
@@ -302,7 +302,7 @@ class LagTest {
   }
 
   @Test
-  void retentionPastTheCommitLeavesTheLagOfWhatCanStillBeRead() {
+  void retentionPastTheCommitLeavesTheLagOfTheRemainingRecords() {
     create("orders", 1, SMALL_SEGMENTS);
     appendEverySecond(10, 900);
     commit(GROUP, "orders", 0, 2);
@@ -334,7 +334,7 @@ class LagTest {
   }
 
   @Test
-  void retentionOfAllThatWasUnreadLeavesNone() {
+  void retentionOfAllUnreadRecordsLeavesNoLag() {
     create("orders", 1, Map.of());
     appendEverySecond(10, 10);
     commit(GROUP, "orders", 0, 2);
@@ -353,7 +353,7 @@ class LagTest {
   }
 
   @Test
-  void bytesUntilDeletionAreToldWhereSizeBoundsTheLog() {
+  void bytesUntilDeletionAreReportedUnderSizeRetention() {
     create("orders", 1, Map.of("segment.bytes", "1024", "retention.bytes", "20000"));
     appendEverySecond(10, 900);
     commit(GROUP, "orders", 0, 2);
@@ -365,7 +365,7 @@ class LagTest {
 
   /** What a power loss leaves of a topic whose records are not forced. */
   @Test
-  void tailThatWasCutBelowTheCommitLeavesNoLag() throws IOException {
+  void truncationBelowTheCommitLeavesNoLag() throws IOException {
     create("orders", 1, Map.of());
     for (int i = 0; i < 10; i++) {
       append("orders", 0, 10, Durability.WRITTEN);
@@ -407,7 +407,7 @@ class LagTest {
   }
 
   @Test
-  void topicThatIsMadeAnewHasNothingOfTheOldOne() {
+  void recreatedTopicInheritsNoCommitOrLag() {
     create("orders", 1, Map.of());
     appendEverySecond(10, 10);
     commit(GROUP, "orders", 0, 8);
@@ -421,7 +421,7 @@ class LagTest {
   }
 
   @Test
-  void commitInTopicThatIsMadeAnewCountsFromItsOwnBeginning() {
+  void commitInARecreatedTopicCountsFromItsOwnBeginning() {
     create("orders", 1, Map.of());
     appendEverySecond(10, 10);
     commit(GROUP, "orders", 0, 8);
@@ -436,7 +436,7 @@ class LagTest {
   }
 
   @Test
-  void withoutACommitNothingIsKnownAndThePartitionIsCounted() {
+  void partitionWithoutACommitHasUnknownLagAndIsCounted() {
     create("orders", 2, Map.of());
     appendEverySecond(10, 10);
     join(GROUP, "m1", "orders");
@@ -453,7 +453,7 @@ class LagTest {
   }
 
   @Test
-  void damagedRecordHasALagInRecordsAndNoAge() throws IOException {
+  void corruptRecordHasALagInRecordsAndNoAge() throws IOException {
     create("orders", 1, SMALL_SEGMENTS);
     appendEverySecond(4, 900);
     commit(GROUP, "orders", 0, 1);

@@ -110,7 +110,7 @@ abstract class LogServiceContract {
   }
 
   @Test
-  void segmentsAreListedPageByPageAndJoin() {
+  void segmentsAreListedPageByPageAndAreContiguous() {
     create(1, "segment.bytes", "1024");
     for (int i = 0; i < 5; i++) {
       append(appending().addRecords(keyed("k" + i).setTimestamp(Timestamps.fromMillis(1_000 + i))));
@@ -141,7 +141,7 @@ abstract class LogServiceContract {
   }
 
   @Test
-  void tokenOfSegmentsIsRefusedElsewhere() {
+  void pageTokenOfSegmentsIsRefusedByOtherLists() {
     create(2, "segment.bytes", "1024");
     for (int i = 0; i < 3; i++) {
       append(appending().addRecords(keyed("k")));
@@ -190,7 +190,7 @@ abstract class LogServiceContract {
   }
 
   @Test
-  void listingThatCannotBeIsRefused() {
+  void invalidListingIsRefused() {
     create(1);
     Refusal negative = refused(() -> segments(-1, ""));
     assertEquals(
@@ -223,7 +223,7 @@ abstract class LogServiceContract {
   }
 
   @Test
-  void recordsGoWhereTheirKeysBelongAndAreAnsweredInOrder() {
+  void recordsArePartitionedByKeyAndReportedInRequestOrder() {
     create(4);
     LogServiceAppendRequest.Builder request = appending();
     for (int i = 0; i < 20; i++) {
@@ -243,7 +243,7 @@ abstract class LogServiceContract {
   }
 
   @Test
-  void durabilityIsWhatWasAskedForOrTheTopicsOwn() {
+  void durabilityIsTheRequestedOneOrTheTopicsDefault() {
     create(1, "flush.policy", "none");
     AppendedRecord written = append(appending().addRecords(keyed("k"))).getFirst();
     assertEquals(
@@ -266,7 +266,7 @@ abstract class LogServiceContract {
   }
 
   @Test
-  void appendsThatCannotBeAreRefusedAndNothingIsAppended() {
+  void invalidAppendsAreRefusedAndNothingIsAppended() {
     create(1, "max.message.bytes", "1024", "cleanup.policy", "compact");
     Refusal none = refused(() -> append(appending()));
     assertEquals(Map.of("records", "record count is 0, must be 1 to 100"), none.fields());
@@ -308,7 +308,7 @@ abstract class LogServiceContract {
   }
 
   @Test
-  void flushMakesDurableWhatWasOnlyWritten() {
+  void flushMakesWrittenRecordsDurable() {
     create(4, "flush.policy", "none");
     append(appending().setPartition(1).addRecords(keyed("a")));
     FlushedPartition one =
@@ -336,7 +336,7 @@ abstract class LogServiceContract {
   }
 
   @Test
-  void flushOfWhatIsNotThereIsRefused() {
+  void flushOfAnUnknownOrUnnamedTopicIsRefused() {
     create(1);
     Refusal unnamed =
         refused(

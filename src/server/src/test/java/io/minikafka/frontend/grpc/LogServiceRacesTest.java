@@ -143,7 +143,7 @@ class LogServiceRacesTest {
   }
 
   @Test
-  void asManyVerificationsAsMayBeAndThePlaceOfOneThatEnded() throws Exception {
+  void verificationsAreLimitedAndACancelledOneFreesItsSlot() throws Exception {
     holdReading();
     Context.CancellableContext first = Context.current().withCancellation();
     first.run(() -> log.client.logs.verify(HarmedLog.all()));
@@ -167,7 +167,7 @@ class LogServiceRacesTest {
 
   /** Damage that is found in what is not there any more is nobody's, and harms nobody. */
   @Test
-  void aVerificationGoesOnBehindATopicThatIsDeleted() throws Exception {
+  void aVerificationContinuesPastADeletedTopic() throws Exception {
     log.harm();
     log.client.create("other", 1);
     holdReading();
@@ -191,7 +191,7 @@ class LogServiceRacesTest {
   }
 
   @Test
-  void aTopicIsDeletedWhenARepairUnderWayHasEndedAndLeavesNothing() throws Exception {
+  void topicDeletionWaitsForARepairInFlightAndLeavesNoFiles() throws Exception {
     log.harm();
     log.findings();
     Partition partition = broker.topic(HarmedLog.NAME).orElseThrow().partitions().getFirst();

@@ -92,7 +92,7 @@ abstract class LogServiceStreamsContract {
   }
 
   @Test
-  void tailBeginsWhereItIsToldAndEndsAtTheEnd() {
+  void tailStartsAtTheRequestedPositionAndStopsAtTheEnd() {
     for (int i = 0; i < 15; i++) {
       append("v" + i);
     }
@@ -110,7 +110,7 @@ abstract class LogServiceStreamsContract {
   }
 
   @Test
-  void recordsAreToldAsTheyAreAndLongOnesAreCut() {
+  void recordsAreReturnedUnchangedAndLongPayloadsAreTruncated() {
     byte[] bytes = {(byte) 0xff, 0, 1};
     client.logs.append(
         LogServiceAppendRequest.newBuilder()
@@ -168,7 +168,7 @@ abstract class LogServiceStreamsContract {
   }
 
   @Test
-  void tailEndsWithItsTopicAndKeepsToItsDeadline() {
+  void tailEndsWhenItsTopicIsDeletedOrItsDeadlinePasses() {
     append("old");
     Iterator<LogServiceTailResponse> parts = client.logs.tail(tailing().setFollow(true).build());
     parts.next();
@@ -190,7 +190,7 @@ abstract class LogServiceStreamsContract {
   }
 
   @Test
-  void tailsThatCannotBeAreRefused() {
+  void invalidTailsAreRefused() {
     append("old");
     Refusal beyond = refused(() -> values(tailing().setFromOffset(2)));
     assertEquals(Status.Code.OUT_OF_RANGE, beyond.code());
@@ -213,7 +213,7 @@ abstract class LogServiceStreamsContract {
   }
 
   @Test
-  void asManyTailsAsMayBeAndThePlaceOfOneThatEnded() {
+  void tailsAreLimitedAndCancelledOnesFreeTheirSlots() {
     cancellable(
         context -> {
           List<Iterator<LogServiceTailResponse>> open = new ArrayList<>();
@@ -245,7 +245,7 @@ abstract class LogServiceStreamsContract {
   }
 
   @Test
-  void verifyReadsAllBytesAndTellsTheEndOfEachPartition() {
+  void verifyReadsAllBytesAndCountsEachPartition() {
     for (int i = 0; i < 50; i++) {
       append("value " + i);
     }
@@ -266,7 +266,7 @@ abstract class LogServiceStreamsContract {
   }
 
   @Test
-  void verificationsThatCannotBeAreRefused() {
+  void invalidVerificationsAreRefused() {
     Refusal topic = refused(() -> verify(LogServiceVerifyRequest.newBuilder().setTopic("nope")));
     assertEquals(Status.Code.NOT_FOUND, topic.code());
     assertEquals("UNKNOWN_TOPIC", topic.reason());
@@ -275,7 +275,7 @@ abstract class LogServiceStreamsContract {
   }
 
   @Test
-  void repairsThatCannotBeAreRefused() {
+  void invalidRepairsAreRefused() {
     append("old");
     LogServiceRepairPartitionRequest.Builder request =
         LogServiceRepairPartitionRequest.newBuilder().setTopic(NAME);

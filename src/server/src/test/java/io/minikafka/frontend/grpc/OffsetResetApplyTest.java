@@ -40,7 +40,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
           + " ones or at a restart; plan again";
 
   @Test
-  void planIsDoneAsItWasShownAndUndone() {
+  void planIsAppliedAsShownAndCanBeUndone() {
     commit("g", "a", 0, 40);
     commit("g", "b", 0, 0);
     var plan = plan(reset("g", "a"));
@@ -68,7 +68,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void resetThatChangesNothingSaysSoAndLeavesTheUndoOfTheOneBefore() {
+  void resetWithoutChangesReportsZeroAndKeepsThePreviousUndo() {
     commit("g", "a", 0, 40);
     assertEquals(3, apply(plan(reset("g", "a")).getToken()).getChangedPartitionCount());
 
@@ -81,7 +81,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void partitionThatIsThereAlreadyIsLeftAsItIs() {
+  void partitionAlreadyAtItsTargetIsLeftUnchanged() {
     commit("g", "a", 0, 0);
     commit("g", "a", 1, 40);
 
@@ -96,7 +96,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void undoOfAResetThatMadeTheGroupLeavesNoGroup() {
+  void undoOfAResetThatCreatedTheGroupDeletesIt() {
     apply(plan(reset("new", "b")).getToken());
     var trial =
         GroupServiceUndoOffsetResetRequest.newBuilder().setGroup("new").setValidateOnly(true);
@@ -127,14 +127,14 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void groupThatDoesNotExistIsMade() {
+  void unknownGroupIsCreated() {
     apply(plan(reset("new", "b")).getToken());
     assertEquals(Map.of("b-0", "0"), committed("new"));
     assertEquals("UNKNOWN_GROUP", refused(() -> undo("nobody")).reason());
   }
 
   @Test
-  void trialChangesNothingAndLeavesThePlan() {
+  void dryRunChangesNothingAndKeepsThePlan() {
     commit("g", "a", 0, 40);
     String token = plan(reset("g")).getToken();
     var request =
@@ -149,7 +149,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void planIsAppliedOnceAlsoByTwoAtOnce() throws Exception {
+  void planIsAppliedOnceDespiteConcurrentCalls() throws Exception {
     for (int round = 0; round < 20; round++) {
       String token = plan(reset("g", "a")).getToken();
       List<String> outcomes = together(4, () -> outcome(token));
@@ -171,7 +171,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void ofTwoPlansForTheSameOffsetsOneIsApplied() throws Exception {
+  void onlyOneOfTwoPlansForTheSameOffsetsIsApplied() throws Exception {
     commit("g", "a", 0, 40);
     String one = plan(reset("g")).getToken();
     String other = plan(reset("g").setLatest(Empty.getDefaultInstance())).getToken();
@@ -196,7 +196,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void ofTooManyPlansTheOldestGo() {
+  void oldestPlanIsEvictedAtThePlanLimit() {
     String first = plan(reset("g", "a")).getToken();
     String second = plan(reset("g", "a")).getToken();
     for (int i = 0; i < 99; i++) {
@@ -207,7 +207,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void ofPlansOfTooManyPartitionsTheOldestGo() {
+  void oldestPlanIsEvictedAtThePartitionLimit() {
     client.create("large", 10_000);
     broker.groups().topicsChanged();
     List<String> tokens = new ArrayList<>();
@@ -221,7 +221,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void commitInBetweenOfTheSameOffsetIsSaidToStay() {
+  void commitOfTheSameOffsetAfterPlanningIsNamedInTheRefusal() {
     commit("g", "a", 1, 40);
     String token = plan(reset("g")).getToken();
     commitBy("g", "", new NativeRequest.CommitPart(id("a", 1), 0, 40, 1, "another note"));
@@ -235,7 +235,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void commitInBetweenIsNamed() {
+  void commitAfterPlanningIsNamedInTheRefusal() {
     commit("g", "a", 1, 40);
     String token = plan(reset("g")).getToken();
     commit("g", "a", 1, 41);
@@ -250,7 +250,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void firstCommitInBetweenIsNamed() {
+  void firstCommitAfterPlanningIsNamedInTheRefusal() {
     String token = plan(reset("g", "b")).getToken();
     commit("g", "b", 0, 0);
     assertEquals(
@@ -259,7 +259,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void memberThatJoinedInBetweenMovesTheGeneration() {
+  void joinAfterPlanningInvalidatesThePlanEvenWithForce() {
     commit("g", "a", 0, 40);
     String token = plan(reset("g")).getToken();
     join("g", "m1", "a");
@@ -273,7 +273,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void topicThatWasDeletedInBetweenIsNamedAlsoIfItIsThereAgain() {
+  void topicRecreatedAfterPlanningIsNamedInTheRefusal() {
     commit("g", "b", 0, 0);
     String token = plan(reset("g", "a", "b")).getToken();
     client.topics.delete(TopicServiceDeleteRequest.newBuilder().setName("b").build());
@@ -286,7 +286,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void logThatStartsAboveTheNewOffsetByNowIsNamed() throws IOException {
+  void logStartThatPassedTheNewOffsetIsNamedInTheRefusal() throws IOException {
     String token = plan(reset("g", "a")).getToken();
     store("a", 1).force();
     store("a", 1).trimTo(1);
@@ -330,7 +330,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void resetAfterWhichSomebodyReadOnIsNotUndone() {
+  void resetFollowedByACommitIsNotUndone() {
     commit("g", "a", 0, 40);
     apply(plan(reset("g", "a")).getToken());
     commit("g", "a", 2, 3);

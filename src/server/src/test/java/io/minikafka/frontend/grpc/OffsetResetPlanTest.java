@@ -63,7 +63,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void withoutPartitionsItIsAllThatIsCommittedOrSubscribedTo() {
+  void defaultSelectionIsAllCommittedOrSubscribedPartitions() {
     commit("g", "b", 0, 0);
     commit("g", "a", 2, 9);
     assertEquals(
@@ -77,7 +77,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void groupThatDoesNotExistIsSaidSo() {
+  void unknownGroupGetsAWarningThatTheResetCreatesIt() {
     var plan = plan(reset("new", "b"));
     assertEquals(List.of("the group does not exist: the reset creates it"), plan.getWarningsList());
     assertEquals(GroupState.GROUP_STATE_EMPTY, plan.getState());
@@ -85,7 +85,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void groupThatDoesNotExistIsNotSaidToBeMadeWhereNothingChanges() {
+  void unknownGroupIsNotAnnouncedAsCreatedIfNoOffsetChanges() {
     var plan = plan(reset("ghost", "b").setShift(0));
     assertEquals(List.of("the group does not exist", "no offset changes"), plan.getWarningsList());
     assertEquals(
@@ -94,7 +94,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void offsetIsClampedToTheLogAndThatIsSaid() throws IOException {
+  void offsetIsClampedToTheLogWithAWarning() throws IOException {
     commit("g", "a", 0, 40);
     store("a", 0).force();
     store("a", 0).trimTo(20);
@@ -113,7 +113,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void whatWasDeletedUnreadIsNotCounted() throws IOException {
+  void deletedRecordsAreNotCountedAsSkipped() throws IOException {
     commit("g", "a", 0, 5);
     store("a", 0).force();
     store("a", 0).trimTo(20);
@@ -121,7 +121,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void timeIsTheFirstRecordOfThenOrLaterAndBeyondTheLastTheEnd() {
+  void timeResolvesToTheFirstRecordAtOrAfterItOrToTheEnd() {
     commit("g", "a", 0, 40);
     store("a", 0).lookupResult = Optional.of(new TimeLookup(17, 2_000));
     assertEquals(
@@ -141,7 +141,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void shiftIsFromWhatIsCommittedAndWithoutACommitNothingIsShifted() {
+  void shiftIsRelativeToTheCommitAndSkipsPartitionsWithoutOne() {
     commit("g", "a", 0, 40);
     String left = "a-1 - > -, 0 replayed, 0 skipped [no committed offset; left unchanged]";
     assertEquals(
@@ -161,7 +161,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void whatAnotherGroupHasNotCommittedIsLeftAsItIs() {
+  void partitionWithoutACommitInTheSourceGroupIsLeftUnchanged() {
     commit("g", "a", 0, 40);
     commit("g", "a", 1, 50);
     commit("other", "a", 0, 90);
@@ -187,7 +187,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void countsOfACompactedTopicAreSaidToBeBounds() {
+  void countsOfACompactedTopicWarnThatRecordsMayBeFewer() {
     client.topics.create(client.request("c", 1).putSettings("cleanup.policy", "compact").build());
     broker.groups().topicsChanged();
     var live = broker.topic("c").orElseThrow().partition(0).orElseThrow();
@@ -201,7 +201,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void damageThatLiesAheadOfTheNewOffsetIsNamed() {
+  void corruptionAfterTheNewOffsetIsNamed() {
     commit("g", "a", 0, 40);
     store("a", 0).maintenance().damage = List.of(damaged(10, 15), damaged(50, 51));
     assertEquals(
@@ -217,7 +217,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void planThatChangesNothingSaysSo() {
+  void planWithoutChangesHasAWarning() {
     commit("g", "b", 0, 0);
     assertEquals(List.of("no offset changes"), plan(reset("g")).getWarningsList());
   }
@@ -244,7 +244,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void whatIsWrongWithTheSelectionIsNamedWhereItStands() {
+  void invalidSelectionNamesItsField() {
     wrong(
         "partitions",
         "group 'g' has no committed offsets and no subscriptions; specify the" + " partitions",
@@ -276,7 +276,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void whatIsWrongWithTheTargetIsNamedWhereItStands() {
+  void invalidTargetNamesItsField() {
     wrong("target", "A reset target is required", reset("g", "a").clearEarliest());
     wrong("offset", "offset is -1, must be 0 or more", reset("g", "a").setOffset(-1));
     for (Timestamp never :
@@ -332,7 +332,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void tokensDifferAndTellUntilWhenTheyAreGood() {
+  void plansHaveDistinctTokensAndAnExpiryTime() {
     broker.setTime(Instant.ofEpochSecond(1_000));
     GroupServicePlanOffsetResetResponse one = plan(reset("g", "a"));
     assertEquals(at(1_600, 0), one.getExpiresAt());
@@ -341,7 +341,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
 
   /** The timeout goes out as a header only, so that it is the server alone that keeps it. */
   @Test
-  void planWhoseDeadlinePassedBeforeItsTurnLooksForNoTime() {
+  void planThatExpiresInTheQueueRunsNoTimeLookup() {
     CountDownLatch gate = broker.occupyWorker();
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER), "200m");
@@ -358,7 +358,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   }
 
   @Test
-  void brokerThatDoesNotServeGroupsSaysSo() {
+  void planIsRefusedWhileGroupsAreNotServed() {
     broker.groups().stop().join();
     Refusal refusal = refused(() -> plan(reset("g", "a")));
     assertEquals(Status.Code.UNAVAILABLE, refusal.code());

@@ -32,7 +32,7 @@ class ProtoBreakingTest {
 
   /** Between releases, what is missing from the set may still change. */
   @Test
-  void setOfAReleaseLacksNothing() throws IOException {
+  void committedDescriptorsAreCurrentAtARelease() throws IOException {
     assertTrue(
         isBetweenReleases() || committed().equals(AdminDescriptors.set()),
         "the committed descriptors are outdated; run with -Ddescriptors=write");

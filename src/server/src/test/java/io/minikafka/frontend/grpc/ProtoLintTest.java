@@ -32,7 +32,7 @@ class ProtoLintTest {
   }
 
   @Test
-  void lintFindsWhatIsWrong() throws IOException {
+  void lintFindsABadFieldName() throws IOException {
     Buf buf = Buf.orSkip();
     Path file = Path.of("minikafka/admin/v1/topic_service.proto");
     try (Stream<Path> all = Files.walk(PROTO)) {

@@ -24,7 +24,7 @@ abstract class RealBrokerContract {
   @TestHTTPResource URI http;
 
   @Test
-  void topicIsCreatedChangedGrownCutAndDeleted() {
+  void topicIsCreatedChangedGrownTrimmedAndDeleted() {
     try (ControlPlane client = new ControlPlane(http)) {
       client.awaitServing();
       String id = client.create(NAME, 2);

@@ -347,7 +347,7 @@ class RecordSearchTest {
   }
 
   @Test
-  void slowReaderIsNotReadAheadOfAndLearnsWhatWasDeletedMeanwhile() throws Exception {
+  void slowReaderGetsNoReadAheadAndLearnsOfDeletedRecords() throws Exception {
     broker.createTopic("slow", 1);
     fill("slow", 100, 4_000);
     try (var search = records.start(in("slow"));

@@ -79,7 +79,7 @@ class SlowReaderTest {
   }
 
   @Test
-  void recordsThatAreNotTakenStayInTheLog() throws Exception {
+  void tailSendsLittleAheadOfASlowReader() throws Exception {
     client.create(NAME, 1);
     LogServiceAppendRequest.Builder some = LogServiceAppendRequest.newBuilder().setTopic(NAME);
     for (int i = 0; i < 50; i++) {
@@ -109,7 +109,7 @@ class SlowReaderTest {
   }
 
   @Test
-  void logsWhoseReportsAreNotTakenAreNotReadYet() throws Exception {
+  void verifySendsLittleAheadOfASlowReader() throws Exception {
     client.create(NAME, PARTITIONS);
     LogServiceVerifyRequest request = LogServiceVerifyRequest.newBuilder().setTopic(NAME).build();
     Slow<LogServiceVerifyRequest, LogServiceVerifyResponse> slow =

@@ -89,7 +89,7 @@ class StreamingResponseTest {
   }
 
   @Test
-  void nextPartIsAskedForWhenTheClientHasTakenTheOneBefore() {
+  void nextMessageIsRequestedOnceTheClientHasReadThePreviousOne() {
     begin();
     assertEquals(0, feed.questions);
     outlet.takeAll();
@@ -101,7 +101,7 @@ class StreamingResponseTest {
   }
 
   @Test
-  void endOfTheFeedEndsTheAnswer() {
+  void endOfTheFeedEndsTheResponse() {
     begin();
     outlet.takeAll();
     feed.asked.complete(Result.done(Optional.empty()));
@@ -121,7 +121,7 @@ class StreamingResponseTest {
   }
 
   @Test
-  void clientThatCancelsClosesTheFeedAndIsToldNothing() {
+  void cancellationClosesTheFeedAndSendsNothing() {
     Cancellable call = begin();
     outlet.takeAll();
     CompletableFuture<?> asked = feed.asked;
@@ -135,7 +135,7 @@ class StreamingResponseTest {
   }
 
   @Test
-  void endFromOutsideComesOnceAndNothingFollows() {
+  void externalFailureEndsTheCallOnce() {
     begin();
     outlet.takeAll();
     flows.getFirst().fail(Status.DEADLINE_EXCEEDED.asRuntimeException());
@@ -146,7 +146,7 @@ class StreamingResponseTest {
   }
 
   @Test
-  void partThatCannotBePutIntoWordsEndsTheCall() {
+  void messageThatCannotBeConvertedFailsTheCall() {
     begin();
     outlet.takeAll();
     feed.give(0);
@@ -155,7 +155,7 @@ class StreamingResponseTest {
   }
 
   @Test
-  void whatIsRegisteredTooLateIsLetGoAtOnce() {
+  void cleanupRegisteredAfterTheEndRunsAtOnce() {
     begin();
     flows.getFirst().fail(Status.CANCELLED.asRuntimeException());
     flows.getFirst().lettingGoOf(() -> letGo.add("late"));

@@ -45,7 +45,7 @@ class TopicServiceDeleteRecordsTest extends TopicServiceBench {
   }
 
   @Test
-  void deletionsThatCannotBeAreRefusedAndNothingIsDeleted() {
+  void invalidDeletionsAreRefusedAndNothingIsDeleted() {
     client.create("t", 2);
     append("t", 0, 5);
     Refusal beyond = refused(() -> client.topics.deleteRecords(deletion("t", 0, 2, 1, 1).build()));

@@ -38,7 +38,7 @@ class TopicServiceListTest extends TopicServiceBench {
   }
 
   @Test
-  void pageThatIsExactlyFullAtTheEndHasNoNext() {
+  void fullLastPageHasNoNextPageToken() {
     client.create("a", 1);
     client.create("b", 1);
     TopicServiceListResponse page =
@@ -56,7 +56,7 @@ class TopicServiceListTest extends TopicServiceBench {
   }
 
   @Test
-  void pageTokenThatNoListGaveIsRefused() {
+  void invalidPageTokenIsRefused() {
     client.create("a", 1);
     client.create("b", 1);
     String token = page(1, "").getNextPageToken();

@@ -33,7 +33,7 @@ class TopicServiceRacesTest extends TopicServiceBench {
 
   /** The timeout goes out as a header only, so that it is the server alone that keeps it. */
   @Test
-  void changeWhoseDeadlinePassedBeforeItsTurnIsNotMade() {
+  void changeThatExpiresInTheQueueIsNotApplied() {
     CountDownLatch gate = broker.occupyWorker();
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER), "200m");
@@ -47,7 +47,7 @@ class TopicServiceRacesTest extends TopicServiceBench {
   }
 
   @Test
-  void changeThatWasCancelledBeforeItsTurnIsNotMade() throws InterruptedException {
+  void changeThatIsCancelledInTheQueueIsNotApplied() throws InterruptedException {
     CountDownLatch gate = broker.occupyWorker();
     calls.reset();
     var call =
@@ -61,7 +61,7 @@ class TopicServiceRacesTest extends TopicServiceBench {
   }
 
   @Test
-  void ofManyThatCreateTheSameTopicOneSucceeds() throws Exception {
+  void oneOfManyConcurrentCreationsOfATopicSucceeds() throws Exception {
     List<String> outcomes =
         together(
             16,
@@ -81,7 +81,7 @@ class TopicServiceRacesTest extends TopicServiceBench {
   }
 
   @Test
-  void creationsAndDeletionsThatMeetLeaveNothingHalfMade() throws Exception {
+  void concurrentCreationsAndDeletionsLeaveNoPartialTopic() throws Exception {
     List<String> outcomes =
         together(
             12,
@@ -116,7 +116,7 @@ class TopicServiceRacesTest extends TopicServiceBench {
   }
 
   @Test
-  void timeoutsAreReadAsGrpcWritesThem() {
+  void grpcTimeoutHeadersAreParsed() {
     assertEquals("PT2H", CallContext.timeout("2H").orElseThrow().toString());
     assertEquals("PT2M", CallContext.timeout("2M").orElseThrow().toString());
     assertEquals("PT2S", CallContext.timeout("2S").orElseThrow().toString());

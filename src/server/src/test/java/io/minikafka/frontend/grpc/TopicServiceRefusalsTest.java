@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(FakeBrokerProfile.class)
 class TopicServiceRefusalsTest extends TopicServiceBench {
   @Test
-  void everyWrongFieldOfACreationIsNamedWhereItStands() {
+  void everyInvalidFieldOfACreationIsNamed() {
     Refusal refusal =
         refused(
             () ->
@@ -53,7 +53,7 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
   }
 
   @Test
-  void takenNameIsRefused() {
+  void existingNameIsRefused() {
     client.create("t", 1);
     Refusal refusal = refused(() -> client.create("t", 1));
     assertEquals(
@@ -76,7 +76,7 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
   }
 
   @Test
-  void storageThatFailsIsToldWithoutDetailsOfTheCode() {
+  void storageFailureIsReportedWithoutInternalDetails() {
     broker.stores().meta.fault = Optional.of(Fault.BEFORE);
     Refusal refusal = refused(() -> client.create("t", 4));
     assertEquals(
@@ -89,7 +89,7 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
   }
 
   @Test
-  void bugIsToldByNothingButItsBeingOne() {
+  void bugIsReportedOnlyAsAnInternalError() {
     broker.stores().bug = Optional.of(new IllegalStateException("secret at Line.java:7"));
     Refusal refusal = refused(() -> client.create("t", 4));
     assertEquals(
@@ -102,7 +102,7 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
   }
 
   @Test
-  void brokerThatStartsSaysSoAndHowFarItIs() {
+  void startingBrokerReportsItsProgress() {
     broker.unavailable(Why.STARTING, "the broker is recovering: 7 of 12 partitions are open");
     Refusal refusal = refused(() -> describe("t"));
     assertEquals(
@@ -115,7 +115,7 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
   }
 
   @Test
-  void brokerThatIsNoMoreSaysWhy() {
+  void stoppingOrFailedBrokerReportsTheReason() {
     broker.unavailable(Why.SHUTTING_DOWN, "the broker is stopping");
     assertEquals("SHUTTING_DOWN", refused(() -> describe("t")).reason());
     broker.unavailable(Why.STORAGE_FAILED, "the broker's storage failed: no luck");
@@ -129,7 +129,7 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
   }
 
   @Test
-  void callsThatNameATopicThatIsNotThereSaySo() {
+  void callsOnAnUnknownTopicReturnNotFound() {
     Refusal missing =
         new Refusal(Status.Code.NOT_FOUND, "UNKNOWN_TOPIC", "there is no topic 'nobody'", Map.of());
     assertEquals(missing, refused(() -> describe("nobody")));

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(FakeBrokerProfile.class)
 class TopicServiceTest extends TopicServiceBench {
   @Test
-  void createdTopicIsDescribedWithItsSettingsAndWhereTheyComeFrom() {
+  void createdTopicIsDescribedWithItsSettingsAndTheirSources() {
     String id =
         client
             .topics
@@ -73,7 +73,7 @@ class TopicServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void trialsAnswerLikeTheChangeAndChangeNothing() {
+  void dryRunsReturnTheResultOfTheChangeAndChangeNothing() {
     String id = client.create("t", 2);
     append("t", 0, 3);
     TopicServiceDescribeResponse before = describe("t");
@@ -128,7 +128,7 @@ class TopicServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void brokersOwnTopicsAreListedOnlyWhenAskedForAndCannotBeChanged() {
+  void internalTopicsAreListedOnlyOnRequestAndCannotBeChanged() {
     broker.topics().ensureInternal("__minikafka_x", 1, List.of()).join();
     assertEquals(
         0, client.topics.list(TopicServiceListRequest.getDefaultInstance()).getTopicsCount());
@@ -206,7 +206,7 @@ class TopicServiceTest extends TopicServiceBench {
   }
 
   @Test
-  void partitionsAreAddedAndNeverTakenAway() {
+  void partitionsCanBeAddedButNotRemoved() {
     client.create("t", 2);
     var request = TopicServiceAddPartitionsRequest.newBuilder().setName("t");
     assertEquals(

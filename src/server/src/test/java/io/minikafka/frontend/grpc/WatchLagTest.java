@@ -62,7 +62,7 @@ class WatchLagTest extends GroupChangesBench {
   }
 
   @Test
-  void lagIsToldAtOnceAndThenEveryInterval() {
+  void lagIsReportedAtOnceAndThenEveryInterval() {
     var looks = watch();
     assertEquals(List.of("g 60"), lags(looks.next()));
     awaitWaiting();
@@ -78,7 +78,7 @@ class WatchLagTest extends GroupChangesBench {
   }
 
   @Test
-  void onlyTheGroupsThatAreNamedAndExistAreTold() {
+  void onlyNamedGroupsThatExistAreReported() {
     commit("h", "a", 1, 99);
     commit("i", "a", 1, 99);
     var looks = watch("h", "nobody");
@@ -91,7 +91,7 @@ class WatchLagTest extends GroupChangesBench {
   }
 
   @Test
-  void intervalIsTheCallers() {
+  void callerChoosesTheInterval() {
     var looks =
         groups.watchLag(
             GroupServiceWatchLagRequest.newBuilder()
@@ -104,7 +104,7 @@ class WatchLagTest extends GroupChangesBench {
   }
 
   @Test
-  void aRefusedIntervalIsToldAsItWasSent() {
+  void aRefusedIntervalIsQuotedExactly() {
     assertEquals(
         "interval is -0.000001 ms, must be 100 to 3600000 ms",
         refusedInterval(Duration.newBuilder().setNanos(-1).build()));
@@ -123,7 +123,7 @@ class WatchLagTest extends GroupChangesBench {
   }
 
   @Test
-  void whatIsOutOfBoundsIsRefused() {
+  void intervalOrGroupCountOutOfRangeIsRefused() {
     for (Duration interval :
         List.of(
             Duration.newBuilder().setNanos(99_999_999).build(),
@@ -160,7 +160,7 @@ class WatchLagTest extends GroupChangesBench {
 
   /** The timeout goes out as a header only, so that it is the server alone that keeps it. */
   @Test
-  void deadlineEndsItAndLeavesNoTimer() {
+  void deadlineEndsTheWatchAndLeavesNoTimer() {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER), "300m");
     var looks =
@@ -173,7 +173,7 @@ class WatchLagTest extends GroupChangesBench {
   }
 
   @Test
-  void brokerThatStopsEndsIt() {
+  void brokerShutdownEndsTheWatch() {
     var looks = watch();
     looks.next();
     awaitWaiting();
@@ -185,7 +185,7 @@ class WatchLagTest extends GroupChangesBench {
   }
 
   @Test
-  void groupsThatAreNotServedAnyMoreEndIt() {
+  void stoppedCoordinatorEndsTheWatch() {
     var looks = watch();
     looks.next();
     awaitWaiting();
@@ -196,7 +196,7 @@ class WatchLagTest extends GroupChangesBench {
 
   /** Of a connection that breaks the services are told nothing by the server. */
   @Test
-  void clientThatIsLostLeavesNoTimer() throws Exception {
+  void lostConnectionLeavesNoTimer() throws Exception {
     try (CutWire wire = new CutWire(http);
         ControlPlane far = new ControlPlane(wire.address())) {
       var looks = GroupServiceGrpc.newBlockingStub(far.channel).watchLag(request());

@@ -72,7 +72,7 @@ class DispatchTest {
   }
 
   @Test
-  void everyCallIsAnsweredAndObserved() {
+  void everyCallGetsAResponseAndIsObserved() {
     for (Call<?, ?> call : Calls.ALL) {
       if (call == Produce.V0) {
         continue; // Needs room in front of its records, which a frame has.
@@ -89,7 +89,7 @@ class DispatchTest {
   }
 
   @Test
-  void helloGivesTheCallerItsName() {
+  void helloSetsTheCallersClientName() {
     broker.dispatcher.handle(session, Hello.V1, new Hello.Request("me", "1"), reply -> {});
     assertEquals("me", session.caller().clientName());
     assertEquals(1, session.caller().connection());
@@ -109,7 +109,7 @@ class DispatchTest {
   }
 
   @Test
-  void observedTimeIsThatOfTheRequest() {
+  void observedTimeExcludesTheResponseCallback() {
     broker.dispatcher.handle(
         session, Metadata.V0, new Metadata.RequestV0("nope"), reply -> timers.advanceMs(1));
     assertEquals(List.of("METADATA 0 1 0"), observed);

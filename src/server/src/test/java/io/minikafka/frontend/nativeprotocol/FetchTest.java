@@ -134,7 +134,7 @@ class FetchTest {
   }
 
   @Test
-  void budgetIsSpentFromAPartitionThatChanges() {
+  void byteBudgetRotatesAmongPartitions() {
     for (int partition = 0; partition < 3; partition++) {
       append(partition, 1000);
     }
@@ -149,7 +149,7 @@ class FetchTest {
   }
 
   @Test
-  void answersKeepTheOrderOfTheRequest() {
+  void partitionsInTheResponseKeepTheOrderOfTheRequest() {
     append(1, 10);
     fetch(5000, part(0, 0, 100)); // Moves the beginning.
     List<Fetch.Answer> answers = fetch(5000, part(2, 0, 500), part(0, 0, 500), part(1, 0, 500));
@@ -158,7 +158,7 @@ class FetchTest {
   }
 
   @Test
-  void firstEntryOfOnePartitionComesWholeWhateverTheBounds() {
+  void firstEntryOfOnePartitionMayExceedTheByteLimits() {
     append(0, 20_000);
     append(1, 20_000);
     int[] lengths = lengths(fetch(1, part(0, 0, 1), part(1, 0, 1)));
@@ -166,7 +166,7 @@ class FetchTest {
   }
 
   @Test
-  void boundsOfRequestPartitionAndBrokerAllHold() {
+  void byteLimitsOfRequestPartitionAndBrokerAllApply() {
     for (int i = 0; i < 20; i++) {
       append(0, 1000);
     }
@@ -192,7 +192,7 @@ class FetchTest {
   }
 
   @Test
-  void offsetOutOfRangeTellsBothEnds() {
+  void offsetOutOfRangeReturnsTheLogStartAndHighWatermark() {
     append(0, 10);
     append(0, 10);
     broker.store(topic, 0).force();
@@ -206,7 +206,7 @@ class FetchTest {
   }
 
   @Test
-  void damagedRangeIsNamed() {
+  void corruptRangeIsNamed() {
     append(0, 10);
     broker.store(topic, 0).readResult = Optional.of(new ReadResult.Damaged(0, 7));
     Fetch.Answer answer = fetch(5000, part(0, 0, 5000)).getFirst();
@@ -237,7 +237,7 @@ class FetchTest {
   }
 
   @Test
-  void epochFromTheFutureMeansTheLogWasTruncated() {
+  void newerEpochIsReportedAsATruncation() {
     append(0, 10);
     Fetch.Partition ahead = new Fetch.Partition(topic.id(), 0, 1, 5, 5000);
     Fetch.Answer answer = fetch(5000, ahead).getFirst();
@@ -256,7 +256,7 @@ class FetchTest {
   }
 
   @Test
-  void coldDataIsReadOnTheWorkerAndComesFromMemory() {
+  void coldDataIsReadOnTheWorkerAndSentFromMemory() {
     append(0, 10);
     append(1, 10);
     broker.store(topic, 0).cold = true;
@@ -274,7 +274,7 @@ class FetchTest {
   }
 
   @Test
-  void coldAnswerTakesNoMoreMemoryThanThereIsRoom() {
+  void coldResponseIsLimitedToTheAvailableMemory() {
     for (int i = 0; i < 4; i++) {
       append(0, 1000);
     }
@@ -316,7 +316,7 @@ class FetchTest {
   }
 
   @Test
-  void congestedConnectionIsNotReadFor() {
+  void fetchesOfACongestedConnectionWaitUntilItDrains() {
     append(0, 10);
     peer.congested = true;
     send(0, 1, 5000, part(0, 0, 5000));
@@ -328,7 +328,7 @@ class FetchTest {
   }
 
   @Test
-  void oneConnectionReadsAFewTimesAtOnceOnTheWorker() {
+  void concurrentWorkerReadsOfAConnectionAreLimited() {
     append(0, 10);
     broker.store(topic, 0).cold = true;
     inTest = true;
@@ -344,7 +344,7 @@ class FetchTest {
   }
 
   @Test
-  void abandonedReadOnTheWorkerGivesBackWhatItGot() {
+  void abandonedReadOnTheWorkerReleasesItsBuffers() {
     append(0, 10);
     broker.store(topic, 0).cold = true;
     inTest = true;
@@ -357,7 +357,7 @@ class FetchTest {
   }
 
   @Test
-  void stoppedWorkerIsAnAnswer() {
+  void stoppedWorkerReturnsShuttingDown() {
     append(0, 10);
     broker.store(topic, 0).cold = true;
     workerStopped = true;
@@ -366,7 +366,7 @@ class FetchTest {
   }
 
   @Test
-  void stopAnswersWhoWaitsAndNobodyWaitsAfterwards() {
+  void stopCompletesParkedFetchesAndParksNoNewOnes() {
     send(5000, 1, 5000, part(0, 0, 5000));
     assertEquals(1, broker.parkedFetches.count());
     broker.data.stop();
@@ -378,7 +378,7 @@ class FetchTest {
   }
 
   @Test
-  void wakeDoesNothingButAskTheConnectionsThread() {
+  void wakeupOnlySchedulesTheReadOnTheConnectionsThread() {
     send(5000, 1, 5000, part(0, 0, 5000));
     append(0, 10);
     append(0, 10);
@@ -392,7 +392,7 @@ class FetchTest {
   }
 
   @Test
-  void enoughIsMeasuredOverAllPartitionsWithoutKeepingLeases() {
+  void minBytesIsMeasuredOverAllPartitionsWithoutKeepingLeases() {
     send(5000, 300, 5000, part(0, 0, 5000), part(1, 0, 5000));
     append(0, 10);
     peer.run();
@@ -410,7 +410,7 @@ class FetchTest {
   }
 
   @Test
-  void minBytesIncludesWhatOtherPartitionsHeldBeforeTheFetch() {
+  void minBytesIncludesRecordsThatExistedBeforeTheFetch() {
     append(0, 10);
     send(5000, 2 * (OVERHEAD_BYTES + 10), 5000, part(0, 0, 5000), part(1, 0, 5000));
     assertTrue(replies.isEmpty());
@@ -421,7 +421,7 @@ class FetchTest {
   }
 
   @Test
-  void moreThanCanComeIsNotWaitedFor() {
+  void fetchDoesNotWaitForMinBytesAboveItsMaxBytes() {
     append(0, 1000);
     append(0, 1000);
     send(5000, 1 << 30, 1200, part(0, 0, 1 << 30));
@@ -430,7 +430,7 @@ class FetchTest {
   }
 
   @Test
-  void bugIsAnInternalErrorThatKeepsNothing() {
+  void bugIsAnInternalErrorAndLeaksNothing() {
     append(0, 10);
     append(1, 10);
     broker.store(topic, 1).readBug = Optional.of(new IllegalStateException("a bug"));

@@ -67,7 +67,7 @@ class GapRemovalTest {
   }
 
   @Test
-  void gapsBetweenBatchesGo() throws IOException {
+  void gapsBetweenBatchesAreRemoved() throws IOException {
     ByteBuffer left = gap(0, 5).batch("a").gap(6, 3).gap(9, 1).batch("b").removed();
 
     assertEquals(
@@ -75,12 +75,12 @@ class GapRemovalTest {
   }
 
   @Test
-  void nothingIsLeftOfGapsAlone() throws IOException {
+  void inputOfOnlyGapsBecomesEmpty() throws IOException {
     assertEquals(0, gap(0, 5).gap(5, 2).removed().limit());
   }
 
   @Test
-  void aBatchThatEndedWithAGapGetsAMarkerThatFits() throws IOException {
+  void aBatchThatEndedWithAGapGetsAMatchingHeader() throws IOException {
     int whole = batchWithGap();
     batch("b");
 
@@ -96,7 +96,7 @@ class GapRemovalTest {
   }
 
   @Test
-  void aMarkerThatIsNotGoodIsNotMadeGood() throws IOException {
+  void aCorruptBatchHeaderGetsNoNewChecksum() throws IOException {
     batchWithGap();
     entries.put(BatchMarker.APPEND_TIME, (byte) 1);
 

@@ -59,7 +59,7 @@ class MetadataTest {
   }
 
   @Test
-  void requestMayNameAsManyTopicsAsTheLimitSays() throws Exception {
+  void requestAtTheTopicLimitIsAccepted() throws Exception {
     broker.create("t", 1);
 
     assertEquals(BrokerError.NONE, ask(Collections.nCopies(MAX_TOPICS, "t")).error());
@@ -75,7 +75,7 @@ class MetadataTest {
   }
 
   @Test
-  void answerThatNoFrameHoldsIsRefusedBeforeItIsMade() throws Exception {
+  void responseAboveTheFrameLimitIsRefusedBeforeItIsBuilt() throws Exception {
     broker.create("t", 100);
 
     assertEquals(

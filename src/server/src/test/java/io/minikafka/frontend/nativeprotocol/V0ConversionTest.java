@@ -31,7 +31,7 @@ class V0ConversionTest {
 
   /** Its reader sees no marker and could not tell. */
   @Test
-  void anOffsetThatFlippedInsideACompactedBatchGoesToNobody() throws IOException {
+  void aCorruptOffsetInsideACompactedBatchFailsTheConversion() throws IOException {
     assertEquals(batch.getLong(BatchMarker.BYTES), Entry.offset(converted().buffer(), 0));
     batch.putLong(BatchMarker.BYTES, base);
 

@@ -207,7 +207,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void startsAtTheAskedOffsetInsideABatch() {
+  void startsAtTheRequestedOffsetInsideABatch() {
     appendEveryKind();
     for (int from = 0; from < EVERY_KIND.size(); from++) {
       assertEquals(EVERY_KIND.subList(from, EVERY_KIND.size()), fetch(from, 10_000));
@@ -215,14 +215,14 @@ class Version0FetchTest {
   }
 
   @Test
-  void firstRecordComesWholeWhateverMaxBytes() {
+  void firstRecordMayExceedMaxBytes() {
     Entries.append(topic.partitions().getFirst(), Entries.batch("x".repeat(5000), "y"));
     assertEquals(List.of("0:k:" + "x".repeat(5000)), fetch(0, 0));
     assertEquals(List.of("1:k:y"), fetch(1, 1));
   }
 
   @Test
-  void everyPartitionOfAnAnswerHasItsFirstRecord() {
+  void everyPartitionOfAResponseHasItsFirstRecord() {
     Entries.append(topic.partitions().get(0), Entries.batch("a"));
     Entries.append(topic.partitions().get(1), Entries.batch("b"));
     broker.dispatcher.handle(
@@ -238,7 +238,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void readsOnOverGapsUntilThereIsARecord() throws Exception {
+  void skipsGapsUntilTheNextRecord() throws Exception {
     for (int i = 0; i < 100; i++) {
       broker.store(topic, 0).appendRaw(gap(10L * i, 10), 10L * (i + 1));
     }
@@ -247,7 +247,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void waitsAtTheHighWatermarkBehindAGap() throws Exception {
+  void waitsAtTheHighWatermarkAfterAGap() throws Exception {
     broker.store(topic, 0).appendRaw(gap(0, 10), 10);
     Entries.append(topic.partitions().getFirst(), Entries.batch("seen"));
     broker.store(topic, 0).appendRaw(gap(11, 9), 20);
@@ -260,7 +260,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void gapThatComesWhileItWaitsDoesNotEndTheWaiting() throws Exception {
+  void newGapDoesNotCompleteAParkedFetch() throws Exception {
     Entries.append(topic.partitions().getFirst(), Entries.batch("seen"));
     send(5000, 1, 100);
     broker.store(topic, 0).appendRaw(gap(1, 9), 10);
@@ -281,7 +281,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void damageIsCorruptionToVersion0() {
+  void corruptRangeReturnsCorruptMessage() {
     Entries.append(topic.partitions().getFirst(), Entries.batch("a"));
     broker.store(topic, 0).readResult = Optional.of(new ReadResult.Damaged(0, 7));
     send(0, 0, 100);
@@ -289,7 +289,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void entriesThatCannotBeWalkedAreCorruptionOfTheirPartition() {
+  void malformedEntriesReturnCorruptMessage() {
     Entries.append(topic.partitions().getFirst(), Entries.batch("a"));
     broker.store(topic, 0).readResult =
         Optional.of(new ReadResult.Entries(Bytes.of(new byte[40]), 1));
@@ -298,7 +298,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void damagedRecordOfAnyKindIsNotGivenANewChecksum() throws Exception {
+  void corruptRecordOfAnyKindIsNotGivenANewChecksum() throws Exception {
     for (int damaged = 0; damaged < EVERY_KIND.size(); damaged++) {
       long base = 6L * damaged;
       ByteBuffer batch = storedEveryKind(base, 0);
@@ -323,7 +323,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void batchBehindADamagedMarkerIsNotServed() throws Exception {
+  void batchWithACorruptHeaderIsNotServed() throws Exception {
     ByteBuffer batch = storedEveryKind(0, 0);
     flipByte(batch, BatchMarker.BYTES - 1);
     broker.store(topic, 0).appendRaw(batch, 6);
@@ -352,7 +352,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void offsetAboveTheHighWatermarkWaitsUntilItsTimeIsOver() throws Exception {
+  void offsetAboveTheHighWatermarkWaitsUntilMaxWait() throws Exception {
     waitAboveTheHighWatermark();
     timers.advanceMs(3999);
     peer.run();
@@ -373,7 +373,7 @@ class Version0FetchTest {
   }
 
   @Test
-  void withoutRoomItWaitsInsteadOfReadingAgainAndAgain() {
+  void withoutFreeMemoryAFetchParksInsteadOfSpinning() {
     Entries.append(topic.partitions().getFirst(), Entries.batch("a"));
     pool.room = 0;
     send(4000, 0, 100);

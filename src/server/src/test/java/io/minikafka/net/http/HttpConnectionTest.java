@@ -114,7 +114,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void oneMoreTakesThePlaceOfTheOldestThatHasNotAsked() {
+  void atTheLimitTheOldestConnectionWithoutARequestIsEvicted() {
     List<EmbeddedChannel> crowd = new ArrayList<>();
     for (int i = 0; i < MOST; i++) {
       crowd.add(open());
@@ -130,7 +130,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void crowdThatHasAskedLosesItsOwnBeforeOneThatIsAboutToAsk() {
+  void idleConnectionsAreEvictedBeforeOneThatHasJustOpened() {
     EmbeddedChannel first = openAndAsk();
     EmbeddedChannel second = openAndAsk();
     EmbeddedChannel third = openAndAsk();
@@ -145,7 +145,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void crowdThatDoesNotAskLeavesAloneWhoHasAsked() {
+  void floodOfPartialRequestsDoesNotEvictAClientThatSentARequest() {
     EmbeddedChannel scraper = openAndAsk();
     for (int i = 0; i < 100; i++) {
       send(open(), "GET / HT");
@@ -171,7 +171,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void openStreamsKeepTheirPlacesAndOneMoreIsClosed() {
+  void connectionsWithOpenStreamsStayAndANewOneIsClosedAtTheLimit() {
     for (int i = 0; i < MOST; i++) {
       new Far().ask(true);
     }
@@ -184,7 +184,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void connectionThatSendsNothingEnds() {
+  void connectionThatSendsNothingTimesOut() {
     open();
     advanceMs(REQUEST_TIMEOUT_MS - 1);
     assertEquals(List.of(), closed);
@@ -193,7 +193,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void halfRequestEndsHoweverSlowlyItDrips() {
+  void partialRequestTimesOutAlthoughBytesTrickleIn() {
     EmbeddedChannel channel = open();
     for (int s = 0; s < 12 && channel.isActive(); s++) {
       send(channel, "G");
@@ -203,7 +203,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void halfRequestAfterAWholeOneEndsAsSoon() {
+  void partialRequestAfterACompleteOneHasTheSameTimeout() {
     EmbeddedChannel channel = openAndAsk();
     advanceMs(60_000);
     for (int s = 0; s < 12 && channel.isActive(); s++) {
@@ -214,7 +214,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void halfPrefaceEnds() {
+  void partialPrefaceTimesOut() {
     send(open(), "PRI * HTTP/2.0\r\n");
     advanceMs(REQUEST_TIMEOUT_MS + 1_000);
     assertEquals(List.of("request timeout"), closed);
@@ -244,7 +244,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void conversationThatTheOtherSideHasNotEndedKeepsItsConnection() {
+  void bidirectionalStreamKeepsItsConnection() {
     Far far = new Far();
     far.ask(false);
     far.answerBegins();
@@ -255,7 +255,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void streamWhoseRequestDoesNotComeWholeEndsItsConnection() {
+  void streamWithAnIncompleteRequestClosesItsConnection() {
     Far far = new Far();
     far.ask(false);
     advanceMs(REQUEST_TIMEOUT_MS - 1_000);
@@ -265,7 +265,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void connectionWithoutStreamsIsIdleWhateverItPings() {
+  void connectionWithoutStreamsIsIdleDespitePings() {
     Far far = new Far();
     for (int s = 0; s < IDLE_TIMEOUT_MS / 1000 + 2 && far.near.isActive(); s++) {
       far.ping();
@@ -275,7 +275,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void connectionWhoseStreamsHaveEndedIsIdleFromThen() {
+  void idleTimeoutStartsWhenTheLastStreamEnds() {
     Far far = new Far();
     far.ask(true);
     advanceMs(2 * IDLE_TIMEOUT_MS);
@@ -288,7 +288,7 @@ class HttpConnectionTest {
 
   /** An upgrade to HTTP/2 takes out whatever is not of it. */
   @Test
-  void connectionWhoseHandlersAreTakenOutStillCounts() {
+  void connectionWhoseHandlersAreRemovedStillCounts() {
     EmbeddedChannel channel = open();
     send(channel, WHOLE);
     channel.pipeline().remove(HttpConnection.class);
@@ -300,7 +300,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void answerThatIsNotTakenEndsItsConnectionWhateverItPings() {
+  void unreadResponseClosesItsConnectionDespitePings() {
     Far far = new Far();
     far.ask(true);
     far.answerWith(100_000);
@@ -315,7 +315,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void answerThatMayNotEvenBeginEndsItsConnection() throws Http2Exception {
+  void responseBlockedFromItsFirstByteClosesItsConnection() throws Http2Exception {
     Far far = new Far();
     far.takesNothing();
     far.ask(true);
@@ -326,7 +326,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void answerThatIsTakenSlowlyIsNotCut() throws Http2Exception {
+  void slowlyReadResponseDoesNotTimeOut() throws Http2Exception {
     Far far = new Far();
     far.ask(true);
     far.answerWith(1_000_000);
@@ -338,7 +338,7 @@ class HttpConnectionTest {
   }
 
   @Test
-  void connectionThatIsTakenOutCountsNothing() throws Exception {
+  void exemptConnectionIsNotCounted() throws Exception {
     EmbeddedChannel channel = accept(new EmbeddedChannel());
     HttpLimits.exempt(channel);
     channel.register();
@@ -350,7 +350,7 @@ class HttpConnectionTest {
 
   /** Whatever is accepted and not yet counted holds a descriptor, too. */
   @Test
-  void nothingIsAcceptedWhileManyAreNeitherCountedNorClosed() throws Exception {
+  void acceptingPausesWhileManyConnectionsAwaitRegistration() throws Exception {
     EmbeddedChannel listener = new EmbeddedChannel();
     List<EmbeddedChannel> accepted = new ArrayList<>();
     while (listener.config().isAutoRead()) {

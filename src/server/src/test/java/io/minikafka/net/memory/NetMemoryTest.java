@@ -124,7 +124,7 @@ class NetMemoryTest {
   }
 
   @Test
-  void oneAnswerLeavesRoomForOthers() {
+  void oneResponseLeavesMemoryForOthers() {
     NetMemory large = new NetMemory(8 << 20, 1 << 20, _ -> Optional.empty());
     assertEquals(512 << 10, large.room());
     large.addAnswers(2 << 20);
@@ -155,7 +155,7 @@ class NetMemoryTest {
   }
 
   @Test
-  void nobodyWaitsForEverWhateverTheThreadsDo() throws Exception {
+  void concurrentReservationsAllCompleteWithinTheLimit() throws Exception {
     Long only = Long.getLong("seed");
     long base = only == null ? 1 : only;
     int threads = 4;

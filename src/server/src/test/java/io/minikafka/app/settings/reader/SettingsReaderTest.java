@@ -32,7 +32,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void defaultsAreWithinTheirBounds() {
+  void defaultsAreWithinTheirRanges() {
     assertInstanceOf(Outcome.Valid.class, SettingsReader.read());
   }
 
@@ -62,14 +62,14 @@ class SettingsReaderTest {
   }
 
   @Test
-  void valueBelowItsBoundIsNamedWithTheBound() {
+  void valueBelowItsMinimumIsRefusedWithTheRange() {
     assertEquals(
         List.of("minikafka.log.segment-bytes is 1023, must be 1024 to 1073741824 bytes"),
         refused("minikafka.log.segment-bytes", "1023"));
   }
 
   @Test
-  void switchedOffIsAllowedAndItsNeighbourIsNot() {
+  void minusOneIsAllowedAndMinusTwoIsNot() {
     System.setProperty("minikafka.log.retention-ms", "-1");
     assertInstanceOf(Outcome.Valid.class, SettingsReader.read());
     assertEquals(
@@ -103,7 +103,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void wordForANumberIsRefusedInOneLine() {
+  void nonNumericValueIsRefusedInOneLine() {
     assertEquals(
         List.of("minikafka.port is \"ninety\", must be a whole number"),
         refused("minikafka.port", "ninety"));
@@ -138,14 +138,14 @@ class SettingsReaderTest {
   }
 
   @Test
-  void numberTooLargeForItsTypeIsRefusedWithItsBound() {
+  void numberTooLargeForItsTypeIsRefusedWithItsRange() {
     assertEquals(
         List.of("minikafka.node-id is 99999999999, must be 0 to 2147483647"),
         refused("minikafka.node-id", "99999999999"));
   }
 
   @Test
-  void everyNumberBeyondItsTypeIsToldItsBound() {
+  void everyOverflowingNumberIsRefusedWithItsRange() {
     for (Setting setting : Setting.ALL.values()) {
       if (setting.range().isPresent()) {
         String range = setting.range().get().text();
@@ -180,7 +180,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void expressionThatNamesNothingIsRefused() {
+  void expressionWithAnUndefinedPropertyIsRefused() {
     assertEquals(
         List.of("Could not expand value nothing in property minikafka.host"),
         refused("minikafka.host", "${nothing}"));
@@ -246,7 +246,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void whatIsNeitherTrueNorFalseIsRefused() {
+  void invalidBooleanIsRefused() {
     assertEquals(
         List.of(
             "minikafka.storage.accept-missing-catalog is \"maybe\", must be one of true, false"),

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class UnreadVariablesTest {
   @Test
-  void misspeltVariableIsToldWithTheOneThatIsNearest() {
+  void misspeltVariableIsReportedWithTheNearestName() {
     assertEquals(
         List.of(
             "Ignoring unknown environment variable MINIKAFKA_LOG_SEGMNT_BYTES; did you mean "
@@ -60,7 +60,7 @@ class UnreadVariablesTest {
 
   /** As Kubernetes sets them in each pod of a namespace with Services called so. */
   @Test
-  void variablesOfServicesAreNotSpokenOf() {
+  void kubernetesServiceVariablesCauseNoWarning() {
     Map<String, String> links = new TreeMap<>();
     for (String service :
         List.of("KAFKA", "MINIKAFKA", "MINIKAFKA_HEADLESS", "MINIKAFKA_ADVERTISED")) {
@@ -77,7 +77,7 @@ class UnreadVariablesTest {
   }
 
   @Test
-  void portThatIsNoAddressOfAServiceIsSpokenOf() {
+  void portVariableThatIsNotAServiceAddressCausesAWarning() {
     assertEquals(1, UnreadVariables.warnings(Map.of("MINIKAFKA_NET_PORT", "9092")).size());
   }
 }

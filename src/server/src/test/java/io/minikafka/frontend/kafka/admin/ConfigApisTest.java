@@ -121,7 +121,7 @@ class ConfigApisTest extends AdminFixture {
   }
 
   @Test
-  void whatKafkaWouldRefuseIsMarkedReadOnlySoThatMirrorMakerSkipsIt() throws Exception {
+  void configsThatKafkaWouldRefuseAreReadOnlySoThatMirrorMakerSkipsThem() throws Exception {
     ConfigResource topic =
         topic("ours", "flush.policy", "none", "segment.bytes", "1048575", "segment.ms", "5");
     assertEquals(List.of("flush.interval.ms", "flush.policy", "segment.bytes"), readOnly(topic));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
-class GroupsBesideWorkTest {
+class GroupsWithBusyWorkersTest {
   private static final TopicPartition READ = new TopicPartition("read", 0);
 
   @TempDir Path dir;
@@ -37,7 +37,7 @@ class GroupsBesideWorkTest {
 
   /** First appends to many partitions keep the workers busy for longer than sessions last. */
   @Test
-  void commitsAreTakenWhileEveryWorkerIsBusy() throws Exception {
+  void commitsSucceedWhileEveryWorkerIsBusy() throws Exception {
     Engine engine = bench.started(TestSettings.of(dir.resolve("data"), "storage.workers", "1"));
     bench.createTopic(engine, "read", 1);
     bench.createTopic(engine, "new", 1);

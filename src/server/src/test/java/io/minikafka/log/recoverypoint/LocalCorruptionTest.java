@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Removes, truncates and corrupts each file of a directory. No wrong point may look sound. */
 @Scaled
 @Timeout(300)
-class LocalDamageTest {
+class LocalCorruptionTest {
   private static final MemoryBucket OBJECTS = new MemoryBucket();
   private static final Map<UUID, String> TOPICS = new LinkedHashMap<>();
   private static final Map<Path, byte[]> FILES = new TreeMap<>();

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @QuarkusTest
 @ExtendWith(BufferLeaks.class)
 @Timeout(60)
-class HttpWindowsTest {
+class HealthAndMetricsTest {
   private static final String TEXT = "text/plain;version=0.0.4";
 
   /** As a Prometheus server asks. */
@@ -60,7 +60,7 @@ class HttpWindowsTest {
   }
 
   @Test
-  void healthAnswersAtTheThreeProbes() {
+  void allThreeHealthProbesSucceed() {
     when().get("/q/health/live").then().statusCode(200).body("status", is("UP"));
     when()
         .get("/q/health/ready")
@@ -77,7 +77,7 @@ class HttpWindowsTest {
   }
 
   @Test
-  void aPrometheusServerGetsWhatItAsksFor() {
+  void metricsAreServedForThePrometheusAcceptHeader() {
     given()
         .header("Accept", PROMETHEUS)
         .get("/q/metrics")
@@ -133,7 +133,7 @@ class HttpWindowsTest {
   }
 
   @Test
-  void aQuestionForAnUnknownTopicIsARequestLikeAnother() {
+  void aRequestForAnUnknownTopicIsCountedNormally() {
     Numbers before = scrape();
     try (Consumer consumer = Consumer.open(ConsumerSettings.builder(client()).build())) {
       assertThrows(RuntimeException.class, () -> consumer.partitionCount(topic));
@@ -146,7 +146,7 @@ class HttpWindowsTest {
   }
 
   @Test
-  void connectionsAndTopicsComeAndGo() throws Exception {
+  void gaugesFollowTopicsAndConnections() throws Exception {
     Numbers before = scrape();
     try (Admin admin = Admin.open(client())) {
       admin.createTopic(topic, 3, Map.of());

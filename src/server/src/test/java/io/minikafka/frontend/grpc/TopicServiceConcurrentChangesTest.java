@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Timeout;
 @QuarkusTest
 @Timeout(60)
 @TestProfile(FakeBrokerProfile.class)
-class TopicServiceChangesMeetTest extends TopicServiceBench {
+class TopicServiceConcurrentChangesTest extends TopicServiceBench {
   @Test
-  void ofManyWhoAddPartitionsNoneTakesAnyAway() throws Exception {
+  void concurrentPartitionAdditionsEndAtTheLargestCount() throws Exception {
     client.create("t", 1);
     AtomicInteger next = new AtomicInteger(1);
     List<String> outcomes =
@@ -49,7 +49,7 @@ class TopicServiceChangesMeetTest extends TopicServiceBench {
   }
 
   @Test
-  void settingsAreThoseOfOneChangeAndNeverOfTwo() throws Exception {
+  void concurrentConfigChangesAreNeverMixed() throws Exception {
     client.create("t", 1);
     AtomicInteger next = new AtomicInteger();
     List<String> outcomes =
@@ -72,7 +72,7 @@ class TopicServiceChangesMeetTest extends TopicServiceBench {
   }
 
   @Test
-  void ofManyWhoDeleteRecordsTheOneWhoGoesFurthestCounts() throws Exception {
+  void concurrentRecordDeletionsEndAtTheHighestOffset() throws Exception {
     client.create("t", 1);
     append("t", 0, 20);
     AtomicInteger next = new AtomicInteger();
@@ -88,7 +88,7 @@ class TopicServiceChangesMeetTest extends TopicServiceBench {
   }
 
   @Test
-  void whoLooksWhileTopicsComeAndGoSeesWholeOnes() throws Exception {
+  void readersSeeWholeTopicsDuringCreationsAndDeletions() throws Exception {
     AtomicInteger number = new AtomicInteger();
     List<String> outcomes =
         together(

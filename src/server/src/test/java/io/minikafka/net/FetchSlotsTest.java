@@ -10,7 +10,7 @@ import io.minikafka.topic.Topic;
 import org.junit.jupiter.api.Test;
 
 /** Who may have how many of the places of fetches that wait. */
-class ParkedPlacesTest extends DataPortHarness {
+class FetchSlotsTest extends DataPortHarness {
   private static final int PLACES = 40;
   private static final int SHARE = 16;
 
@@ -20,7 +20,7 @@ class ParkedPlacesTest extends DataPortHarness {
   }
 
   @Test
-  void noConnectionTakesThePlacesOfAllOthers() throws Exception {
+  void oneConnectionCannotUseAllFetchSlots() throws Exception {
     Topic topic = create("t", 1);
     WireClient greedy = connect();
     for (int i = 0; i < SHARE; i++) {
@@ -43,7 +43,7 @@ class ParkedPlacesTest extends DataPortHarness {
   }
 
   @Test
-  void aFetchOfManyPartitionsTakesPlacesForThem() throws Exception {
+  void aFetchOfManyPartitionsUsesSeveralSlots() throws Exception {
     Topic topic = create("t", 1);
     // One and 19 for its 608 partitions.
     connect().send(fetchOf(19 * 32, topic));
@@ -57,7 +57,7 @@ class ParkedPlacesTest extends DataPortHarness {
   }
 
   @Test
-  void oneThatTakesMorePlacesThanThereAreMayWaitAlone() throws Exception {
+  void aFetchThatNeedsMoreSlotsThanExistMayWaitAlone() throws Exception {
     Topic topic = create("t", 1);
     connect().send(fetchOf(100 * 32, topic));
     awaitParked(1);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @QuarkusTest
 @Timeout(60)
 @TestProfile(FakeBrokerProfile.class)
-class LogServiceDamageTest {
+class LogServiceCorruptionTest {
   @Inject FakeBroker broker;
 
   @TestHTTPResource URI http;
@@ -60,7 +60,7 @@ class LogServiceDamageTest {
   }
 
   @Test
-  void verifyNamesDamageAsNewOnceAndAsKnownAfterThat() throws Exception {
+  void verifyReportsCorruptionAsNewOnceAndThenAsKnown() throws Exception {
     assertEquals(List.of(), log.findings());
     log.harm();
     List<LogServiceVerifyResponse> parts = log.verify();
@@ -116,7 +116,7 @@ class LogServiceDamageTest {
   }
 
   @Test
-  void tailEndsBeforeDamageAndNamesItAndGoesOnBehindIt() throws Exception {
+  void tailFailsAtCorruptionAndCanResumeAfterIt() throws Exception {
     log.harm();
     log.findings();
     List<String> seen = new ArrayList<>();
@@ -140,7 +140,7 @@ class LogServiceDamageTest {
 
   /** Nobody has looked yet: what is told is checked. */
   @Test
-  void tailTellsNoRecordThatIsNotAsItWasWritten() throws Exception {
+  void tailNeverReturnsACorruptRecord() throws Exception {
     log.harm();
     List<String> seen = new ArrayList<>();
     Refusal refusal =
@@ -156,7 +156,7 @@ class LogServiceDamageTest {
   }
 
   @Test
-  void skippedDamageIsPassedOverWithACopyAndEverythingElseIsServed() throws Exception {
+  void skippedCorruptionIsCopiedAsideAndTheRestIsServed() throws Exception {
     log.harm();
     byte[] before = Files.readAllBytes(log.segment(0, 10));
     byte[] harmed = Arrays.copyOfRange(before, before.length / 2, before.length);
@@ -196,7 +196,7 @@ class LogServiceDamageTest {
   }
 
   @Test
-  void aLogThatIsCutEndsWhereTheDamageBegan() throws Exception {
+  void aTruncatedLogEndsWhereTheCorruptionBegan() throws Exception {
     log.harm();
     log.findings();
     LogServiceRepairPartitionResponse done = repaired(REPAIR_ACTION_CUT, false);
@@ -214,7 +214,7 @@ class LogServiceDamageTest {
   }
 
   @Test
-  void ofTwoRepairsAtOnceOneIsDoneAndTheOtherFindsNothingToDo() throws Exception {
+  void onlyOneOfTwoConcurrentRepairsIsApplied() throws Exception {
     log.harm();
     log.findings();
     List<String> outcomes =
