@@ -54,7 +54,7 @@ class ClusterJoinTest {
   }
 
   @Test
-  void ofTwoEmptyVotersOnlyTheFirstVotesAndOnlyWithConsent() throws Exception {
+  void onlyTheFirstOfTwoEmptyVotersVotesAndOnlyWithConsent() throws Exception {
     ClusterJoin join = open(TestNodes.config(2, data, false), new PeerWait(false));
     assertTrue(votesAfterConsent(join, waiting(NEWER, EMPTY)));
     assertFalse(votesAfterConsent(join, waiting(EMPTY, NEWER)));
