@@ -104,7 +104,7 @@ class JournalBypassIT {
   /** First, while the kernel has not yet written back the files of the nodes' first start. */
   @Test
   @Order(1)
-  void theySurviveAPowerCutOfAllNodes() throws Throwable {
+  void bypassedEntriesSurviveAPowerCutOfAllNodes() throws Throwable {
     AtomicInteger confirmed = new AtomicInteger(1);
     long ledger;
     try (StorageClient client = connect()) {

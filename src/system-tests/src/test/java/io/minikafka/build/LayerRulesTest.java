@@ -52,7 +52,7 @@ class LayerRulesTest {
   }
 
   @Test
-  void everyPackageSaysWhatItIsForAndThatNullIsMarked() {
+  void everyPackageIsNullMarked() {
     assertEquals(
         Set.of(),
         PRODUCT.stream()

@@ -304,7 +304,7 @@ class ConsoleLoginIT {
   }
 
   @Test
-  void whatKafkasApiStoredIsMarkedAndDeleted() throws Exception {
+  void aclAndQuotaWithMistypedUsersFromKafkasApiAreMarkedAndDeleted() throws Exception {
     var settings =
         Map.<String, Object>of(
             "bootstrap.servers",

@@ -21,7 +21,7 @@ class ContainerfileTest {
 
   /** Whoever starts the image without the manifest gets the same broker. */
   @Test
-  void theImageSaysOfItselfWhatThePodSaysOfIt() throws IOException {
+  void theImageMatchesThePodSpec() throws IOException {
     StatefulSet set = (StatefulSet) Manifests.resources(Files.readString(STATEFUL_SET)).getFirst();
     PodSpec pod = set.getSpec().getTemplate().getSpec();
     Container container = pod.getContainers().getFirst();

@@ -35,7 +35,7 @@ class ManifestsTest {
   }
 
   @Test
-  void misspeltFieldIsFoundWhereverItStands() throws IOException {
+  void misspeltFieldIsFoundAtAnyDepth() throws IOException {
     String broken =
         Files.readString(DIRECTORY.resolve("base/statefulset.yaml"))
             .replace("replicas:", "replicsa:")
@@ -50,7 +50,7 @@ class ManifestsTest {
   }
 
   @Test
-  void wordForANumberIsFound() {
+  void nonNumericValueIsFound() {
     List<String> problems =
         Manifests.problems("apiVersion: apps/v1\nkind: StatefulSet\nspec: {replicas: one}\n");
     assertEquals(1, problems.size(), problems::toString);
@@ -76,7 +76,7 @@ class ManifestsTest {
   }
 
   @Test
-  void probesAskPortsThatAreOpenAndWindowsThatExist() throws IOException {
+  void probesUseDeclaredPortsAndHealthPaths() throws IOException {
     Container container =
         statefulSet().getSpec().getTemplate().getSpec().getContainers().getFirst();
     List<String> ports = container.getPorts().stream().map(ContainerPort::getName).toList();

@@ -12,14 +12,14 @@ class LikenessTest {
   private final Likeness likeness = new Likeness();
 
   @Test
-  void sameTextIsAlikeWhateverItsSpaces() {
+  void whitespaceIsIgnored() {
     assertTrue(likeness.alike("{\n  \"a\": 1\n}", "{ \"a\": 1 }"));
     assertFalse(likeness.alike("{ \"a\": 1 }", "{ \"a\": 2 }"));
     assertFalse(likeness.alike("{ \"a\": 1 }", "{ \"a\": 1, \"b\": 2 }"));
   }
 
   @Test
-  void whatIsAnotherOneEachTimeMayDiffer() {
+  void durationsAndTimesMayDiffer() {
     assertTrue(
         likeness.alike("in 0.3 s at 2026-01-02T03:04:05Z", "in 12 s at 2027-11-12T13:14:15.5Z"));
     assertTrue(likeness.alike("\"lagTime\": \"5.250s\"", "\"lagTime\": \"6s\""));
@@ -27,14 +27,14 @@ class LikenessTest {
   }
 
   @Test
-  void whatIsLeftOutMayBeAnything() {
+  void ellipsisMatchesAnyText() {
     assertTrue(likeness.alike("[ 1, … 9 ]", "[ 1, 2, 3, 9 ]"));
     assertTrue(likeness.alike("[ 1, … 9 ]", "[ 1, 9 ]"));
     assertFalse(likeness.alike("[ 1, … 9 ]", "[ 1, 2, 3, 8 ]"));
   }
 
   @Test
-  void whatWasGivenIsUsedLater() {
+  void capturedTokenIsSubstitutedInLaterCommands() {
     String documented = "0123456789abcdef0123456789abcdef";
     String today = "ffffffffffffffffffffffffffffffff";
     assertTrue(likeness.alike("\"token\": \"" + documented + "\"", "\"token\": \"" + today + "\""));

@@ -73,7 +73,7 @@ class ManagedIdentityIT {
 
   @Slow
   @Test
-  void aMachineWithoutAnIdentityIsToldOfTheKey() throws Exception {
+  void aMachineWithoutAnIdentityGetsAnErrorThatSuggestsTheKey() throws Exception {
     metadata.script(respond(400, "{\"error_description\":\"Identity not found\"}"));
     String output = run(List.of(), POINTS);
 

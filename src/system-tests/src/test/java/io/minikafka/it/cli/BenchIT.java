@@ -58,7 +58,7 @@ class BenchIT {
   @TempDir Path dir;
 
   @Test
-  void quickRunOfEverythingLeavesEveryRowAndNothingElse() throws Exception {
+  void quickRunOfEverythingWritesEveryRowAndNoOtherFiles() throws Exception {
     Path out = dir.resolve("out");
 
     Launcher.Result result = Launcher.run("bench", "all", "--quick", "--out", out.toString());
@@ -166,7 +166,7 @@ class BenchIT {
   }
 
   @Test
-  void reportDrawsTheCurvesOfTheLastRunWithoutTheProgramHavingWhatDrawsThem() throws Exception {
+  void reportDrawsTheLastRunWithoutTheChartLibraryInTheBroker() throws Exception {
     Path out = dir.resolve("out");
     Files.createDirectory(out);
     Files.writeString(
@@ -218,7 +218,7 @@ class BenchIT {
   }
 
   @Test
-  void brokerOfARunThatIsToldToEndIsGoneWithItsData() throws Exception {
+  void sigtermStopsTheRunsBrokerAndDeletesItsData() throws Exception {
     Path out = dir.resolve("out");
     Process run =
         new ProcessBuilder(
@@ -263,7 +263,7 @@ class BenchIT {
   }
 
   @Test
-  void whatIsAskedWronglyIsToldWithItsBound() throws Exception {
+  void invalidOptionsAreRefusedWithTheirRange() throws Exception {
     assertRefused("--reps is 0, must be 1 to 1000", "produce", "--reps", "0");
     assertRefused("--batch is 0, must be 1 to 1000000", "flush", "--batch", "0");
     assertRefused("--time is 0 s, must be 1 ms to 3600 s", "scaling", "--time", "0");

@@ -37,7 +37,7 @@ public class BrokerCommandLineIT {
   }
 
   @Test
-  void infoSaysWhatTheBrokerIsAndWhatWasSetAndByWhom() throws Exception {
+  void infoShowsTheBrokerAndItsChangedSettingsWithTheirSource() throws Exception {
     String info = rig.ok("broker", "info");
     assertTrue(info.contains(dir.resolve("data").toString()), info);
     assertTrue(info.matches("(?s).*minikafka\\.port +\\d+ +9092 +flag or -D.*"), info);
@@ -57,7 +57,7 @@ public class BrokerCommandLineIT {
 
   @Test
   @Slow
-  void infoAfterAKillSaysWhatRecoveryDid() throws Exception {
+  void infoAfterAKillShowsTheRecoveryFigures() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "2");
     Path lines = Files.writeString(dir.resolve("lines"), "one\ntwo\n");
     rig.ok("produce", "t", "--file", lines.toString());

@@ -44,7 +44,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void aTopicLivesFromCreateToDelete() throws Exception {
+  void aTopicIsCreatedAlteredDescribedAndDeleted() throws Exception {
     assertTrue(
         rig.ok("topic", "create", "t", "--partitions", "2")
             .startsWith("created t with 2 partitions, "));
@@ -60,7 +60,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void anyFileComesOutAsItWentIn() throws Exception {
+  void aBinaryFileRoundTrips() throws Exception {
     byte[] bytes = new byte[1_000_000];
     new Random(11).nextBytes(bytes);
     Path file = Files.write(dir.resolve("any.bin"), bytes);
@@ -104,7 +104,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void whatTheBrokerRefusesIsOneLineAndExitCode1() throws Exception {
+  void aRefusalOfTheBrokerIsOneLineAndExitCode1() throws Exception {
     assertRefused(": there is no topic 'nothing'\n", "consume", "nothing");
     assertRefused(": there is no topic 'nothing'\n", "produce", "nothing");
     assertRefused("nothing", "topic", "describe", "nothing");
@@ -148,7 +148,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void aReaderThatHadEnoughIsNoFailure() throws Exception {
+  void aBrokenPipeIsNotAFailure() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "500");
 
     Launcher.Result head = rig.shell("MINIKAFKA offsets t --output json | head -1");
@@ -159,7 +159,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void oneOfAKindIsNotSpokenOfAsSeveral() throws Exception {
+  void aCountOfOneIsSingular() throws Exception {
     assertTrue(rig.ok("topic", "create", "t").startsWith("created t with 1 partition, "));
     Path line = Files.writeString(dir.resolve("line"), "a\n");
 
@@ -169,7 +169,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void producedRecordsAreSummedUpInOneObjectForPrograms() throws Exception {
+  void produceSummaryIsOneJsonObject() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "2");
     Path lines = Files.writeString(dir.resolve("lines"), "one\nthree\n");
     String[] words = {"produce", "t", "--partition", "1", "--file", lines.toString()};
@@ -190,7 +190,7 @@ public class CommandLineIT {
 
   @Test
   @Slow
-  void producerThatIsInterruptedSumsUpWhatWasAcknowledged() throws Exception {
+  void interruptedProducerSummarizesTheAcknowledgedRecords() throws Exception {
     rig.ok("topic", "create", "t");
     for (String signal : List.of("INT", "TERM")) {
       Path out = dir.resolve("produced-" + signal);
@@ -221,7 +221,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void interruptedProducerSaysWhatWasNotAcknowledged() throws Exception {
+  void interruptedProducerReportsTheUnacknowledgedRecords() throws Exception {
     rig.ok("topic", "create", "t");
     Path out = dir.resolve("produced");
     Process produce = rig.background(out, "produce", "t", "--timeout", "600");
@@ -264,7 +264,7 @@ public class CommandLineIT {
 
   @Test
   @Slow
-  void addressThatIsNoneIsToldWithTheVariableItCameFrom() throws Exception {
+  void invalidAddressIsReportedWithItsVariableOrFlag() throws Exception {
     String program = Launcher.path().toString();
     for (String[] each :
         new String[][] {
@@ -288,7 +288,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void offsetsThatAreNamedAsThereAreThere() throws Exception {
+  void messagesNameTheOffsetsThatTheLogHolds() throws Exception {
     rig.ok("topic", "create", "t");
     assertEquals("t-0 has no records, its next offset is 0\n", rig.ok("log", "flush", "t", "0"));
     assertRefused(
@@ -317,7 +317,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void recordThatIsTooLargeIsToldWithItsLineAndTheBound() throws Exception {
+  void oversizedRecordIsReportedWithItsLineAndTheLimit() throws Exception {
     rig.ok("topic", "create", "t");
     byte[] value = new byte[16_777_205];
     Arrays.fill(value, (byte) 'x');
@@ -345,7 +345,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void aControlPlaneThatIsNotThereIsToldWithoutTheNameOfASystemCall() throws Exception {
+  void anUnreachableAdminApiIsReportedWithoutTheNameOfASystemCall() throws Exception {
     String nobody = "127.0.0.1:" + FreePorts.next();
 
     Launcher.Result result = rig.run("topic", "list", "--admin", nobody);
@@ -362,7 +362,7 @@ public class CommandLineIT {
 
   @Test
   @Slow
-  void connectionThatBreaksUnderATailIsSaidToBeLost() throws Exception {
+  void tailReportsALostConnection() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 3);
     Path out = dir.resolve("tailed");
@@ -379,7 +379,7 @@ public class CommandLineIT {
   }
 
   @Test
-  void whatIsAskedWronglyIsExitCode2() throws Exception {
+  void usageErrorsExitWithCode2() throws Exception {
     rig.ok("topic", "create", "t");
     assertEquals(2, rig.run("consume", "t", "--from", "yesterday").exitCode());
     assertEquals(2, rig.run("consume", "t", "--format", "%q").exitCode());

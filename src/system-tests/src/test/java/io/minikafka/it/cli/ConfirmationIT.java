@@ -110,7 +110,7 @@ class ConfirmationIT {
 
   @Test
   @Slow
-  void stalledBucketIsReportedBeforeTheQuestion() throws Exception {
+  void stalledBucketIsNamedBeforeConfirmation() throws Exception {
     try (var minio = Minio.start(dir.resolve("minio"));
         var proxy = new BucketProxy(minio);
         var other =

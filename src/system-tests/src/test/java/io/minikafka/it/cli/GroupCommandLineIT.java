@@ -44,7 +44,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void aGroupSeesOnlyWhatIsNewAfterBrokerAndMembersWereKilled() throws Exception {
+  void aGroupSeesOnlyNewRecordsAfterBrokerAndMembersWereKilled() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "3");
     rig.produce("t", 0, 100);
     Path first = dir.resolve("first");
@@ -70,7 +70,7 @@ public class GroupCommandLineIT {
 
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /dev/full")
-  void deletedOffsetsAreToldOnStandardErrorIfTheOutputIsFull() throws Exception {
+  void deletedOffsetsArePrintedOnStandardErrorIfTheOutputIsFull() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 3);
     rig.ok("consume", "t", "--group", "g");
@@ -95,7 +95,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void itCommitsWhatItPrintedAndNotOneMore() throws Exception {
+  void consumeCommitsExactlyThePrintedRecords() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 100);
 
@@ -112,7 +112,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void whatAReaderThatHadEnoughDidNotTakeIsNotCommitted() throws Exception {
+  void recordsNotWrittenBeforeABrokenPipeAreNotCommitted() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 100_000);
     String script = "MINIKAFKA consume t --group g | head -3 > " + dir.resolve("head");
@@ -130,7 +130,7 @@ public class GroupCommandLineIT {
 
   @Test
   @Slow
-  void aMemberThatIsInterruptedLeavesAndTheOtherGoesOn() throws Exception {
+  void aMemberThatIsInterruptedLeavesAndTheOtherTakesOver() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "2");
     Path first = dir.resolve("first");
     Path second = dir.resolve("second");
@@ -153,7 +153,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void whereToBeginIsAskedOnlyWhereNothingIsCommitted() throws Exception {
+  void fromAppliesOnlyWithoutACommit() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 10);
 
@@ -164,7 +164,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void whatCameBetweenTwoRunsFromTheEndIsPrinted() throws Exception {
+  void recordsProducedBetweenTwoRunsFromTheEndArePrinted() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "2");
     rig.produce("t", 0, 10);
     String[] fromTheEnd = {"consume", "t", "--group", "tail", "--from", "end"};
@@ -178,7 +178,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void whereItBeginsIsCommittedAlsoWhereThereIsNothing() throws Exception {
+  void theStartOffsetIsCommittedEvenInAnEmptyTopic() throws Exception {
     rig.ok("topic", "create", "empty");
     for (String from : List.of("beginning", "end", "0", "1h")) {
       rig.ok("consume", "empty", "--group", from, "--from", from);
@@ -201,7 +201,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void aGroupThatHasCommittedNothingIsSaidSo() throws Exception {
+  void aGroupWithoutCommitsIsReported() throws Exception {
     rig.ok("topic", "create", "t");
 
     Launcher.Result result = rig.run("offsets", "t", "--group", "neverwas");
@@ -211,7 +211,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void offsetThatOneLogDoesNotHaveIsToldBeforeAnythingIsRead() throws Exception {
+  void startOffsetOutsideOneLogIsReportedBeforeAnythingIsRead() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "2");
     Path numbers = Files.writeString(dir.resolve("three"), lines(0, 3));
     rig.ok("produce", "t", "--partition", "0", "--file", numbers.toString());
@@ -230,7 +230,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void committedOffsetOutsideTheLogIsToldWithTheWayOn() throws Exception {
+  void committedOffsetOutsideTheLogIsReportedWithTheRemedy() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 10);
     rig.ok("consume", "t", "--group", "g", "--max", "1");
@@ -246,7 +246,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void aSessionMayBeAnyDurationWithinItsBounds() throws Exception {
+  void aSessionMayBeAnyDurationWithinItsRange() throws Exception {
     rig.ok("topic", "create", "t");
     assertEquals("", rig.ok("consume", "t", "--group", "g", "--session", "500ms"));
     assertEquals("", rig.ok("consume", "t", "--group", "h", "--session", "1.5"));
@@ -308,7 +308,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void groupsOfATopicThatNobodyReadsAndOfOneThatIsNotThereAreToldApart() throws Exception {
+  void groupListDistinguishesAnUnreadTopicFromAnUnknownOne() throws Exception {
     rig.ok("topic", "create", "t");
 
     Launcher.Result unread = rig.run("group", "list", "--topic", "t");
@@ -325,7 +325,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void whereAGroupIsCanBeKeptAndComeBackTo() throws Exception {
+  void aGroupsOffsetsCanBeSavedAndRestored() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 10);
     rig.ok("consume", "t", "--group", "g", "--max", "4");
@@ -340,7 +340,7 @@ public class GroupCommandLineIT {
   }
 
   @Test
-  void whatIsAskedWronglyIsSaid() throws Exception {
+  void invalidArgumentsAreRefused() throws Exception {
     rig.ok("topic", "create", "t");
     assertEquals(2, rig.run("consume").exitCode());
     assertEquals(2, rig.run("consume", "t", "--pattern", "t", "--group", "g").exitCode());

@@ -50,7 +50,7 @@ public class GroupResetIT {
   }
 
   @Test
-  void aLiveGroupIsRefusedWithoutForceAndWithItTheNextPollGoesOnAtTheNewOffset() throws Exception {
+  void aLiveGroupIsResetOnlyWithForceAndItsNextPollUsesTheNewOffset() throws Exception {
     try (Consumer member = member()) {
       assertEquals(offsets(0, 100), read(member, 100));
       member.commitSync();
@@ -78,7 +78,7 @@ public class GroupResetIT {
   }
 
   @Test
-  void whatAMemberHadReadBeforeTheResetIsNotCommittedAfterIt() throws Exception {
+  void aPositionFromBeforeTheResetCannotBeCommitted() throws Exception {
     try (Consumer member = member()) {
       read(member, 100);
       rig.ok("group", "reset", "g", "--to-earliest", "--force", "--yes");
@@ -108,7 +108,7 @@ public class GroupResetIT {
   }
 
   @Test
-  void aResetBehindWhichSomebodyReadOnIsNotUndoneAndSaysWhatCanBeDone() throws Exception {
+  void aResetFollowedByACommitIsNotUndoneAndTheErrorHasAHint() throws Exception {
     rig.ok("consume", "t", "--group", "g", "--max", "70");
     rig.ok("group", "reset", "g", "--to-earliest", "--yes");
     rig.ok("consume", "t", "--group", "g", "--max", "5");
@@ -157,7 +157,7 @@ public class GroupResetIT {
   }
 
   @Test
-  void aGroupThatDoesNotExistIsNeitherMadeNorSaidToBeWhereNothingChanges() throws Exception {
+  void anUnknownGroupIsNotCreatedIfNoOffsetChanges() throws Exception {
     assertEquals(
         "TOPIC  PARTITION  OLD  NEW  REPLAYED  SKIPPED  CLAMPED\n"
             + "t              0    -    -         0        0        -\n"
@@ -171,7 +171,7 @@ public class GroupResetIT {
 
   @Test
   @Slow
-  void onATerminalItAsksAndOnlyYesIsYes() throws Exception {
+  void onATerminalOnlyYesConfirmsTheChange() throws Exception {
     boolean there = Files.isExecutable(Path.of("/usr/bin/script"));
     if (!there) {
       System.out.println("skipped: no /usr/bin/script to make a terminal with");
@@ -195,7 +195,7 @@ public class GroupResetIT {
   }
 
   @Test
-  void whatIsPrintedForProgramsIsReadBackFromAFile() throws Exception {
+  void jsonOutputIsReadBackFromAFile() throws Exception {
     rig.ok("consume", "t", "--group", "g", "--max", "70");
     Path plan = dir.resolve("plan.json");
     String json =
@@ -279,7 +279,7 @@ public class GroupResetIT {
   }
 
   @Test
-  void whatIsAskedWronglyIsSaid() throws Exception {
+  void invalidArgumentsAreRefused() throws Exception {
     assertEquals(2, rig.run("group", "reset", "g", "--yes").exitCode());
     assertEquals(2, rig.run("group", "reset", "--to-latest", "--yes").exitCode());
     assertEquals(

@@ -59,7 +59,7 @@ public class LagCommandLineIT {
   }
 
   @Test
-  void whereThereAreNoGroupsItIsSaid() throws Exception {
+  void absenceOfGroupsIsReported() throws Exception {
     for (List<String> command : List.of(List.of("group", "list"), List.of("lag"))) {
       Launcher.Result result = rig.run(command.toArray(String[]::new));
       assertEquals(0, result.exitCode());
@@ -127,7 +127,7 @@ public class LagCommandLineIT {
   }
 
   @Test
-  void whatWasDeletedUnreadIsNoLagInOffsetsEither() throws Exception {
+  void deletedUnreadRecordsAreNotLagInTheOffsetsCommand() throws Exception {
     rig.ok("consume", "t", "--group", "g", "--max", "5");
     rig.ok("topic", "delete-records", "t", "0", "--before", "95");
 
@@ -150,7 +150,7 @@ public class LagCommandLineIT {
   }
 
   @Test
-  void liveMemberIsShownWithItsClientAndWhatItOwns() throws Exception {
+  void liveMemberIsShownWithItsClientAndOwnedPartitions() throws Exception {
     try (Consumer member = member()) {
       read(member, 100);
       member.commitSync();
@@ -194,7 +194,7 @@ public class LagCommandLineIT {
   }
 
   @Test
-  void severalGroupsAreDescribedEachOnALineForPrograms() throws Exception {
+  void severalGroupsAreDescribedAsOneJsonLineEach() throws Exception {
     for (String group : List.of("a", "b", "c")) {
       rig.ok("consume", "t", "--group", group, "--max", "70");
     }
@@ -264,7 +264,7 @@ public class LagCommandLineIT {
   }
 
   @Test
-  void whatIsAskedWronglyIsSaid() throws Exception {
+  void invalidArgumentsAreRefused() throws Exception {
     for (String outside : List.of("99ms", "0", "3601s", "2h")) {
       Launcher.Result result = rig.run("lag", "--watch", "--interval", outside);
       assertEquals(2, result.exitCode(), result::err);
@@ -279,7 +279,7 @@ public class LagCommandLineIT {
   }
 
   @Test
-  void watchAppendsLookAfterLookUntilItIsInterrupted() throws Exception {
+  void watchAppendsReportsUntilItIsInterrupted() throws Exception {
     rig.ok("consume", "t", "--group", "g", "--max", "70");
     Path out = dir.resolve("watched");
     Process watch = rig.background(out, "lag", "--watch", "--interval", "100ms");
@@ -298,7 +298,7 @@ public class LagCommandLineIT {
   }
 
   @Test
-  void watchForProgramsIsOneObjectALine() throws Exception {
+  void watchInJsonPrintsOneObjectPerLine() throws Exception {
     Path out = dir.resolve("watched");
     Process watch =
         rig.background(
@@ -357,7 +357,7 @@ public class LagCommandLineIT {
 
   @Test
   @Slow
-  void readerThatHadEnoughEndsTheWatch() throws Exception {
+  void brokenPipeEndsTheWatch() throws Exception {
     rig.ok("consume", "t", "--group", "g", "--max", "70");
     for (String format : List.of("text", "json")) {
       String script =

@@ -124,7 +124,7 @@ class SchemaImportIT {
   }
 
   @Test
-  void whatTheTargetLacksMustBeSkippedByName() throws Exception {
+  void featuresThatTheTargetLacksMustBeSkippedByName() throws Exception {
     var ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
     var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setHttpsConfigurator(new HttpsConfigurator(ca.issue("registry", 1).context(ca)));

@@ -73,7 +73,7 @@ public class ClientIT {
   }
 
   @Test
-  void sixProducersIntoOnePartitionLeaveDenseOffsetsAndEachItsOrder() {
+  void sixProducersIntoOnePartitionGetDenseOffsetsAndKeepTheirOrder() {
     createTopic("t", 1);
     int[] batchRecords = {1, 7, 50, 100, 333, 1_000};
     List<CompletableFuture<List<Ack>>> producers = new ArrayList<>();
@@ -148,7 +148,7 @@ public class ClientIT {
   }
 
   @Test
-  void bothSidesGoOnAfterARestartOfTheBroker() throws Exception {
+  void producerAndConsumerContinueAfterABrokerRestart() throws Exception {
     createTopic("t", 1);
     TopicPartition t0 = new TopicPartition("t", 0);
     try (Producer producer = Producer.open(ProducerSettings.builder(client()).build());

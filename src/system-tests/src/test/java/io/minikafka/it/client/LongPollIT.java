@@ -54,7 +54,7 @@ public class LongPollIT {
   }
 
   @Test
-  void aParkedFetchIsWokenByARecordLongBeforeItsTimeIsOver() throws Exception {
+  void aRecordWakesAParkedFetchLongBeforeMaxWait() throws Exception {
     long[] wakeUpNanos = new long[WAKE_UPS];
     try (Producer producer = Producer.open(ProducerSettings.of(address));
         Poller poller = new Poller(address)) {
@@ -75,7 +75,7 @@ public class LongPollIT {
   }
 
   @Test
-  void aTimeOutNeverComesEarly() throws Exception {
+  void anEmptyFetchNeverReturnsEarly() throws Exception {
     try (Poller poller = new Poller(address)) {
       for (int i = 0; i < 3; i++) {
         long began = System.nanoTime();

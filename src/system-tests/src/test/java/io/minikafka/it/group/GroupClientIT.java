@@ -128,7 +128,7 @@ public class GroupClientIT {
   }
 
   @Test
-  void membersComeAndGoAndWhatStaysIsReadOn() {
+  void joinsAndLeavesNeitherLoseNorRepeatRecords() {
     Member first = new Member(manual());
     Member second = new Member(manual());
     pollUntil(() -> first.owns() == 3 && second.owns() == 3);
@@ -157,7 +157,7 @@ public class GroupClientIT {
   }
 
   @Test
-  void aRestartOfTheBrokerCostsNobodyAnything() throws Exception {
+  void aBrokerRestartKeepsMembersAssignmentsAndPositions() throws Exception {
     Member first = new Member(GroupSettings.builder("g").autoCommit(false).build());
     Member second = new Member(GroupSettings.builder("g").autoCommit(false).build());
     pollUntil(() -> first.owns() == 3 && second.owns() == 3);
@@ -188,7 +188,7 @@ public class GroupClientIT {
 
   @Test
   @Slow
-  void aMemberThatSaysNothingIsReplacedWhenItsSessionIsOver() {
+  void aMemberThatStopsPollingLosesItsPartitionsAndRejoins() {
     Member first = new Member(manual());
     Member second = new Member(manual());
     pollUntil(() -> first.owns() == 3 && second.owns() == 3);
@@ -218,7 +218,7 @@ public class GroupClientIT {
 
   @Test
   @Slow
-  void aTopicThatComesLaterIsReadByWhoSubscribedToItsPattern() {
+  void aPatternSubscriptionReadsATopicThatIsCreatedLater() {
     Member member = new Member(manual());
     member.consumer.unsubscribe();
     GroupSettings settings = GroupSettings.builder("p").topicRefreshMs(100).build();

@@ -52,14 +52,14 @@ class HttpFloodIT {
   @TempDir Path dir;
 
   @Test
-  void moreHalfRequestsThanDescriptorsCostNobodyElseAnything() throws Exception {
+  void morePartialRequestsThanDescriptorsDoNotAffectOtherClients() throws Exception {
     flood(HALF);
   }
 
   /** What is left of them then is no HTTP/1 any more. */
   @Test
   @Slow
-  void moreUpgradesThanDescriptorsCostNobodyElseAnything() throws Exception {
+  void moreUpgradesThanDescriptorsDoNotAffectOtherClients() throws Exception {
     flood(
         """
         GET /q/health/live HTTP/1.1\r
@@ -174,7 +174,7 @@ class HttpFloodIT {
 
   @Test
   @Slow
-  void whateverIsNoWholeRequestEndsAndAQuietStreamDoesNot() throws Exception {
+  void incompleteRequestsTimeOutAndAQuietStreamDoesNot() throws Exception {
     String[] soon = {
       "-Dminikafka.http.request-timeout-ms=1000", "-Dminikafka.http.idle-timeout-ms=2000"
     };
@@ -229,7 +229,7 @@ class HttpFloodIT {
   /** What asks and has its answer always finds a place. */
   @Test
   @Slow
-  void moreStreamsThanConnectionsMayBeLeaveRoomForProbes() throws Exception {
+  void streamsBeyondTheLimitLeaveConnectionsForProbes() throws Exception {
     int bound = 16;
     String few = "-Dminikafka.http.max-connections=" + bound;
     List<ManagedChannel> channels = new ArrayList<>();

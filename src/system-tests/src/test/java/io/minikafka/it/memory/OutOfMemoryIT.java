@@ -29,7 +29,7 @@ class OutOfMemoryIT {
 
   @Test
   @Slow
-  void brokerThatCannotHaveMemoryEndsAndSaysSo() throws Exception {
+  void brokerOutOfMemoryExitsWithAMessage() throws Exception {
     // Enough to start, and less than what many clients sent that has to wait.
     try (BrokerProcess broker =
         BrokerProcess.startBy(
@@ -55,8 +55,7 @@ class OutOfMemoryIT {
 
   @Test
   @Scaled
-  void framesAsLongAsItsMemoryBearsAreServedAndLongerOnesCloseTheirConnectionAlone()
-      throws Exception {
+  void framesUpToTheDerivedLimitAreServedAndLongerOnesCloseOnlyTheirConnection() throws Exception {
     try (BrokerProcess broker =
         BrokerProcess.startBy(List.of("env", "JAVA_OPTS=-Xmx64m"), dir.resolve("data"))) {
       String said = broker.output();

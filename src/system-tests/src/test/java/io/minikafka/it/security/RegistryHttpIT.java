@@ -119,7 +119,7 @@ class RegistryHttpIT {
 
   @ParameterizedTest
   @EnumSource
-  void longListingsArriveWholeAndFreeTheirPlaces(HttpClient.Version version) throws Exception {
+  void longListingsArriveWholeAndFreeTheirStreamSlots(HttpClient.Version version) throws Exception {
     try (var client = HttpClient.newBuilder().version(version).build()) {
       var admin = new RegistryHttp(client, as("admin").url(), as("admin").headers());
       for (int i = 0; i < 5; i++) {

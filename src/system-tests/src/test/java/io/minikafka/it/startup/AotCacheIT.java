@@ -40,7 +40,7 @@ class AotCacheIT {
   }
 
   @Test
-  void aBrokerHasWhatWasTrained() throws Exception {
+  void aBrokerMapsItsAotCache() throws Exception {
     try (BrokerProcess broker = BrokerProcess.start(dir.resolve("data"))) {
       String maps = Files.readString(Path.of("/proc/" + broker.pid() + "/maps"));
       assertTrue(maps.contains(APP.resolve("broker.aot").toRealPath().toString()), maps);
@@ -59,7 +59,7 @@ class AotCacheIT {
   }
 
   @Test
-  void aCommandHasItsClassesFromWhatWasTrained() throws Exception {
+  void aCommandLoadsItsClassesFromTheAotCache() throws Exception {
     Path log = dir.resolve("classes.txt");
     Result result = version("-Xlog:class+load:file=" + log);
     assertEquals(0, result.exitCode(), result::err);
@@ -82,7 +82,7 @@ class AotCacheIT {
   /** Elsewhere Java would have to rewrite all of it first, and elsewhere again each time. */
   @Test
   @Slow
-  void whatWasTrainedStandsWhereItWasMadeFor() throws Exception {
+  void theCacheIsAlwaysMappedAtTheSameAddress() throws Exception {
     Result first = version("-Xlog:gc+metaspace::none");
     assertTrue(first.out().contains("archive(s) mapped at"), first::out);
     assertEquals(first.out(), version("-Xlog:gc+metaspace::none").out());
@@ -91,7 +91,7 @@ class AotCacheIT {
   /** Java takes no such option beside a cache, and would not begin. */
   @Test
   @Slow
-  void whoChoosesAnArchiveByOptionsGetsNoOther() throws Exception {
+  void sharingOptionsOverrideTheCache() throws Exception {
     for (String option : List.of("-Xshare:off", "-Xshare:auto -XX:SharedArchiveFile=" + dir)) {
       Result chosen = version(option);
       assertEquals(0, chosen.exitCode(), chosen::out);
@@ -107,7 +107,7 @@ class AotCacheIT {
 
   @Test
   @Slow
-  void whatWasTrainedForAnotherCollectorIsNotUsedAndNotSpokenOf() throws Exception {
+  void aCacheForAnotherCollectorIsIgnoredSilently() throws Exception {
     Result plain = version("");
     Result other = version("-XX:+UseZGC");
     assertEquals(plain.out(), other.out());
@@ -120,7 +120,7 @@ class AotCacheIT {
    */
   @Test
   @Slow
-  void aBrokerStartsBesideACacheWithZerosInIt() throws Exception {
+  void aBrokerStartsDespiteACorruptCache() throws Exception {
     Path whole = Launcher.path().getParent();
     List<String> copy =
         List.of("cp", "-a", whole + "/minikafka", whole + "/quarkus-app", dir.toString());
@@ -145,7 +145,7 @@ class AotCacheIT {
 
   @Test
   @Slow
-  void whatWasTrainedForOtherFilesIsNotUsedAndNotSpokenOf() throws Exception {
+  void aCacheForOtherJarsIsIgnoredSilently() throws Exception {
     Path jar = Files.copy(APP.resolve("quarkus-run.jar"), dir.resolve("quarkus-run.jar"));
     Path app = Files.createDirectory(dir.resolve("quarkus-app"));
     Files.move(jar, app.resolve(jar.getFileName()));

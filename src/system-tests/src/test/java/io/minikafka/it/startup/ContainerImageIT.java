@@ -69,7 +69,7 @@ class ContainerImageIT {
 
   /** The letter is made in the container, so that no locale but its own counts. */
   @Test
-  void commandsTakeAndPrintEveryLetter() throws Exception {
+  void commandsAcceptAndPrintNonAsciiText() throws Exception {
     String container = start();
     ok("exec", container, "minikafka", "topic", "create", "letters");
     ok("exec", container, "sh", "-c", "echo 0 | minikafka produce letters");
@@ -79,7 +79,7 @@ class ContainerImageIT {
   }
 
   @Test
-  void whatWasTrainedInTheBuildIsUsed() throws Exception {
+  void theAotCacheOfTheBuildIsUsed() throws Exception {
     String container = start();
     String cache = "/opt/minikafka/quarkus-app/broker.aot";
     String maps = ok("exec", container, "cat", "/proc/1/maps");

@@ -63,7 +63,7 @@ class LauncherCacheTest {
   }
 
   @Test
-  void isGivenAsItWasTrained() throws Exception {
+  void anIntactCacheIsPassedToJava() throws Exception {
     Result result = launch("");
     assertEquals(List.of("-XX:AOTCache=" + cache), given(result));
     assertEquals("", result.err());
@@ -91,7 +91,7 @@ class LauncherCacheTest {
   }
 
   @Test
-  void isNotSpokenOfWhereThereIsNone() throws Exception {
+  void aMissingCacheIsIgnoredSilently() throws Exception {
     Files.delete(cache);
     Result result = launch("");
     assertEquals(List.of(), given(result));
@@ -99,7 +99,7 @@ class LauncherCacheTest {
   }
 
   @Test
-  void isLeftOutWhereOneBitIsWrong() throws Exception {
+  void isLeftOutIfOneBitIsFlipped() throws Exception {
     for (long position : new long[] {0, 1, 30_000, 97_000, 99_999}) {
       flip(position);
       assertLeftOut(OTHER);
@@ -109,7 +109,7 @@ class LauncherCacheTest {
   }
 
   @Test
-  void isLeftOutWhereItsEndIsMissing() throws Exception {
+  void isLeftOutIfItIsTruncated() throws Exception {
     try (RandomAccessFile file = new RandomAccessFile(cache.toFile(), "rw")) {
       file.setLength(file.length() - 4096);
     }
@@ -128,7 +128,7 @@ class LauncherCacheTest {
 
   /** To open a pipe lasts until somebody writes into it, and to read /dev/zero for ever. */
   @Test
-  void isLeftOutWhereItIsNoFile() throws Exception {
+  void isLeftOutIfItIsNotARegularFile() throws Exception {
     replace(sum, "mkfifo");
     assertLeftOut(NONE);
     replace(cache, "mkfifo");
@@ -140,7 +140,7 @@ class LauncherCacheTest {
   }
 
   @Test
-  void isLeftOutAlsoWhereNobodyCanBeTold() throws Exception {
+  void isLeftOutEvenIfStandardErrorIsClosed() throws Exception {
     Files.delete(sum);
     Result result = launch("2>&-");
     assertEquals(0, result.exitCode());

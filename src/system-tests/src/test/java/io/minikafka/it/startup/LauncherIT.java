@@ -62,7 +62,7 @@ class LauncherIT {
 
   /** The launcher's own would contradict them, and Java would not begin. */
   @Test
-  void aCollectorAndAHeapOfJavaOptsTakeThePlaceOfTheBrokers() throws Exception {
+  void collectorAndHeapInJavaOptsOverrideTheBrokersDefaults() throws Exception {
     for (var expected :
         Map.of(
                 "-Xlog:gc", "Using Serial",
@@ -110,7 +110,7 @@ class LauncherIT {
 
   /** Java reads these as well; a heap that begins with more than it may have does not begin. */
   @Test
-  void aHeapOfJavasOwnVariablesTakesThePlaceOfTheBrokers() throws Exception {
+  void heapInJavasOwnVariablesOverridesTheBrokersDefault() throws Exception {
     for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
       Result result =
           Launcher.runCommand(
@@ -132,7 +132,7 @@ class LauncherIT {
   }
 
   @Test
-  void saysWhatIsMissingWhenItStandsAlone() throws Exception {
+  void aLauncherWithoutItsJarNamesTheMissingFile() throws Exception {
     Path alone = Files.copy(Launcher.path(), dir.resolve("minikafka"));
     Result result = Launcher.runCommand(Map.of(), List.of("sh", alone.toString(), "--version"));
     assertEquals(1, result.exitCode());
@@ -175,7 +175,7 @@ class LauncherIT {
 
   @Test
   @Slow
-  void tooFewDescriptorsAreToldInOneLine() throws Exception {
+  void tooFewDescriptorsAreReportedInOneLine() throws Exception {
     for (int limit : new int[] {64, 100, 300, 1_000}) {
       Result result = serveWith(limit);
       assertEquals(1, result.exitCode(), result::err);
@@ -212,7 +212,7 @@ class LauncherIT {
   }
 
   @Test
-  void sigtermStopsServeInOrder() throws Exception {
+  void sigtermStopsServeCleanly() throws Exception {
     try (BrokerProcess broker = BrokerProcess.start(dir.resolve("data"))) {
       assertEquals(200, broker.status("/q/health/live"));
       assertEquals(200, broker.status("/q/metrics"));
@@ -224,7 +224,7 @@ class LauncherIT {
   }
 
   @Test
-  void takenHttpPortIsToldInOneLine() throws Exception {
+  void takenHttpPortIsReportedInOneLine() throws Exception {
     try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Result second = serveOn(other.getLocalPort());
       assertEquals(1, second.exitCode());
@@ -240,7 +240,7 @@ class LauncherIT {
 
   @Test
   @Slow
-  void whoeverHasTheHttpPortAndTheDirectoryIsToldOfBothAtOnce() throws Exception {
+  void anHttpPortAndADirectoryInUseAreReportedTogether() throws Exception {
     Path data = dir.resolve("second");
     try (BrokerProcess broker = BrokerProcess.start(data)) {
       Result second = serveOn(broker.httpPort());
@@ -258,8 +258,7 @@ class LauncherIT {
 
   @Test
   @Slow
-  void flagWinsOverAPropertyThatOverTheEnvironmentThatOverTheFileThatOverTheDefault()
-      throws Exception {
+  void precedenceIsFlagThenPropertyThenEnvironmentThenFile() throws Exception {
     Files.writeString(
         Files.createDirectory(dir.resolve("config")).resolve("application.properties"),
         "minikafka.log.segment-bytes=1\n");
@@ -289,7 +288,7 @@ class LauncherIT {
   }
 
   @Test
-  void addressOfAServiceIsTakenForNoSetting() throws Exception {
+  void kubernetesServiceAddressIsNotReadAsASetting() throws Exception {
     Map<String, String> links =
         Map.of(
             "MINIKAFKA_PORT", "tcp://10.0.0.1:9092",
@@ -300,7 +299,7 @@ class LauncherIT {
   }
 
   @Test
-  void variableThatNobodyReadsIsToldOfAtTheStart() throws Exception {
+  void unknownVariableIsReportedAtStartup() throws Exception {
     try (BrokerProcess broker =
         BrokerProcess.startBy(
             List.of("env", "MINIKAFKA_LOG_SEGMNT_BYTES=2048"), dir.resolve("data"))) {

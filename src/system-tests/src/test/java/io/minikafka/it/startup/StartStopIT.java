@@ -57,7 +57,7 @@ class StartStopIT {
   }
 
   @Test
-  void sigtermUnderLoadEndsInOrderAndTheNextStartScansNothing() throws Exception {
+  void sigtermUnderLoadStopsCleanlyAndTheNextStartScansNothing() throws Exception {
     AtomicLong acknowledged = new AtomicLong();
     AtomicLong failed = new AtomicLong();
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
@@ -80,7 +80,7 @@ class StartStopIT {
   /** Zeros behind the records take long to look through, and are a torn tail. */
   @Test
   @Slow
-  void healthAnswersDuringRecoveryAndSigtermEndsThatToo() throws Exception {
+  void healthRespondsDuringRecoveryAndSigtermAbortsTheRecovery() throws Exception {
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
       createTopic(broker, 8);
       produceOneEach(broker, 8);
@@ -163,7 +163,7 @@ class StartStopIT {
   }
 
   @Test
-  void aTakenDataPortIsToldInOneLine() throws Exception {
+  void aTakenDataPortIsReportedInOneLine() throws Exception {
     try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Result second = serve(List.of(), "--port", "" + other.getLocalPort());
       assertEquals(1, second.exitCode());
@@ -177,7 +177,7 @@ class StartStopIT {
 
   @Test
   @Slow
-  void aDirectoryThatCannotBeWrittenIsToldInOneLine() throws Exception {
+  void aDirectoryThatCannotBeWrittenIsReportedInOneLine() throws Exception {
     Path readOnly = Files.createDirectory(dir.resolve("read-only"));
     Files.setPosixFilePermissions(readOnly, PosixFilePermissions.fromString("r-xr-xr-x"));
     data = readOnly.resolve("data");
@@ -196,7 +196,7 @@ class StartStopIT {
   /** Java would go to its own below /tmp, and the data with it. */
   @Test
   @Slow
-  void whereTheWorkingDirectoryCannotBeReadTheDataIsStillLookedForThere() throws Exception {
+  void aRelativeDataDirectoryResolvesAgainstAnUnreadableWorkingDirectory() throws Exception {
     Path closed = Files.createDirectory(dir.resolve("closed"));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("--x--x--x"));
     data = Path.of("minikafka-data");
@@ -214,7 +214,7 @@ class StartStopIT {
 
   /** As after one start with sudo. */
   @Test
-  void aSegmentThatTheUserMayNotWriteIsToldWithTheCommandThatFixesIt() throws Exception {
+  void aSegmentThatTheUserMayNotWriteIsReportedWithTheCommandThatFixesIt() throws Exception {
     List<String> user = asNobody();
     Files.setPosixFilePermissions(
         Files.createDirectory(data), PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -245,7 +245,7 @@ class StartStopIT {
   }
 
   @Test
-  void aDataDirectoryThatIsRemovedUnderTheBrokerIsToldAsGone() throws Exception {
+  void aDataDirectoryThatIsRemovedAtRuntimeIsReportedAsMissing() throws Exception {
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
       createTopic(broker, 1);
       // In one step: a background checkpoint can create a file while rm -r runs.
@@ -265,7 +265,7 @@ class StartStopIT {
   }
 
   @Test
-  void aFailedForceEndsTheProcessWithAMessageOfItsOwn() throws Exception {
+  void aFailedFsyncEndsTheProcessWithAMessageOfItsOwn() throws Exception {
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
       createTopic(broker, 1);
       produceOneEach(broker, 1);

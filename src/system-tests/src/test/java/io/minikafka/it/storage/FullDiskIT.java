@@ -43,7 +43,7 @@ class FullDiskIT {
   @TempDir Path dir;
 
   @Test
-  void whatMakesRoomIsDoneHoweverManyProducersWantTheLastByte() throws Exception {
+  void commandsThatFreeSpaceWorkAfterProducersFillTheDisk() throws Exception {
     Path disk = Files.createDirectory(dir.resolve("disk"));
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk.toString()) == 0,

@@ -151,7 +151,7 @@ class RepairIT {
   }
 
   @Test
-  void damageThatAReaderFindsFirstIsNamedByTheBrokerAndPassedOver() throws Exception {
+  void corruptionThatAReaderFindsFirstIsReportedByTheBrokerAndCanBeSkipped() throws Exception {
     written();
     Path file = segment(10);
     long batch = Files.size(file) / 2;
@@ -181,7 +181,7 @@ class RepairIT {
 
   @Test
   @Slow
-  void aBadMarkerHidesNothingButItsBatch() throws Exception {
+  void aCorruptBatchHeaderHidesOnlyItsBatch() throws Exception {
     written();
     restart();
     smash(segment(30), 0, 120);
@@ -210,7 +210,7 @@ class RepairIT {
 
   @Test
   @Slow
-  void onATerminalThePlanIsShownAndAskedForAndProgramsGetOnlyWhatWasDone() throws Exception {
+  void onATerminalThePlanIsShownForConfirmationAndJsonHasOnlyTheResult() throws Exception {
     boolean there = Files.isExecutable(Path.of("/usr/bin/script"));
     if (!there) {
       System.out.println("skipped: no /usr/bin/script to make a terminal with");
@@ -284,7 +284,7 @@ class RepairIT {
   }
 
   @Test
-  void aRefusedEndIsCutAndThePartitionIsServedWithoutARestart() throws Exception {
+  void aRefusedEndIsTruncatedAndThePartitionIsServedWithoutARestart() throws Exception {
     written();
     rig.broker().terminate();
     Path last = segment(30);

@@ -4,7 +4,7 @@ import io.minikafka.client.Version0IT;
 import io.minikafka.it.cli.ProduceConsumeIT;
 import io.minikafka.it.client.ClientIT;
 import io.minikafka.it.client.LongPollIT;
-import io.minikafka.it.client.TopicRebirthIT;
+import io.minikafka.it.client.TopicRecreationIT;
 import io.minikafka.it.cluster.OnCluster;
 import io.minikafka.it.group.GroupClientIT;
 import io.minikafka.it.group.OffsetsLogIT;
@@ -31,7 +31,7 @@ class ClusterNativeIT {
   class Offsets extends OffsetsLogIT {}
 
   @Nested
-  class RecreatedTopics extends TopicRebirthIT {}
+  class RecreatedTopics extends TopicRecreationIT {}
 
   @Nested
   class ProduceAndConsume extends ProduceConsumeIT {

@@ -42,7 +42,7 @@ class ClusterFaultsIT {
    * leader must then not wait for it until {@code initLimit}, which here outlasts the test.
    */
   @Test
-  void anElectionOverTlsEndsAlthoughTheFollowerGivesUpOnItsWinner() throws Exception {
+  void anElectionOverTlsEndsAlthoughTheFollowerTimesOutOnItsWinner() throws Exception {
     String slowLeader =
         PatchAgent.delayOnce(
             root, "org.apache.zookeeper.server.quorum.QuorumPeer#makeLeader", 5_000);

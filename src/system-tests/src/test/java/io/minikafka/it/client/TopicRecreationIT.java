@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Scaled
-public class TopicRebirthIT {
+public class TopicRecreationIT {
   private static final String TOPIC = "phoenix";
   private static final int PARTITIONS = 2;
   private static final int LEAST_RECORDS = 20;
@@ -108,7 +108,7 @@ public class TopicRebirthIT {
   }
 
   @Test
-  void nothingOutlivesItsTopicAndNothingOfTheNextOneIsLost() throws Exception {
+  void aRecreatedTopicInheritsNothingAndLosesNothing() throws Exception {
     long seed = Long.getLong("seed", 1);
     int rounds = Integer.getInteger("rounds", Scale.of(6, 20));
     System.out.println("seed " + seed + ", rounds " + rounds);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * from {@code -Dseed}.
  */
 @Slow
-class GroupUnderFireIT {
+class GroupFaultsIT {
   private static final String TOPIC = "fire";
   private static final String GROUP = "brigade";
   private static final int PARTITIONS = 12;
@@ -59,7 +59,7 @@ class GroupUnderFireIT {
 
   @Test
   void everyRecordIsDeliveredAndNoPartitionEverHasTwoOwners() throws Exception {
-    System.out.println("GroupUnderFireIT: seed " + seed + ", " + seconds + " s");
+    System.out.println("GroupFaultsIT: seed " + seed + ", " + seconds + " s");
     Path data = dir.resolve("data");
     BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data, WHOLE_HISTORY);
     try {
@@ -81,7 +81,7 @@ class GroupUnderFireIT {
   private void check(OffsetsLog log) throws IOException {
     GroupHistory history = GroupHistory.of(all);
     System.out.printf(
-        "GroupUnderFireIT: %d acknowledged, %d delivered, %d of them again; %s%n",
+        "GroupFaultsIT: %d acknowledged, %d delivered, %d of them again; %s%n",
         acknowledged.size(), history.delivered(), history.duplicates(), log.rebalances());
     assertNone("delivered by another than the owner", history.deliveriesByOthersThanTheOwner());
     assertNone("delivered after the session", history.deliveriesAfterAPause(SESSION_MS));

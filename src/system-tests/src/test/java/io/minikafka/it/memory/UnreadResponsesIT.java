@@ -35,14 +35,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The end of a broker while clients are there that never take what they asked for. */
 @Timeout(180)
-class UnreadAnswersIT {
+class UnreadResponsesIT {
   @TempDir Path dir;
 
   /** Each answer has begun, and nothing of it but its head fits to the client. */
   private final List<CompletableFuture<Void>> begun = new ArrayList<>();
 
   @Test
-  void clientsThatDoNotReadDoNotHoldUpTheEnd() throws Exception {
+  void clientsThatDoNotReadDoNotDelayTheShutdown() throws Exception {
     try (BrokerProcess broker = BrokerProcess.start(dir.resolve("data"))) {
       ManagedChannel narrow =
           NettyChannelBuilder.forAddress("127.0.0.1", broker.httpPort())
