@@ -20,7 +20,9 @@ final class ResetTargetOptions {
   @Option(names = "--to-earliest", description = "Reset to the log start offset.")
   boolean earliest;
 
-  @Option(names = "--to-latest", description = "Reset to the end, skipping all existing records.")
+  @Option(
+      names = "--to-latest",
+      description = "Reset to the end, skipping all records before any open transaction.")
   boolean latest;
 
   @Option(
