@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.LogLines;
 import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.CleanupPolicy;
@@ -59,6 +60,22 @@ class ProducerStateTest {
     assertEquals("DISK_FULL", send(7, 0, 0));
     log.disk.limitFreeBytes(Long.MAX_VALUE);
     assertEquals("OUT_OF_ORDER_SEQUENCE 1 2", send(7, 0, 1, 0, 1));
+  }
+
+  @Test
+  void aFullDiskIsLoggedOnceUntilASaveSucceeds() {
+    try (var logged = new LogLines(ProducerRegistry.class.getName())) {
+      for (int episode = 1; episode <= 2; episode++) {
+        send(episode, 0, 0);
+        log.disk.limitFreeBytes(0);
+        for (int retry = 0; retry < 3; retry++) {
+          pass(10_000);
+        }
+        log.disk.limitFreeBytes(Long.MAX_VALUE);
+        pass(10_000);
+        assertEquals(episode, logged.lines().size(), logged.lines()::toString);
+      }
+    }
   }
 
   @Test

@@ -71,6 +71,9 @@ public final class ProducerRegistry {
   /** Guarded by this. */
   private boolean closed;
 
+  /** Whether a failure was logged since the last successful save. Guarded by this. */
+  private boolean saveFailed;
+
   public ProducerRegistry(
       ProducerSnapshotFile file,
       RewritePacer pacer,
@@ -148,7 +151,10 @@ public final class ProducerRegistry {
     try {
       save();
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "Cannot save producer state: {0}", e.getMessage());
+      if (!saveFailed) {
+        LOG.log(Level.WARNING, "Cannot save producer state: {0}", e.getMessage());
+      }
+      saveFailed = true;
       changed();
     }
   }
@@ -171,6 +177,7 @@ public final class ProducerRegistry {
     }
     taken.forEach(ProducerStates::saved);
     hasSnapshot = true;
+    saveFailed = false;
   }
 
   public synchronized void close() {
