@@ -84,6 +84,8 @@ final class Workspace {
     // These paths are relative, because Java options are split at spaces.
     builder.environment().put("TMPDIR", ".");
     builder.environment().put("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=. -XX:TieredStopAtLevel=1");
+    // The extension builds the AOT caches by itself, so the broker must not ask for them.
+    builder.environment().put("JAVA_OPTS", "-Dio.minikafka.needsAotCache=false");
     Process process = builder.start();
     try (OutputStream gate = process.getOutputStream()) {
       running.add(process);

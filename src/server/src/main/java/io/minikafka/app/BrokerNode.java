@@ -7,6 +7,7 @@ import io.minikafka.app.cluster.ClusterMember;
 import io.minikafka.app.cluster.ClusterSetup;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.listener.HttpAddress;
+import io.minikafka.app.process.AotCache;
 import io.minikafka.app.process.Descriptors;
 import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.process.MemoryBudget;
@@ -131,6 +132,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.keySet().removeIf(name -> kafkaEnv.active() && name.startsWith("KAFKA_"));
     UnreadVariables.warnings(environment).forEach(line -> LOG.log(Level.WARNING, line));
+    AotCache.warning().ifPresent(line -> LOG.log(Level.WARNING, line));
     kafkaEnv.warnings().forEach(line -> LOG.log(Level.WARNING, line));
     SettingsFile.warnings().forEach(line -> LOG.log(Level.WARNING, line));
     TextSettings.warnings(config).forEach(line -> LOG.log(Level.WARNING, line));

@@ -22,6 +22,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What was trained when the program was packaged is used where it fits, and else is nobody's
@@ -44,6 +46,20 @@ class AotCacheIT {
     try (BrokerProcess broker = BrokerProcess.start(dir.resolve("data"))) {
       String maps = Files.readString(Path.of("/proc/" + broker.pid() + "/maps"));
       assertTrue(maps.contains(APP.resolve("broker.aot").toRealPath().toString()), maps);
+    }
+  }
+
+  /** Java ignores the cache without compressed pointers, as it does after an update of Java. */
+  @ParameterizedTest
+  @CsvSource({"true, +, false", "true, -, true", "false, -, false"})
+  void aSmallBrokerWarnsIfJavaIgnoresTheCache(boolean small, char pointers, boolean warns)
+      throws Exception {
+    String options =
+        "JAVA_OPTS=-Xmx256m -Dio.minikafka.needsAotCache=%b -XX:%cUseCompressedOops"
+            .formatted(small, pointers);
+    try (var broker = BrokerProcess.startBy(List.of("env", options), dir.resolve("data"))) {
+      assertEquals(143, broker.terminate());
+      assertEquals(warns, broker.output().contains("no usable AOT cache"), broker.output());
     }
   }
 

@@ -148,6 +148,26 @@ class LauncherMemoryTest {
     assertEquals("" + Integer.MAX_VALUE, last("-XX:TieredCompileTaskTimeout=", result));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "serve, 256, '', true",
+    "serve, 256, -XX:MaxRAM=1g, true",
+    "serve, 384, '', ''",
+    "serve, 1024, -XX:MaxRAM=256m, ''",
+    "serve, 256, -XX:AOTCacheOutput=broker.aot, ''",
+    "serve, 256, -Xshare:off, ''",
+    "serve, 256, -Dio.minikafka.needsAotCache=false, false",
+    "storage, 256, '', ''",
+    "topic, 256, '', ''"
+  })
+  void onlyABrokerUnderASmallLimitNeedsItsAotCache(
+      String command, int limitMib, String javaOpts, String needed) throws Exception {
+    cgroup("", limitMib, 0, 0);
+    Result result = launch(javaOpts, command);
+    assertEquals(0, result.exitCode(), result::err);
+    assertEquals(needed, last("-Dio.minikafka.needsAotCache=", result));
+  }
+
   @Test
   void javaChoosesItsCompilersOnFewCores() throws Exception {
     cgroup("", 1024, 0, 0);
