@@ -166,8 +166,23 @@ class CommandTreeTest {
         "topic list --bootstrap-server=h:1, `'--bootstrap-server'; did you mean --admin, with the HTTP port?`",
         "serve --bootstrap-server h:1, '--bootstrap-server'",
         "topic lits, 'lits'; did you mean list?",
+        "topic lits --output text, 'lits'; did you mean list?",
+        "topic list --broker h:1, `'--broker'; did you mean --admin, with the HTTP port?`",
+        "consume t --admin h:1, `'--admin'; did you mean --broker, with the data port?`",
+        "serve --broker h:1, '--broker'",
+        "consume --topic t, `'--topic'; give TOPIC as an argument, without --topic`",
+        "produce --topic=t, `'--topic'; give TOPIC as an argument, without --topic`",
+        "group configs --group g, `'--group'; give GROUP as an argument, without --group`",
+        "topic list --topic t, '--topic'",
+        "topic create t --replication-factor 3, `'--replication-factor'; omit it, because the broker's setup decides how data is replicated`",
+        "user list --replication-factor 3, '--replication-factor'",
+        "create topic foo, 'create'; did you mean topic create?",
+        "create topic, 'create'; did you mean topic create?",
+        "list groups --admin h:1, 'list'; did you mean group list?",
+        "frobnicate topic foo, 'frobnicate'",
+        "topic describe a b, 'b'",
       })
-  void unmatchedArgumentIsNamedWithASuggestion(String words, String told) {
+  void anUnknownWordIsNamedWithAHintWhereOneApplies(String words, String told) {
     assertEquals(2, run(words.split(" ")));
     assertTrue(said().endsWith(": " + told + " (see --help)\n"), this::said);
   }

@@ -1,7 +1,6 @@
 package io.minikafka.cli.command;
 
 import io.grpc.Status;
-import io.minikafka.Spelling;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
@@ -35,7 +34,6 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The one way of all commands to say that something went wrong: a line on standard error, or an
@@ -112,57 +110,23 @@ public final class Failures {
   }
 
   private static int askedWrongly(ParameterException e, String[] args) {
-    String words =
-        isWithoutCommand(e)
-            ? "missing command; valid commands: " + commandsOf(e.getCommandLine())
-            : e instanceof UnmatchedArgumentException unmatched
-                ? unmatched(unmatched)
-                : inOurWords(String.valueOf(e.getMessage()));
-    String message =
-        variable(e, args)
-            .map(variable -> words.replaceFirst("^--[\\w-]+", "\\$" + variable))
-            .orElse(words);
+    // An unknown word often causes further errors, which picocli would report first.
+    Optional<CommandLine> unmatched = UnknownWords.firstCommandWithAny(e.getCommandLine());
+    String message = unmatched.map(UnknownWords::describe).orElseGet(() -> describe(e, args));
+    CommandLine command = unmatched.orElse(e.getCommandLine());
     boolean json = wantsJson(List.of(args));
-    tell(e.getCommandLine(), json ? message : message + " (see --help)", json, "WRONG_USAGE", "");
+    tell(command, json ? message : message + " (see --help)", json, "WRONG_USAGE", "");
     return ExitCode.USAGE;
   }
 
-  /** Of the words that nobody takes: the first, as what follows an unknown option may be its. */
-  private static String unmatched(UnmatchedArgumentException e) {
-    List<String> words = e.getUnmatched();
-    Optional<String> option = words.stream().filter(word -> word.startsWith("-")).findFirst();
-    String word = option.orElse(words.getFirst()).replaceFirst("=.*", "");
-    CommandLine command = e.getCommandLine();
-    List<String> known =
-        option.isPresent()
-            ? command.getCommandSpec().options().stream()
-                .flatMap(each -> Arrays.stream(each.names()))
-                .toList()
-            : List.copyOf(command.getSubcommands().keySet());
-    int letters = word.replaceFirst("^-+", "").length();
-    // Any single letter is one edit away from every other.
-    int mostSlips = letters == 1 ? 0 : (letters + 2) / 3;
-    return "%s: '%s'%s"
-        .formatted(
-            option.isPresent() ? "Unknown option" : "Unexpected argument",
-            word,
-            insteadOfKafkas(word, known)
-                .or(() -> Spelling.nearest(word, known, mostSlips))
-                .map("; did you mean %s?"::formatted)
-                .orElse(""));
-  }
-
-  /** This command's form of an option of Kafka's tools. */
-  private static Optional<String> insteadOfKafkas(String option, List<String> known) {
-    return switch (option) {
-      case "--bootstrap-server" ->
-          known.contains("--broker")
-              ? Optional.of("--broker")
-              : Optional.of("--admin, with the HTTP port").filter(_ -> known.contains("--admin"));
-      case "--from-beginning" ->
-          Optional.of("--from beginning").filter(_ -> known.contains("--from"));
-      default -> Optional.empty();
-    };
+  private static String describe(ParameterException e, String[] args) {
+    String words =
+        isWithoutCommand(e)
+            ? "missing command; valid commands: " + commandsOf(e.getCommandLine())
+            : inOurWords(String.valueOf(e.getMessage()));
+    return variable(e, args)
+        .map(variable -> words.replaceFirst("^--[\\w-]+", "\\$" + variable))
+        .orElse(words);
   }
 
   private static boolean isWithoutCommand(ParameterException e) {
