@@ -18,6 +18,7 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
   private final PrintWriter err;
   private final boolean json;
   private final boolean terminal;
+  private final TopicCount topics = new TopicCount();
   private Backup.Manifest manifest = new Backup.Manifest(0, 0, 0, 0, 0);
   private long shownNanos = System.nanoTime();
   private long bytes;
@@ -42,6 +43,7 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
 
   @Override
   public void onFile(String path) {
+    topics.onFile(path);
     secured |= path.equals("meta/security-users") || path.equals("meta/security-acls");
   }
 
@@ -55,6 +57,7 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
 
   @Override
   public void onData(ByteBuffer data) {
+    topics.onData(data);
     bytes += data.remaining();
     long now = System.nanoTime();
     // Without a terminal, each update is a line in the log of a job.
@@ -112,7 +115,7 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
             .formatted(
                 verb,
                 file,
-                Counted.of(manifest.topics(), "topic"),
+                topics.describe(manifest.topics()),
                 Counted.of(manifest.partitions(), "partition"),
                 Formats.size(bytes),
                 time,

@@ -60,7 +60,7 @@ class BucketRestoreIT {
       assertFalse(Files.exists(restored));
       String summary =
           run(0, "backup restore --bucket %s --data-dir %s".formatted(URL, restored)).out();
-      assertTrue(summary.startsWith("Restored " + URL + ": 2 topics"), summary);
+      assertTrue(summary.startsWith("Restored " + URL + ": 1 topic and 1 internal,"), summary);
       Node.await(
           "lost ownership", () -> original.output().contains("belongs to another data directory"));
 
