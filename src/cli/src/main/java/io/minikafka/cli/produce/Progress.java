@@ -1,6 +1,7 @@
 package io.minikafka.cli.produce;
 
 import io.minikafka.Counted;
+import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.StandardOutput;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -11,6 +12,8 @@ import java.util.Locale;
  */
 final class Progress {
   private static final long REFRESH_NANOS = 200_000_000;
+  private static final long RATE_MIN_RECORDS = 100;
+  private static final long RATE_MIN_BYTES = 1 << 20;
 
   private final PrintWriter err;
   private final String verb;
@@ -57,14 +60,23 @@ final class Progress {
   }
 
   String summary(long records, long bytes, double seconds) {
-    return String.format(
-        Locale.ROOT,
-        "%s %s, %.1f MB in %.1f s (%s/s, %.1f MB/s)",
-        verb,
-        Counted.grouped(records, "record"),
-        bytes / 1e6,
-        seconds,
-        Counted.grouped(Math.round(records / seconds), "record"),
-        bytes / 1e6 / seconds);
+    String totals =
+        String.format(
+            Locale.ROOT,
+            "%s %s, %s in %.1f s",
+            verb,
+            Counted.grouped(records, "record"),
+            Formats.size(bytes),
+            seconds);
+    // The rate of a little input only measures the startup, or the wait for that input.
+    boolean hasRate =
+        (records >= RATE_MIN_RECORDS || bytes >= RATE_MIN_BYTES) && records >= seconds;
+    return hasRate
+        ? "%s (%s/s, %s/s)"
+            .formatted(
+                totals,
+                Counted.grouped(Math.round(records / seconds), "record"),
+                Formats.size(Math.round(bytes / seconds)))
+        : totals;
   }
 }
