@@ -46,8 +46,7 @@ final class BrokerText {
         .row("version", "%s on %s".formatted(broker.getVersion(), broker.getJavaVersion()))
         .row(
             "started",
-            "%s, up %s"
-                .formatted(Formats.instant(broker.getStartedAt()), seconds(broker.getUptime())))
+            "%s, up %s".formatted(Formats.time(broker.getStartedAt()), seconds(broker.getUptime())))
         .row("start", start(told.getStart()))
         .row("flush policy", told.getFlushPolicy());
   }

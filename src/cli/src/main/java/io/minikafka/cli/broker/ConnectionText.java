@@ -1,11 +1,9 @@
 package io.minikafka.cli.broker;
 
-import com.google.protobuf.Timestamp;
 import io.minikafka.admin.v1.Connection;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** What the commands about connections print. */
@@ -31,7 +29,7 @@ final class ConnectionText {
           one.getId(),
           name(one),
           one.getPeer(),
-          instant(one.getOpenedAt()),
+          Formats.time(one.getOpenedAt()),
           one.hasProtocolVersion() ? one.getProtocolVersion() : "-",
           one.getRequestCount(),
           Formats.size(one.getReceivedBytes()),
@@ -43,10 +41,6 @@ final class ConnectionText {
     return table;
   }
 
-  private static String instant(Timestamp at) {
-    return Formats.instant(at).truncatedTo(ChronoUnit.MILLIS).toString();
-  }
-
   static String name(Connection connection) {
     return connection.getClientName().isEmpty() ? "-" : connection.getClientName();
   }
@@ -56,7 +50,7 @@ final class ConnectionText {
         .put("id", connection.getId())
         .put("clientName", connection.getClientName())
         .put("peer", connection.getPeer())
-        .put("openedAt", instant(connection.getOpenedAt()))
+        .put("openedAt", Formats.time(connection.getOpenedAt()))
         .putIf(connection.hasProtocolVersion(), "protocolVersion", connection.getProtocolVersion())
         .put("requestCount", connection.getRequestCount())
         .put("receivedBytes", connection.getReceivedBytes())

@@ -57,8 +57,7 @@ final class BucketClaimCommand extends ConfirmedCommand {
       lines.add(
           "  the previous owner's recovery point of %s %s replaced"
               .formatted(
-                  Formats.instant(claim.getReplacedRecoveryPointAt()),
-                  isPlan ? "would be" : "was"));
+                  Formats.time(claim.getReplacedRecoveryPointAt()), isPlan ? "would be" : "was"));
     }
     lines.add(
         "  %s that this broker does not use %s be deleted when the history no longer needs them"

@@ -71,13 +71,13 @@ final class BucketStatusCommand extends AdminCommand {
         "%s old (%s), %s"
             .formatted(
                 Formats.duration(status.getRecoveryPointAge()),
-                Formats.instant(status.getRecoveryPointAt()),
+                Formats.time(status.getRecoveryPointAt()),
                 Formats.size(status.getRecoveryPointBytes()));
     String history =
         "%s since %s, %s"
             .formatted(
                 Counted.of(status.getHistoryPointCount(), "point"),
-                Formats.instant(status.getHistoryStartsAt()),
+                Formats.time(status.getHistoryStartsAt()),
                 Formats.size(status.getHistoryBytes()));
     String lag =
         Formats.size(status.getOffloadLagBytes())

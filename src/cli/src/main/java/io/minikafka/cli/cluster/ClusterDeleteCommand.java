@@ -74,6 +74,6 @@ final class ClusterDeleteCommand extends ChangeCommand {
                 ? ""
                 : " of the deployment " + Printable.of(found.getDeployment()),
             ClusterOutput.text(found.getLedgers()),
-            Formats.orDash(found.hasLastLeaderAt(), Formats.instant(found.getLastLeaderAt())));
+            Formats.orDash(found.hasLastLeaderAt(), Formats.time(found.getLastLeaderAt())));
   }
 }

@@ -75,7 +75,7 @@ final class ClusterOutput {
           .row("failovers", Formats.orDash(status.hasFailoverCount(), status.getFailoverCount()))
           .row(
               "last snapshot",
-              Formats.orDash(status.hasSnapshotAt(), Formats.instant(status.getSnapshotAt())));
+              Formats.orDash(status.hasSnapshotAt(), Formats.time(status.getSnapshotAt())));
     }
     if (status.getOtherClusterIdsCount() > 0) {
       facts.row("other cluster IDs", String.join(", ", status.getOtherClusterIdsList()));

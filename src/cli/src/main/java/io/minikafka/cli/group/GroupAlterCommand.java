@@ -4,6 +4,7 @@ import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.GroupSetting;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.KeyValues;
+import io.minikafka.text.Units;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,10 @@ final class GroupAlterCommand extends ChangeCommand {
   }
 
   private String inWords(GroupSetting one) {
-    return "%s = %s (%s)".formatted(one.getKey(), one.getValue(), GroupConfigsCommand.source(one));
+    return "%s = %s (%s)"
+        .formatted(
+            one.getKey(),
+            Units.format(one.getKey(), one.getValue()),
+            GroupConfigsCommand.source(one));
   }
 }

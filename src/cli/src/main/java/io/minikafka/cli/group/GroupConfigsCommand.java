@@ -5,8 +5,10 @@ import io.minikafka.admin.v1.GroupSetting;
 import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
+import io.minikafka.text.Units;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -15,6 +17,8 @@ import picocli.CommandLine.Parameters;
     description = "Show a group's configs and their valid values.",
     footer = {"", "The group need not exist.", "", "Examples:", "  minikafka group configs jobs"})
 final class GroupConfigsCommand extends AdminCommand {
+  private static final Pattern NUMBER = Pattern.compile("\\d+");
+
   @Parameters(paramLabel = "GROUP", description = "Group name.")
   String group = "";
 
@@ -28,7 +32,12 @@ final class GroupConfigsCommand extends AdminCommand {
       return 0;
     }
     Table table = new Table("SETTING", "VALUE", "FROM", "ALLOWED");
-    settings.forEach(one -> table.row(one.getKey(), one.getValue(), source(one), one.getAllowed()));
+    for (GroupSetting one : settings) {
+      String key = one.getKey();
+      String allowed =
+          NUMBER.matcher(one.getAllowed()).replaceAll(bound -> Units.format(key, bound.group()));
+      table.row(key, Units.format(key, one.getValue()), source(one), allowed);
+    }
     table.print(out());
     return 0;
   }

@@ -98,7 +98,7 @@ final class GroupDeadLettersCommand extends AdminCommand {
     for (DeadLetter letter : letters) {
       table.row(
           letter.getPartition() + ":" + letter.getOffset(),
-          Formats.instant(letter.getAt()),
+          Formats.time(letter.getAt()),
           letter.getSourceTopic(),
           letter.getSourcePartition(),
           letter.getSourceOffset(),
@@ -120,7 +120,7 @@ final class GroupDeadLettersCommand extends AdminCommand {
     Table table = new Table("DROPPED", "TOPIC", "PARTITION", "OFFSET", "RECORDS", "REASON");
     for (DroppedRange range : dropped) {
       table.row(
-          Formats.instant(range.getAt()),
+          Formats.time(range.getAt()),
           range.getTopic(),
           range.getPartition(),
           range.getFromOffset(),

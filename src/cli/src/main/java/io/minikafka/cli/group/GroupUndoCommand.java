@@ -48,7 +48,7 @@ final class GroupUndoCommand extends ChangeCommand {
         .ifPresent(
             to -> {
               to.println(
-                  "group %s was reset at %s".formatted(group, Formats.instant(trial.getResetAt())));
+                  "group %s was reset at %s".formatted(group, Formats.time(trial.getResetAt())));
               ResetOutput.table(to, trial.getPartitionsList(), List.of());
             });
     if (dryRun) {

@@ -50,7 +50,7 @@ final class LagTable {
                   lag.getPartition(),
                   open.getLastStableOffset(),
                   open.getProducerId(),
-                  Formats.instant(open.getStartedAt())));
+                  Formats.time(open.getStartedAt())));
     }
     if (lag.hasLagRecords()) {
       records += lag.getLagRecords();

@@ -65,8 +65,8 @@ final class LogSegmentsCommand extends AdminCommand {
           segment.getBaseOffset(),
           segment.getNextOffset(),
           Formats.size(segment.getSizeBytes()),
-          segment.hasNewestTimestamp() ? Formats.instant(segment.getNewestTimestamp()) : "-",
-          segment.hasLastAppendTime() ? Formats.instant(segment.getLastAppendTime()) : "-",
+          segment.hasNewestTimestamp() ? Formats.time(segment.getNewestTimestamp()) : "-",
+          segment.hasLastAppendTime() ? Formats.time(segment.getLastAppendTime()) : "-",
           state(segment));
     }
     return table;

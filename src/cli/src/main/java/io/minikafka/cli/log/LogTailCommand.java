@@ -115,7 +115,7 @@ final class LogTailCommand extends AdminCommand {
   private static String words(TailedRecord record) {
     StringBuilder text = new StringBuilder();
     text.append(record.getOffset());
-    text.append("  ").append(record.hasTimestamp() ? Formats.instant(record.getTimestamp()) : "-");
+    text.append("  ").append(record.hasTimestamp() ? Formats.time(record.getTimestamp()) : "-");
     text.append("  ").append(record.hasKey() ? words(record.getKey()) : "null");
     text.append("  ").append(record.hasValue() ? words(record.getValue()) : "null");
     for (TailedHeader header : record.getHeadersList()) {

@@ -11,6 +11,7 @@ import io.minikafka.admin.v1.MemberState;
 import io.minikafka.text.Amounts;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /** Formats the values of the admin API for text and JSON output. Stateless. */
 public final class Formats {
@@ -67,6 +68,11 @@ public final class Formats {
     return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
   }
 
+  /** For text output, which shows no digits below a millisecond. */
+  public static String time(Timestamp time) {
+    return instant(time).truncatedTo(ChronoUnit.MILLIS).toString();
+  }
+
   public static Duration toProto(java.time.Duration duration) {
     return Duration.newBuilder()
         .setSeconds(duration.toSeconds())
@@ -91,7 +97,7 @@ public final class Formats {
             range.getSizeBytes() == 0
                 ? "no bytes are left"
                 : "%d bytes at position %d".formatted(range.getSizeBytes(), range.getPosition()),
-            range.hasFoundAt() ? ", found " + instant(range.getFoundAt()) : "");
+            range.hasFoundAt() ? ", found " + time(range.getFoundAt()) : "");
   }
 
   public static JsonObject damageJson(DamagedRange range) {

@@ -119,7 +119,7 @@ final class TopicDescribeCommand extends AdminCommand {
     out.printf(
         "schedule for %s, next job due: %s, lateness: %s%n",
         schedule.getTargetTopic(),
-        schedule.hasNextDueTime() ? Formats.instant(schedule.getNextDueTime()) : "-",
+        schedule.hasNextDueTime() ? Formats.time(schedule.getNextDueTime()) : "-",
         Formats.duration(schedule.getLateness()));
     if (!schedule.getBlockedReason().isEmpty()) {
       out.println("jobs wait: " + schedule.getBlockedReason());

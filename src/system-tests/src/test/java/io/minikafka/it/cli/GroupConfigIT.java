@@ -19,10 +19,10 @@ class GroupConfigIT {
   void configSurvivesAKillUntilItIsReset(@TempDir Path dir) throws Exception {
     try (CommandLineRig rig = new CommandLineRig(dir)) {
       assertEquals(
-          "is now: " + KEY + " = 10000 (group)\n",
+          "is now: " + KEY + " = 10s (group)\n",
           rig.ok("group", "alter", "jobs", "--config", KEY + "=10s"));
       assertEquals(
-          "would be: " + KEY + " = 45000 (broker)\n",
+          "would be: " + KEY + " = 45s (broker)\n",
           rig.ok("group", "alter", "jobs", "--reset", KEY, "--dry-run"));
       var refused = rig.run("group", "alter", "jobs", "--config", KEY + "=1");
       assertTrue(refused.err().contains("must be 100 to 1800000"), refused.err());
@@ -35,7 +35,9 @@ class GroupConfigIT {
       assertEquals("10000", json.get("settings").get(KEY).get("value").asText());
       rig.ok("group", "alter", "jobs", "--reset", KEY);
       String table = rig.ok("group", "configs", "jobs").replaceAll(" +", " ");
-      assertTrue(table.contains(KEY + " 45000 broker 100 to 1800000"), table);
+      assertTrue(table.contains(KEY + " 45s broker 100ms to 30m"), table);
+      assertTrue(
+          table.contains("share.partition.max.record.locks 2000 broker 100 to 10000"), table);
     }
   }
 }

@@ -44,7 +44,7 @@ public class DeadLettersIT {
               "the group has no dead-letter topic.*",
               "",
               "DROPPED .*",
-              ".* jobs +0 +0 +2 +rejected"),
+              "\\S+:\\d\\d(\\.\\d{3})?Z +jobs +0 +0 +2 +rejected"),
           rig.ok("group", "dead-letters", "g").lines().toList());
       assertTrue(
           rig.broker().output().contains("group 'g' dropped offsets of jobs/0: 0 to 1 (rejected)"));
