@@ -48,11 +48,12 @@ final class GroupDescribeCommand extends AdminCommand {
     }
     List<String> missing = new ArrayList<>();
     int shown = 0;
+    var notes = new LagNotes(admin);
     for (String name : groups.all ? GroupListCommand.names(admin) : named) {
       try {
         GroupServiceDescribeResponse answer = describe(name);
         if (groups.wants(answer.getGroup().getState())) {
-          show(narrowed(answer), shown++ == 0);
+          show(narrowed(answer), shown++ == 0, notes);
         }
       } catch (CallFailedException e) {
         if (!e.reason().equals(CallFailedException.UNKNOWN_GROUP)) {
@@ -83,7 +84,7 @@ final class GroupDescribeCommand extends AdminCommand {
         .build();
   }
 
-  private void show(GroupServiceDescribeResponse answer, boolean first) {
+  private void show(GroupServiceDescribeResponse answer, boolean first, LagNotes notes) {
     if (output.isJson()) {
       GroupJson.described(answer).print();
       return;
@@ -92,10 +93,10 @@ final class GroupDescribeCommand extends AdminCommand {
     if (!first) {
       out.println();
     }
-    print(answer, out);
+    print(answer, notes, out);
   }
 
-  private static void print(GroupServiceDescribeResponse answer, PrintWriter out) {
+  private void print(GroupServiceDescribeResponse answer, LagNotes notes, PrintWriter out) {
     Group group = answer.getGroup();
     out.println(
         "%s is %s, generation %d, assignor %s, kind %s%s"
@@ -113,6 +114,8 @@ final class GroupDescribeCommand extends AdminCommand {
     if (answer.getPartitionsCount() > 0) {
       out.println();
       partitions(answer).print(out);
+      notes.add(group.getName(), groups.ofWholeTopics(answer.getPartitionsList()));
+      notes.print(out);
     }
     if (answer.getRebalancesCount() > 0) {
       out.println();
@@ -196,7 +199,7 @@ final class GroupDescribeCommand extends AdminCommand {
     for (Rebalance rebalance : rebalances) {
       table.row(
           rebalance.getGeneration(),
-          Formats.instant(rebalance.getStartedAt()),
+          Formats.time(rebalance.getStartedAt()),
           took(rebalance),
           rebalance.getMemberCount(),
           rebalance.getMovedPartitionCount(),

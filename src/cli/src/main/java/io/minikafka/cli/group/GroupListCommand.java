@@ -14,6 +14,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -56,7 +59,36 @@ final class GroupListCommand extends AdminCommand {
         GroupJson::group,
         GroupListCommand::table,
         topic == null ? noneIn(all) : noneOf(topic));
+    if (!output.isJson() && !groups.isEmpty()) {
+      printNotes(groups.stream().map(Group::getName).collect(Collectors.toSet()));
+    }
     return 0;
+  }
+
+  private void printNotes(Set<String> listed) {
+    var notes = new LagNotes(admin);
+    try {
+      forEachLag(
+          lag -> {
+            if (listed.contains(lag.getGroup().getName())) {
+              notes.add(lag.getGroup().getName(), lag.getPartitionsList());
+            }
+          });
+      notes.print(out());
+    } catch (IOException e) {
+      LagNotes.printFailure(e, out());
+    }
+  }
+
+  /** Takes one sample of all groups. A group with many partitions comes in several pieces. */
+  private void forEachLag(Consumer<GroupLag> action) throws IOException {
+    admin.groupParts(
+        true,
+        stub -> stub.watchLag(GroupServiceWatchLagRequest.getDefaultInstance()),
+        part -> {
+          part.getGroupsList().forEach(action);
+          return part.getMore();
+        });
   }
 
   private static Table table(List<Group> groups) {
@@ -101,16 +133,11 @@ final class GroupListCommand extends AdminCommand {
   /** One look at the lag of all groups knows their partitions; a list does not. */
   private List<Group> concernedWith(String topic) throws IOException {
     SequencedMap<String, Group> found = new LinkedHashMap<>();
-    admin.groupParts(
-        true,
-        stub -> stub.watchLag(GroupServiceWatchLagRequest.getDefaultInstance()),
-        part -> {
-          for (GroupLag group : part.getGroupsList()) {
-            if (group.getPartitionsList().stream().anyMatch(lag -> lag.getTopic().equals(topic))) {
-              found.put(group.getGroup().getName(), group.getGroup());
-            }
+    forEachLag(
+        group -> {
+          if (group.getPartitionsList().stream().anyMatch(lag -> lag.getTopic().equals(topic))) {
+            found.put(group.getGroup().getName(), group.getGroup());
           }
-          return part.getMore();
         });
     if (found.isEmpty()) {
       // Or there is no such topic: that is for the broker to say.

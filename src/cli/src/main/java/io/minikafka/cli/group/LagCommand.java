@@ -79,7 +79,9 @@ public final class LagCommand extends AdminCommand {
       request.setInterval(Formats.toProto(interval));
     }
     boolean inPlace = watch && StandardOutput.isTerminal();
-    admin.groupParts(!watch, stub -> stub.watchLag(request.build()), part -> take(part, inPlace));
+    try (var _ = admin.keepConnections()) {
+      admin.groupParts(!watch, stub -> stub.watchLag(request.build()), part -> take(part, inPlace));
+    }
     if (!watch && !missing.isEmpty()) {
       throw CallFailedException.unknownGroups(missing);
     }
@@ -158,6 +160,7 @@ public final class LagCommand extends AdminCommand {
     }
     if (!wanted.isEmpty()) {
       table(wanted).print(out);
+      printNotes(wanted, out);
     }
     if (watch) {
       missing.forEach(name -> out.println("there is no group '%s' yet".formatted(name)));
@@ -171,6 +174,14 @@ public final class LagCommand extends AdminCommand {
       out.println();
     }
     out.flush();
+  }
+
+  private void printNotes(List<GroupLag> wanted, PrintWriter out) {
+    var notes = new LagNotes(admin);
+    for (GroupLag group : wanted) {
+      notes.add(group.getGroup().getName(), groups.ofWholeTopics(group.getPartitionsList()));
+    }
+    notes.print(out);
   }
 
   private static LagTable table(List<GroupLag> wanted) {
