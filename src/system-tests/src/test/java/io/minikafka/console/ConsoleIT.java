@@ -285,13 +285,43 @@ class ConsoleIT {
         .press("Undo reset")
         .sees("Restored the offsets of 1 partition.");
     assertEquals(List.of(6L, 6L), committed(HOSTILE));
-    browser.press("Undo reset").sees("Not possible").press("Close");
+    assertFalse(browser.text("main header").contains("Undo reset"));
+    assertTrue(browser.text("main header").contains("Reset offsets"));
 
     browser
         .press("Delete group")
         .sees("2 committed offsets")
         .press("Delete group")
         .sees("Deleted group " + HOSTILE);
+  }
+
+  @Test
+  void aLagSaysThatItExcludesPartitionsWithRecordsAndNoCommit() {
+    create("uneven", 3);
+    append("uneven", 0, 5);
+    commit("sparse", "uneven", 5, 0);
+    browser.open("/ui/topics/uneven/groups").seesIn("#groups-table", "sparse");
+    assertFalse(browser.text("#groups-table").contains("excludes"));
+    browser.open("/ui/").sees("Groups furthest behind");
+    assertFalse(browser.text("#lagging-groups-table").contains("sparse"));
+
+    append("uneven", 2, 5);
+
+    String note = "excludes 2 partitions with no commit";
+    browser.open("/ui/").seesIn("#lagging-groups-table", "sparse 0 0s " + note);
+    browser.open("/ui/topics/uneven/groups").seesIn("#groups-table", note);
+    browser.open("/ui/groups?q=sparse").seesIn("#groups-table", note);
+    browser.press("sparse").press("Delete group").sees("1 committed offset");
+    browser.press("Delete group").sees("Deleted group sparse");
+  }
+
+  @Test
+  void withoutABucketNothingOffersRecoveryPoints() {
+    create("bucketless", 1);
+    browser.open("/ui/topics").seesIn("main header", "Create topic");
+    assertFalse(browser.text("main").contains("Deleted topics"));
+    browser.open("/ui/topics/bucketless").seesIn("main header", "Delete topic");
+    assertFalse(browser.text("main").contains("Recovery points"));
   }
 
   @Test

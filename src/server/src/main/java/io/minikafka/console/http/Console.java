@@ -50,6 +50,7 @@ public final class Console {
 
   private final LocalChannels channels;
   private final Function<String, Routes> sections;
+  private final boolean hasBucket;
   private final SiteGuard guard;
   private final Logins logins;
   private final Assets assets = new Assets();
@@ -62,6 +63,7 @@ public final class Console {
     ConsoleSettings settings = broker.console();
     this.channels = channels;
     this.sections = sections;
+    hasBucket = broker.bucket().url().isPresent();
     guard = new SiteGuard(broker.advertisedHost() + "," + settings.allowedHosts().orElse(""));
     logins =
         new Logins(
@@ -182,7 +184,11 @@ public final class Console {
           exchange.isPost() ? Request.decode(exchange.readBody(MAX_FORM_BYTES)) : Map.of();
       Optional<byte[]> body;
       try (var _ = renders.acquire()) {
-        response = match.route().view().apply(new Request(url, match.name(), form, admin, access));
+        response =
+            match
+                .route()
+                .view()
+                .apply(new Request(url, match.name(), form, admin, access, hasBucket));
         body = responder.render(response, url);
       }
       if (body.isPresent()) {

@@ -24,9 +24,15 @@ import java.util.concurrent.TimeUnit;
  * @param form the posted fields; empty for a GET
  * @param admin reaches the admin services as the visitor; its calls end with the request
  * @param access decides which actions a page offers; the services enforce it
+ * @param hasBucket whether the broker has a bucket, without which it has no recovery points
  */
 public record Request(
-    Url url, String name, Map<String, String> form, Channel admin, Access access) {
+    Url url,
+    String name,
+    Map<String, String> form,
+    Channel admin,
+    Access access,
+    boolean hasBucket) {
   /** Whether the visitor's ACLs allow this. It does not log a denial. */
   public boolean may(Operation operation, ResourceType type, String resource) {
     return access.allows(operation, type, resource);

@@ -22,6 +22,7 @@ import io.minikafka.admin.v1.Rebalance;
 import io.minikafka.broker.health.Thresholds;
 import io.minikafka.cli.option.PartitionRanges;
 import io.minikafka.cli.output.Formats;
+import io.minikafka.cli.output.LagCoverage;
 import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -76,25 +77,32 @@ public final class GroupViews {
     return new Page("Groups")
         .refreshing()
         .add(
-            table(Lag.ofAllGroups(request, _ -> true))
+            table(Lag.ofAllGroups(request, TopicViews.all(request), _ -> true))
                 .ifEmpty(
                     "A group appears when a consumer joins it. Try: minikafka consume TOPIC --group NAME")
                 .paged(request.url()));
   }
 
   static Table<Lag> table(List<Lag> groups) {
-    return new Table<>("groups", groups)
-        .text("Name", lag -> Urls.groupLink(lag.name()))
-        .text("State", lag -> state(lag.group()))
-        .minor()
-        .text("Protocol", lag -> Cell.text(Formats.kind(lag.group().getKind())))
-        .minor()
-        .number("Members", lag -> Cell.count(lag.group().getMemberCount()))
-        .minor()
-        .number("Lag", Lag::records)
-        .number("Behind", Lag::time)
-        .number("Unread deleted in", Lag::untilDeletion)
-        .minor();
+    Table<Lag> table =
+        new Table<>("groups", groups)
+            .text("Name", lag -> Urls.groupLink(lag.name()))
+            .text("State", lag -> state(lag.group()))
+            .minor()
+            .text("Protocol", lag -> Cell.text(Formats.kind(lag.group().getKind())))
+            .minor()
+            .number("Members", lag -> Cell.count(lag.group().getMemberCount()))
+            .minor()
+            .number("Lag", Lag::records)
+            .number("Behind", Lag::time)
+            .number("Unread deleted in", Lag::untilDeletion)
+            .minor();
+    return withNotes(table, groups);
+  }
+
+  /** Adds a column if the lag of one of the groups is incomplete. */
+  static Table<Lag> withNotes(Table<Lag> table, List<Lag> groups) {
+    return groups.stream().anyMatch(Lag::hasNote) ? table.text("Note", Lag::note) : table;
   }
 
   private static Cell state(Group group) {
@@ -126,8 +134,10 @@ public final class GroupViews {
     }
     if (described.getPartitionsList().stream()
         .anyMatch(one -> ResetActions.mayReset(request, name, one.getTopic()))) {
-      page.action(Link.action("Reset offsets", Urls.group(name, "reset")))
-          .action(Link.action("Undo reset", Urls.group(name, "undo")));
+      page.action(Link.action("Reset offsets", Urls.group(name, "reset")));
+      if (ResetActions.offersUndo(request, described)) {
+        page.action(Link.action("Undo reset", Urls.group(name, "undo")));
+      }
     }
     if (request.may(DELETE, GROUP, name)) {
       page.action(Link.action("Delete group", Urls.group(name, "delete")).dangerous());
@@ -161,8 +171,7 @@ public final class GroupViews {
 
   static Facts tiles(Group group, Lag total, List<PartitionLag> rows) {
     long uncommitted = rows.stream().filter(one -> !one.hasCommittedOffset()).count();
-    String excluded =
-        "excludes %s with no commit".formatted(Counted.grouped(uncommitted, "partition"));
+    String excluded = LagCoverage.excludes(uncommitted);
     String noDeletion = uncommitted > 0 ? excluded : "nothing unread is due to expire";
     String deletionNote = total.untilDeletion().equals(Cell.NONE) ? noDeletion : "by retention.ms";
     return Facts.tiles()
@@ -230,7 +239,7 @@ public final class GroupViews {
                                     Formats.toProto(Duration.ofSeconds(waited.applyAsLong(one))))
                                 .label(),
                             group.getMemberCount() == 0
-                                ? "Its consumers are not running; that record may have stopped them."
+                                ? "No consumer is running."
                                 : "Its consumer may be failing on that record."),
                     Link.to("Show the record", nextRecord(request, group, one).orElseThrow())));
   }

@@ -5,8 +5,10 @@ import static io.minikafka.security.ResourceType.GROUP;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import com.google.protobuf.Empty;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
@@ -14,6 +16,7 @@ import io.minikafka.admin.v1.OffsetClamp;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.PartitionReset;
 import io.minikafka.admin.v1.TopicPartitions;
+import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.option.PartitionRanges;
 import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.cli.output.Formats;
@@ -244,13 +247,32 @@ public final class ResetActions {
                 .formatted(Counted.grouped(changed, "partition")));
   }
 
+  /** False if the group has no reset to undo. The dialog explains any other obstacle. */
+  static boolean offersUndo(Request request, GroupServiceDescribeResponse described) {
+    String group = described.getGroup().getName();
+    // The preview could be denied, and every refresh of the page would then log a denial.
+    if (!described.getPartitionsList().stream()
+        .allMatch(one -> mayReset(request, group, one.getTopic()))) {
+      return true;
+    }
+    try {
+      var _ = previewUndo(request, group);
+      return true;
+    } catch (StatusRuntimeException e) {
+      return !CallFailedException.brokersReason(e).equals("NOTHING_TO_UNDO");
+    }
+  }
+
+  private static List<PartitionReset> previewUndo(Request request, String group) {
+    var undo = GroupServiceUndoOffsetResetRequest.newBuilder().setGroup(group);
+    return GroupViews.groups(request)
+        .undoOffsetReset(undo.setForce(true).setValidateOnly(true).build())
+        .getPartitionsList();
+  }
+
   public static Dialog askUndo(Request request) {
     String group = request.query("group");
-    var undo = GroupServiceUndoOffsetResetRequest.newBuilder().setGroup(group);
-    List<PartitionReset> partitions =
-        GroupViews.groups(request)
-            .undoOffsetReset(undo.setForce(true).setValidateOnly(true).build())
-            .getPartitionsList();
+    List<PartitionReset> partitions = previewUndo(request, group);
     Dialog dialog =
         new Dialog("Undo the last reset of " + group + "?", Urls.group(group, "lag"))
             .text(effect(partitions))

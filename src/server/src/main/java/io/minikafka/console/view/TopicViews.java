@@ -104,7 +104,7 @@ public final class TopicViews {
     if (request.access().allowsCluster(CREATE) || request.access().allowsAny(CREATE, TOPIC)) {
       page.action(Link.action("Create topic", Url.of("topics/~create")).primary());
     }
-    if (request.access().allowsCluster(ALTER)) {
+    if (request.hasBucket() && request.access().allowsCluster(ALTER)) {
       page.action(Link.button("Deleted topics", RestoreViews.POINTS));
     }
     List<Topic> topics = all(request);
@@ -180,7 +180,7 @@ public final class TopicViews {
     if (Names.isInternal(name)) {
       return page.badge(Cell.badge("internal", Tone.NEUTRAL));
     }
-    if (request.access().allowsCluster(ALTER)) {
+    if (request.hasBucket() && request.access().allowsCluster(ALTER)) {
       page.action(Link.button("Recovery points", RestoreViews.POINTS.with("topic", name)));
     }
     if (request.may(ALTER, TOPIC, name)) {
@@ -356,7 +356,8 @@ public final class TopicViews {
   public static Page groups(Request request) {
     String name = describe(request, request.name()).getTopic().getName();
     List<Lag> groups =
-        Lag.ofAllGroups(request, partition -> partition.getTopic().equals(name)).stream()
+        Lag.ofAllGroups(request, all(request), partition -> partition.getTopic().equals(name))
+            .stream()
             .filter(lag -> lag.partitions() > 0)
             .toList();
     return page(request)

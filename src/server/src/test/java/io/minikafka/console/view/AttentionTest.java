@@ -26,7 +26,7 @@ class AttentionTest {
   }
 
   private static Link link(String page, Check check) {
-    var request = new Request(Url.of(page), "", Map.of(), null, Access.UNRESTRICTED);
+    var request = new Request(Url.of(page), "", Map.of(), null, Access.UNRESTRICTED, false);
     return Attention.link(request, HealthFinding.newBuilder().setCheck(check.id()).build());
   }
 }

@@ -28,6 +28,13 @@ class GroupViewsTest {
   }
 
   @Test
+  void aStoppedGroupIsNotSaidToFailOnItsNextRecord() {
+    String text = stalled(partition(0, 5, 5)).orElseThrow().text();
+
+    assertTrue(text.endsWith(" for 5m. No consumer is running."), text);
+  }
+
+  @Test
   void aGroupThatCommitsOrHasJustGotARecordIsNotStalled() {
     assertEquals(Optional.empty(), stalled(partition(0, 60, 0), partition(1, 0, 60)));
   }
@@ -65,7 +72,7 @@ class GroupViewsTest {
   private static Optional<Alert> stalled(PartitionLag... partitions) {
     var group = GroupServiceDescribeResponse.newBuilder().addAllPartitions(List.of(partitions));
     group.getGroupBuilder().setName("g");
-    var request = new Request(Url.of(""), "", Map.of(), null, Access.UNRESTRICTED);
+    var request = new Request(Url.of(""), "", Map.of(), null, Access.UNRESTRICTED, false);
     return GroupViews.stalled(request, group.build());
   }
 }
