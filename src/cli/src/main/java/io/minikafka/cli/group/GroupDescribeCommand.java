@@ -46,6 +46,12 @@ final class GroupDescribeCommand extends AdminCommand {
     if (named.isEmpty() && !groups.all) {
       throw usageError("specify a GROUP or --all-groups");
     }
+    try (var _ = admin.keepConnections()) {
+      return describeAll(named);
+    }
+  }
+
+  private int describeAll(Set<String> named) throws IOException {
     List<String> missing = new ArrayList<>();
     int shown = 0;
     var notes = new LagNotes(admin);

@@ -67,7 +67,7 @@ final class GroupListCommand extends AdminCommand {
 
   private void printNotes(Set<String> listed) {
     var notes = new LagNotes(admin);
-    try {
+    try (var _ = admin.keepConnections()) {
       forEachLag(
           lag -> {
             if (listed.contains(lag.getGroup().getName())) {

@@ -1,5 +1,6 @@
 package io.minikafka.cli.group;
 
+import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceListRequest;
@@ -15,16 +16,32 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints a line for each group whose lag excludes partitions that hold records. It lists the topics
- * at most once. One thread.
+ * Prints a line for each group whose lag excludes partitions that hold records. It describes each
+ * topic at most once. One thread.
  */
 final class LagNotes {
-  private final AdminOption admin;
+  /** After this many topics, one listing selects those that are worth describing. */
+  static final int FEW_TOPICS = 10;
+
+  /** The broker's topics. */
+  interface Topics {
+    /** Returns all topics by name, with their usage. */
+    Map<String, Topic> list() throws IOException;
+
+    List<Partition> partitions(String topic) throws IOException;
+  }
+
+  private final Topics topics;
   private final Map<String, LagCoverage> byGroup = new LinkedHashMap<>();
-  private @Nullable Map<String, Topic> topics;
+  private final Map<String, List<Partition>> described = new HashMap<>();
+  private @Nullable Map<String, Topic> listed;
 
   LagNotes(AdminOption admin) {
-    this.admin = admin;
+    this(new BrokerTopics(admin));
+  }
+
+  LagNotes(Topics topics) {
+    this.topics = topics;
   }
 
   /** Adds partitions that the broker has reported for a group. */
@@ -36,10 +53,10 @@ final class LagNotes {
   void print(PrintWriter out) {
     try {
       for (var group : byGroup.entrySet()) {
-        group
-            .getValue()
-            .note(topics())
-            .ifPresent(note -> out.println("the lag of %s %s".formatted(group.getKey(), note)));
+        long excluded = excluded(group.getValue());
+        if (excluded > 0) {
+          out.println("the lag of %s %s".formatted(group.getKey(), LagCoverage.excludes(excluded)));
+        }
       }
     } catch (IOException e) {
       printFailure(e, out);
@@ -52,8 +69,36 @@ final class LagNotes {
     out.println("cannot check for partitions with no commit: " + failure.getMessage());
   }
 
-  private Map<String, Topic> topics() throws IOException {
-    if (topics == null) {
+  private long excluded(LagCoverage coverage) throws IOException {
+    long excluded = 0;
+    for (String topic : coverage.topics()) {
+      if (mayExclude(coverage, topic)) {
+        excluded += coverage.excluded(topic, partitions(topic));
+      }
+    }
+    return excluded;
+  }
+
+  private boolean mayExclude(LagCoverage coverage, String topic) throws IOException {
+    if (listed == null && described.size() >= FEW_TOPICS) {
+      listed = topics.list();
+    }
+    return listed == null
+        || coverage.estimateExcluded(listed.getOrDefault(topic, Topic.getDefaultInstance())) > 0;
+  }
+
+  private List<Partition> partitions(String topic) throws IOException {
+    List<Partition> partitions = described.get(topic);
+    if (partitions == null) {
+      partitions = topics.partitions(topic);
+      described.put(topic, partitions);
+    }
+    return partitions;
+  }
+
+  private record BrokerTopics(AdminOption admin) implements Topics {
+    @Override
+    public Map<String, Topic> list() throws IOException {
       Map<String, Topic> all = new HashMap<>();
       var request = TopicServiceListRequest.newBuilder().setPageSize(1_000).setIncludeUsage(true);
       do {
@@ -61,8 +106,12 @@ final class LagNotes {
         page.getTopicsList().forEach(topic -> all.put(topic.getName(), topic));
         request.setPageToken(page.getNextPageToken());
       } while (!request.getPageToken().isEmpty());
-      topics = all;
+      return all;
     }
-    return topics;
+
+    @Override
+    public List<Partition> partitions(String topic) throws IOException {
+      return admin.describeTopic(topic).getPartitionsList();
+    }
   }
 }
