@@ -250,9 +250,13 @@ public final class ResetActions {
   /** False if the group has no reset to undo. The dialog explains any other obstacle. */
   static boolean offersUndo(Request request, GroupServiceDescribeResponse described) {
     String group = described.getGroup().getName();
-    // The preview could be denied, and every refresh of the page would then log a denial.
-    if (!described.getPartitionsList().stream()
-        .allMatch(one -> mayReset(request, group, one.getTopic()))) {
+    // The preview could be denied, and every refresh of the page would then log a denial. The
+    // description omits the topics that the visitor may not see, but its count includes them.
+    long permitted =
+        described.getPartitionsList().stream()
+            .filter(one -> one.hasCommittedOffset() && mayReset(request, group, one.getTopic()))
+            .count();
+    if (permitted < described.getGroup().getCommittedPartitionCount()) {
       return true;
     }
     try {

@@ -49,6 +49,19 @@ class GroupViewsTest {
         "excludes 1 partition with no commit", deletionNote(List.of(committed, uncommitted)));
   }
 
+  @Test
+  void anUndoIsNotPreviewedIfTheGroupHasCommitsThatTheVisitorCannotSee() {
+    var described =
+        GroupServiceDescribeResponse.newBuilder()
+            .setGroup(Group.newBuilder().setName("g").setCommittedPartitionCount(2))
+            .addPartitions(partition(0, 5, 5))
+            .build();
+    // Without a channel, a preview would throw.
+    var request = new Request(Url.of(""), "", Map.of(), null, Access.UNRESTRICTED, false);
+
+    assertTrue(ResetActions.offersUndo(request, described));
+  }
+
   private static String deletionNote(List<PartitionLag> rows) {
     Group group = Group.getDefaultInstance();
     return GroupViews.tiles(group, Lag.of(group, rows), rows).facts().stream()
