@@ -33,7 +33,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -396,7 +395,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void afterGrace(Runnable work) {
-    var _ = socket.executor().schedule(work, SlowFrameTimer.GRACE_MS, TimeUnit.MILLISECONDS);
+    SlowFrameTimer.afterGrace(socket.executor(), decoder.othersWait(), work);
   }
 
   @Override

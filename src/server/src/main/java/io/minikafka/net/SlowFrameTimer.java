@@ -1,5 +1,7 @@
 package io.minikafka.net;
 
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -11,6 +13,9 @@ final class SlowFrameTimer {
   /** Enough for a request of the default size on a local network. */
   static final long GRACE_MS = 50;
 
+  /** A pause of the broker, as under a CPU limit, uses up only one step of the grace period. */
+  private static final int GRACE_STEPS = 5;
+
   private final FrameDecoder decoder;
   private final BooleanSupplier unreadInput;
   private final Consumer<Runnable> afterGrace;
@@ -18,12 +23,27 @@ final class SlowFrameTimer {
 
   /**
    * @param unreadInput see {@link FrameReads#hasUnreadInput}
-   * @param afterGrace runs a task on the event loop after {@link #GRACE_MS}
+   * @param afterGrace see {@link #afterGrace}
    */
   SlowFrameTimer(FrameDecoder decoder, BooleanSupplier unreadInput, Consumer<Runnable> afterGrace) {
     this.decoder = decoder;
     this.unreadInput = unreadInput;
     this.afterGrace = afterGrace;
+  }
+
+  /**
+   * Runs a task after {@link #GRACE_MS}. While others wait, that period counts the time in which
+   * the event loop runs.
+   */
+  static void afterGrace(ScheduledExecutorService loop, boolean othersWait, Runnable task) {
+    int steps = othersWait ? GRACE_STEPS : 1;
+    afterSteps(loop, steps, GRACE_MS / steps, task);
+  }
+
+  private static void afterSteps(
+      ScheduledExecutorService loop, int steps, long stepMs, Runnable task) {
+    Runnable next = steps == 1 ? task : () -> afterSteps(loop, steps - 1, stepMs, task);
+    var _ = loop.schedule(next, stepMs, TimeUnit.MILLISECONDS);
   }
 
   /** Call it after each burst of reads. */

@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -246,25 +247,26 @@ public abstract class DataPortHarness {
 
   /** Else the next look could come in the same round, and take what nobody read for late. */
   private static void letLoopsRead() {
-    awaitLoopTimers(1);
+    awaitLoopTimers(
+        (loop, task) -> {
+          var _ = loop.schedule(task, 1, TimeUnit.MILLISECONDS);
+        });
   }
 
   /** Returns once each incomplete frame has had its chance to move to the spool. */
   static void awaitSlowFrameTimers() {
     // A running timer may belong to an earlier frame.
-    awaitLoopTimers(SlowFrameTimer.GRACE_MS);
-    awaitLoopTimers(SlowFrameTimer.GRACE_MS);
+    for (int i = 0; i < 2; i++) {
+      awaitLoopTimers((loop, task) -> SlowFrameTimer.afterGrace(loop, true, task));
+    }
   }
 
-  private static void awaitLoopTimers(long delayMs) {
+  private static void awaitLoopTimers(BiConsumer<EventExecutor, Runnable> timer) {
     AtomicInteger left = new AtomicInteger();
     for (EventExecutor loop : vertx.nettyEventLoopGroup()) {
       left.incrementAndGet();
       // What is due in a while runs in another round, behind what the sockets have.
-      loop.execute(
-          () -> {
-            var _ = loop.schedule(left::decrementAndGet, delayMs, TimeUnit.MILLISECONDS);
-          });
+      loop.execute(() -> timer.accept(loop, left::decrementAndGet));
     }
     await("another round of each event loop", () -> left.get() == 0);
   }
