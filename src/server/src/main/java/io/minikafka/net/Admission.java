@@ -16,10 +16,6 @@ import org.jspecify.annotations.Nullable;
  * waits while the connection has too much in flight, or no memory is free. Event loop only.
  */
 final class Admission implements FrameGate {
-  private static final String BACKLOG_DROPPED =
-      "It disconnected while its requests waited, and they did not fit into memory, so they were"
-          + " dropped. A producer with acks=0 has lost those records; use acks=1 or acks=all.";
-
   private final NetSettings settings;
   private final NetMemory memory;
   private final Spooler spooler;
@@ -40,8 +36,6 @@ final class Admission implements FrameGate {
     /** Whether the connection accepts no frame now, even if memory is free. */
     boolean takesNone();
 
-    boolean mustAuthenticate();
-
     /** See {@link FrameGate#maySpool}. */
     boolean maySpool(ByteBuffer frame);
 
@@ -58,9 +52,6 @@ final class Admission implements FrameGate {
     void held(boolean held);
 
     void close(CloseReason reason);
-
-    /** Also logs a warning with this advice. */
-    void close(CloseReason reason, String advice);
 
     /** See {@link FrameGate#framing}. */
     @Nullable Framing framing(int firstFour, int fifth);
@@ -199,23 +190,6 @@ final class Admission implements FrameGate {
   @Override
   public boolean othersWait() {
     return memory.isContended();
-  }
-
-  @Override
-  public boolean reserveBacklog(int bytes) {
-    if (client.mustAuthenticate()) {
-      client.close(CloseReason.REQUEST_LIMIT);
-    } else if (memory.tryReserveBacklog(bytes)) {
-      return true;
-    } else {
-      client.close(CloseReason.REQUEST_LIMIT, BACKLOG_DROPPED);
-    }
-    return false;
-  }
-
-  @Override
-  public void releaseBacklog(int bytes) {
-    memory.releaseBacklog(bytes);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.RequestHeap;
 import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
+import io.minikafka.net.socket.ForcedReads;
 import io.minikafka.text.Printable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -289,8 +290,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  @Override
-  public boolean mustAuthenticate() {
+  private boolean mustAuthenticate() {
     return session.authentication().isRequired();
   }
 
@@ -497,6 +497,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       clientGone();
     } else if (!socketFailed) {
       socketFailed = true;
+      ForcedReads.resume(socket.channel());
       socket.read();
       port.afterNextRead(this::clientGone);
     }
@@ -549,7 +550,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean isDisconnected() {
-    return closed || socketFailed || decoder.isEndOfInput();
+    return closed || socketFailed || decoder.isDisconnected();
   }
 
   Optional<ConnectionDescription> describe() {
@@ -651,8 +652,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  @Override
-  public void close(CloseReason reason, String advice) {
+  private void close(CloseReason reason, String advice) {
     if (!closed && !advice.isEmpty()) {
       String name = Printable.of(session.caller().clientName());
       String client = name.isEmpty() ? peer : "'%s' at %s".formatted(name, peer);

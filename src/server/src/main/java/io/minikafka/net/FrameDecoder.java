@@ -1,14 +1,15 @@
 package io.minikafka.net;
 
 import io.minikafka.net.WireProtocol.Framing;
+import io.minikafka.net.socket.ForcedReads;
 import io.minikafka.record.BatchMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -34,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * read back. If the disk refuses a write, the frame returns early and continues in memory. The
  * decoder holds its input during each disk operation.
  *
- * <p><b>Disconnects.</b> If the protocol has one-way requests, which get no response, the held
- * input is decoded before the connection closes. With other protocols, it is dropped, except for
+ * <p><b>Disconnects.</b> If the protocol has one-way requests, which get no response, all input is
+ * decoded before the connection closes. Until its turn, it stays in the socket ({@link
+ * ForcedReads}). With other protocols, and after a socket error, the input is dropped, except for
  * requests to leave a group ({@link PendingDepartures}).
  *
  * <p>Event loop only. The handler that receives a frame owns its buffer.
@@ -58,7 +60,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private final int maxFrameBytes;
   private final FrameGate gate;
-  private final HeldInput unread;
+  private final HeldInput unread = new HeldInput();
 
   private @Nullable ChannelHandlerContext context;
 
@@ -71,6 +73,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private @Nullable Framing framing;
   private boolean decoding;
   private boolean ended;
+  private boolean disconnected;
+
+  /** Whether the socket's last input has been read. */
   private boolean endOfInput;
 
   /** How many bytes of the length field have arrived. */
@@ -102,7 +107,6 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   FrameDecoder(int maxFrameBytes, FrameGate gate) {
     this.maxFrameBytes = maxFrameBytes;
     this.gate = gate;
-    this.unread = new HeldInput(gate);
   }
 
   /** Identifies the current frame or part. Returns 0 between frames. */
@@ -188,8 +192,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   /** Whether the client has closed its side while input was held. */
-  boolean isEndOfInput() {
-    return endOfInput;
+  boolean isDisconnected() {
+    return disconnected;
   }
 
   /** Whether {@link #spool} may be called. */
@@ -274,7 +278,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     if (!awaitsSpool) {
       release();
     }
-    if (endOfInput && context != null) {
+    if (disconnected && context != null) {
       var _ = context.close();
     }
   }
@@ -296,7 +300,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext socket, Object event) {
-    if (event instanceof ChannelInputShutdownEvent) {
+    if (ForcedReads.isEndOfInput(event)) {
+      disconnected = true;
       endOfInput = true;
       if (!held || ended) {
         gate.clientGone();
@@ -324,6 +329,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     if (!held && endOfInput) {
       gate.clientGone();
     } else if (!held && !ended) {
+      ForcedReads.resume(context.channel());
       context.channel().config().setAutoRead(true);
     }
   }
@@ -342,7 +348,19 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       endIfWhole(socket, frame);
     } else if (!held) {
       decodeOrKeep(socket, bytes);
-    } else if (!unread.add(bytes, hasOneWayRequests())) {
+    } else {
+      unread.add(bytes);
+      limitHeldInput(socket.channel());
+    }
+  }
+
+  /** After a reset, reads continue up to the limit, so that the error and departures are seen. */
+  private void limitHeldInput(Channel channel) {
+    if (hasOneWayRequests()) {
+      if (unread.isOverLimit() || ForcedReads.isHalfClosed(channel)) {
+        disconnected |= ForcedReads.stop(channel);
+      }
+    } else if (unread.isOverLimit()) {
       gate.clientGone();
       end();
     }
@@ -501,7 +519,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private void hold(ChannelHandlerContext socket) {
     held = true;
     socket.channel().config().setAutoRead(false);
-    if (hasOneWayRequests()) {
+    if (hasOneWayRequests() && !disconnected) {
       socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
   }

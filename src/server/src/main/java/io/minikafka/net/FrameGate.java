@@ -53,11 +53,6 @@ interface FrameGate {
   /** Whether other frames wait for memory, so that new input will probably be held. */
   boolean othersWait();
 
-  /** Reserves memory for input that is read after a disconnect, or closes the connection. */
-  boolean reserveBacklog(int bytes);
-
-  void releaseBacklog(int bytes);
-
   /** Called when the client has disconnected, and no more of its input will be decoded. */
   void clientGone();
 

@@ -34,8 +34,8 @@ final class FrameReads implements RecvByteBufAllocator {
   /**
    * The read size after a large frame. The next frame is probably large too. Its first read must be
    * copied into the frame's buffer, so that read is kept small. This size also applies while memory
-   * is short, because no limit counts a paused connection's input. It applies to the reads after a
-   * disconnect too, so that half-empty buffers do not use up the limit on backlogs.
+   * is short, because no limit counts a paused connection's input, and to the reads that Netty
+   * forces on a paused connection.
    */
   private static final int LITTLE_BYTES = 16 << 10;
 

@@ -14,6 +14,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.result.Result;
+import io.minikafka.security.TestCertificate;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import java.io.ByteArrayOutputStream;
@@ -31,6 +32,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -63,6 +66,22 @@ public final class EmbeddedBroker implements AutoCloseable {
     EmbeddedBroker broker = new EmbeddedBroker(directory);
     broker.bench.buckets = Optional.of(clients);
     broker.settings.addAll(List.of("bucket.url", "s3://memory/test"));
+    return start(broker, settings);
+  }
+
+  public static EmbeddedBroker startWithTls(
+      Path directory, TestCertificate certificate, String... settings) throws Exception {
+    EmbeddedBroker broker = new EmbeddedBroker(directory);
+    SSLContext context = certificate.context(certificate);
+    broker.bench.tls =
+        Optional.of(
+            () -> {
+              SSLEngine engine = context.createSSLEngine();
+              engine.setUseClientMode(false);
+              return engine;
+            });
+    broker.settings.addAll(List.of("tls.cert-file", certificate.cert().toString()));
+    broker.settings.addAll(List.of("tls.key-file", certificate.key().toString()));
     return start(broker, settings);
   }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
 
 /** Engines on a {@link SteeredDisk}, without the framework around them; stops those it started. */
 public final class EngineBench implements AutoCloseable {
@@ -48,6 +49,8 @@ public final class EngineBench implements AutoCloseable {
 
   /** The data directory of a cluster's leader, instead of {@link #disk}. */
   Optional<Disk> replicated = Optional.empty();
+
+  Optional<Supplier<SSLEngine>> tls = Optional.empty();
 
   volatile long clockOffsetMs;
 
@@ -73,7 +76,7 @@ public final class EngineBench implements AutoCloseable {
                 replicated.orElse(disk),
                 registry,
                 List.of(),
-                Optional.empty(),
+                tls,
                 KafkaEnv.NONE,
                 buckets.map(Supplier::get),
                 clock,

@@ -46,28 +46,12 @@ class AdmissionTest {
     assertFalse(younger.admit(FRAME_BYTES, false));
   }
 
-  @Test
-  void droppedBacklogIsLogged() {
-    assertTrue(admission.reserveBacklog((int) memory.limitBytes() / 2));
-    assertTrue(client.warning.isEmpty());
-
-    assertFalse(admission.reserveBacklog(1));
-
-    assertTrue(client.warning.contains("acks=0"));
-  }
-
   private static final class Client implements Admission.Client {
     boolean throttled;
-    String warning = "";
 
     @Override
     public boolean takesNone() {
       return throttled;
-    }
-
-    @Override
-    public boolean mustAuthenticate() {
-      return false;
     }
 
     @Override
@@ -85,11 +69,6 @@ class AdmissionTest {
 
     @Override
     public void close(CloseReason reason) {}
-
-    @Override
-    public void close(CloseReason reason, String advice) {
-      warning = advice;
-    }
 
     @Override
     public @Nullable Framing framing(int firstFour, int fifth) {

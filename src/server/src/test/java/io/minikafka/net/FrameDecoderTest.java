@@ -249,7 +249,6 @@ class FrameDecoderTest {
     least.release();
   }
 
-  /** The limit on a disconnected client's backlog counts whole buffers, however empty they are. */
   @Test
   void readsWhilePausedAreSmall() {
     gate.open = false;
@@ -276,46 +275,23 @@ class FrameDecoderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1000000, 4", "150000, 0", "0, 0"})
-  void backlogOfADisconnectedClientIsDecodedIfItFits(long backlogBytes, int expectedFrames) {
-    gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, true);
-    gate.backlogLeft = backlogBytes;
+  @CsvSource({"true, 4", "false, 0"})
+  void heldInputOfADisconnectedClientIsDecodedForOneWayRequests(boolean oneWay, int frames) {
+    gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, oneWay);
     gate.open = false;
     for (int i = 0; i < 4; i++) {
       feed(frame(new byte[100_000]));
     }
     channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
-    assertEquals(expectedFrames == 0, gate.gone > 0);
+    assertEquals(!oneWay, gate.gone > 0);
 
     gate.open = true;
     decoder.resume();
 
-    for (int i = 0; i < expectedFrames; i++) {
+    for (int i = 0; i < frames; i++) {
       assertEquals(100_000, next().length);
     }
     assertEquals(0, next().length);
     assertTrue(gate.gone > 0);
-    assertEquals(backlogBytes, gate.backlogLeft);
-  }
-
-  @Test
-  void backlogIsReleasedAsItIsDecoded() {
-    gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, true);
-    gate.backlogLeft = 1_000_000;
-    gate.open = false;
-    for (int i = 0; i < 4; i++) {
-      feed(frame(new byte[100_000]));
-    }
-    for (int i = 0; i < 2; i++) {
-      long left = gate.backlogLeft;
-      gate.letInOne();
-      decoder.resume();
-      assertEquals(100_000, next().length);
-      assertTrue(gate.backlogLeft >= left + 100_000);
-    }
-
-    decoder.end();
-
-    assertEquals(1_000_000, gate.backlogLeft);
   }
 }

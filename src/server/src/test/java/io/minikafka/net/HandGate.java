@@ -27,7 +27,6 @@ final class HandGate implements FrameGate {
   int gone;
   int releasedFrames;
   int spoolFailures;
-  long backlogLeft;
   Framing framing = NativeProtocol.FRAMING;
   Supplier<FrameFilter> filter = FrameGate.super::oversizedFrameFilter;
   private boolean one;
@@ -52,18 +51,6 @@ final class HandGate implements FrameGate {
   @Override
   public Framing framing(int firstFour, int fifth) {
     return framing;
-  }
-
-  @Override
-  public boolean reserveBacklog(int bytes) {
-    boolean fits = bytes <= backlogLeft;
-    backlogLeft -= fits ? bytes : 0;
-    return fits;
-  }
-
-  @Override
-  public void releaseBacklog(int bytes) {
-    backlogLeft += bytes;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.minikafka.net;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +15,7 @@ import io.minikafka.net.relay.Relays;
 import io.minikafka.net.relay.Route;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -27,9 +29,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -155,15 +159,31 @@ class RelayTest {
     assertTrue(writing.get());
   }
 
+  @Test
+  void lastBytesOfADisconnectedClientReachASlowLeader() throws Exception {
+    var received = new CompletableFuture<Integer>();
+    ClusterPorts standby = standby(new Relays.Limits(MAX_CONNECTIONS, 16 << 10, 600_000));
+    follow(standby, serve(standby(), () -> new SlowReader(received)));
+    int bytes = 8 << 20;
+
+    try (Socket client = connect(standby)) {
+      client.getOutputStream().write(new byte[bytes]);
+    }
+
+    assertEquals(bytes, received.get());
+  }
+
   private ClusterPorts standby() throws IOException {
     return standby(600_000);
   }
 
   private ClusterPorts standby(long waitMs) throws IOException {
+    return standby(new Relays.Limits(MAX_CONNECTIONS, 256 << 10, waitMs));
+  }
+
+  private ClusterPorts standby(Relays.Limits limits) throws IOException {
     var listener = new Listener("A", "127.0.0.1", 0, Optional.empty(), Endpoint.DEFAULT.logins());
-    var ports =
-        new ClusterPorts(
-            vertx, List.of(listener), new Relays.Limits(MAX_CONNECTIONS, 256 << 10, waitMs));
+    var ports = new ClusterPorts(vertx, List.of(listener), limits);
     ports.setOpen(true);
     return ports;
   }
@@ -173,6 +193,11 @@ class RelayTest {
   }
 
   private ClusterPorts serve(ClusterPorts ports) throws IOException {
+    return serve(ports, Echo::new);
+  }
+
+  private ClusterPorts serve(ClusterPorts ports, Supplier<ChannelHandler> handler)
+      throws IOException {
     ports.serve(
         (_, channel) -> {
           channel
@@ -184,7 +209,7 @@ class RelayTest {
                       () -> {
                         var _ = channel.close();
                       }),
-                  new Echo());
+                  handler.get());
           channel.config().setAutoRead(true);
         });
     return ports;
@@ -220,6 +245,31 @@ class RelayTest {
     for (int one : bytes) {
       client.getOutputStream().write(one);
       assertEquals(one, client.getInputStream().read());
+    }
+  }
+
+  /** Pauses after each read, and reports the total of a connection that has sent anything. */
+  private static final class SlowReader extends ChannelInboundHandlerAdapter {
+    private final CompletableFuture<Integer> total;
+    private int bytes;
+
+    SlowReader(CompletableFuture<Integer> total) {
+      this.total = total;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      bytes += ((ByteBuf) message).readableBytes();
+      ((ByteBuf) message).release();
+      var config = context.channel().config().setAutoRead(false);
+      var _ = context.executor().schedule(() -> config.setAutoRead(true), 2, MILLISECONDS);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      if (bytes > 0) {
+        total.complete(bytes);
+      }
     }
   }
 

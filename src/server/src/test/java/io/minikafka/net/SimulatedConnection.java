@@ -144,11 +144,6 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
   }
 
   @Override
-  public boolean mustAuthenticate() {
-    return false;
-  }
-
-  @Override
   public boolean refusesUnauthenticated(int frameBytes) {
     return false;
   }
@@ -164,11 +159,6 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
   @Override
   public void close(CloseReason reason) {
     throw new AssertionError(reason);
-  }
-
-  @Override
-  public void close(CloseReason reason, String advice) {
-    close(reason);
   }
 
   /** Splits the frame into parts of the largest size. */

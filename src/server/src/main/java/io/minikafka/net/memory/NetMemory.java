@@ -61,7 +61,6 @@ public final class NetMemory implements BufferPool {
   private final AtomicLong frames = new AtomicLong();
   private final AtomicLong answers = new AtomicLong();
   private final SpareMemory spare = new SpareMemory(this);
-  private final AtomicLong backlog = new AtomicLong();
 
   private final Object lock = new Object();
 
@@ -377,20 +376,5 @@ public final class NetMemory implements BufferPool {
       releaseAnswers(bytes);
       throw e;
     }
-  }
-
-  /**
-   * Reserves memory for the unread input of a client that has disconnected, or returns false. This
-   * input is freed only by decoding it into frames. It is therefore counted separately, so that it
-   * cannot block those frames.
-   */
-  public boolean tryReserveBacklog(long bytes) {
-    long limit = limitBytes / 2;
-    return backlog.getAndUpdate(used -> used + bytes <= limit ? used + bytes : used) + bytes
-        <= limit;
-  }
-
-  public void releaseBacklog(long bytes) {
-    backlog.addAndGet(-bytes);
   }
 }

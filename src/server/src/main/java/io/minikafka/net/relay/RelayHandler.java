@@ -2,10 +2,10 @@ package io.minikafka.net.relay;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.minikafka.net.socket.ForcedReads;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -25,13 +25,28 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   private final Channel destination;
   private final RelayMemory memory;
 
-  private RelayHandler(Channel destination, RelayMemory memory) {
+  /**
+   * Whether the source is the client. Its last requests reach the leader however long that takes,
+   * because a producer with acks=0 does not send them again.
+   */
+  private final boolean fromClient;
+
+  private int pendingWrites;
+
+  private RelayHandler(Channel destination, RelayMemory memory, boolean fromClient) {
     this.destination = destination;
     this.memory = memory;
+    this.fromClient = fromClient;
   }
 
-  static void start(Channel source, Channel destination, RelayMemory memory) {
-    source.pipeline().addLast(new RelayHandler(destination, memory));
+  static void start(Channel client, Channel leader, RelayMemory memory) {
+    client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    new RelayHandler(client, memory, false).readFrom(leader);
+    new RelayHandler(leader, memory, true).readFrom(client);
+  }
+
+  private void readFrom(Channel source) {
+    source.pipeline().addLast(this);
     source.config().setOption(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES);
     source.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) SOCKET_BUFFER_BYTES);
     source.config().setRecvByteBufAllocator(memory).setAutoRead(true);
@@ -42,16 +57,30 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     int bytes = ((ByteBuf) message).capacity();
     boolean fits = memory.add(bytes);
     boolean paused = !context.channel().config().isAutoRead();
-    ChannelFuture written = destination.writeAndFlush(message);
-    context.channel().config().setAutoRead(written.isDone());
-    written.addListener(
-        _ -> {
-          memory.release(bytes);
-          context.channel().config().setAutoRead(true);
-        });
+    pendingWrites++;
+    destination.writeAndFlush(message).addListener(_ -> onWritten(context.channel(), bytes));
+    context.channel().config().setAutoRead(pendingWrites == 0);
     // Netty reads all that is left of a socket whose peer has closed, even if it is paused.
-    if (paused && !fits) {
+    if (paused && fromClient && pendingWrites > 0) {
+      ForcedReads.stop(context.channel());
+    } else if (paused && !fromClient && !fits) {
       var _ = destination.close();
+    }
+  }
+
+  private void onWritten(Channel source, int bytes) {
+    memory.release(bytes);
+    pendingWrites--;
+    if (pendingWrites == 0) {
+      ForcedReads.resume(source);
+      source.config().setAutoRead(true);
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (ForcedReads.isEndOfInput(event)) {
+      destination.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> context.close());
     }
   }
 

@@ -222,7 +222,6 @@ public final class Relays {
         relayedWith = leader.key;
         upstream.closeFuture().addListener(_ -> channel.closeFuture().addListener(_ -> leave()));
         channel.pipeline().remove(this);
-        RelayHandler.start(upstream, channel, memory);
         RelayHandler.start(channel, upstream, memory);
       }
     }

@@ -228,13 +228,4 @@ class NetMemoryTest {
     memory.releaseAnswers(1);
     assertEquals(List.of(1), granted);
   }
-
-  @Test
-  void backlogIsLimitedToHalfAndReleased() {
-    NetMemory limited = new NetMemory(1000, 1000, _ -> Optional.empty());
-    assertTrue(limited.tryReserveBacklog(500));
-    assertFalse(limited.tryReserveBacklog(1));
-    limited.releaseBacklog(500);
-    assertTrue(limited.tryReserveBacklog(500));
-  }
 }

@@ -24,11 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Producers that pause in the middle of requests that together exceed the memory. */
 class SlowProducersTest {
-  /**
-   * Half of it is for the input of disconnected clients, which fits one request of three batches.
-   */
   private static final String MEMORY_BYTES = String.valueOf(4 << 20);
-
   private static final int PRODUCERS = 10;
   private static final int SENT_BYTES = 20_000;
 

@@ -1,0 +1,5 @@
+/** Pauses the reads of sockets, for the data port and the relays. Runs on event loops. */
+@NullMarked
+package io.minikafka.net.socket;
+
+import org.jspecify.annotations.NullMarked;
