@@ -98,7 +98,7 @@ class ShareGroupsIT {
         }
         producing.set(false);
         records = produced.get();
-        awaitDrained(admin, records);
+        await(() -> startOffset(admin, "g") == records);
         checkDeadLetters(rig, records);
       } finally {
         producing.set(false);
@@ -108,19 +108,6 @@ class ShareGroupsIT {
       }
     }
     checkHistory(workers.size(), records);
-  }
-
-  /** The producer outruns the workers on a busy machine, so each step has the time limit. */
-  private static void awaitDrained(Admin admin, int records) throws Exception {
-    long beganNanos = System.nanoTime();
-    long first = startOffset(admin, "g");
-    for (long start = first; start != records; start = startOffset(admin, "g")) {
-      long previous = start;
-      await(() -> startOffset(admin, "g") > previous);
-    }
-    System.out.printf(
-        "A backlog of %d records drained in %d s%n",
-        records - first, Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds());
   }
 
   private static void checkDeadLetters(CommandLineRig rig, int records) throws Exception {
