@@ -76,10 +76,16 @@ final class FileImage implements Node {
   /**
    * A force that fails: some of the pages got there, the others are marked clean and will never be
    * written, though reads go on showing them.
+   *
+   * <p>A truncation stays pending for the next fsync. ext4 and XFS record it in their journal, and
+   * stop all writes if that fails, so no process can continue with a length that they have dropped.
    */
   void failForce(Random random) {
     stable = afterCrash(random);
     unforced.clear();
+    if (stable.size > seen.size) {
+      unforced.add(new Cut(seen.size));
+    }
   }
 
   /**
