@@ -12,6 +12,7 @@ import io.minikafka.net.memory.RequestHeap;
 import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.socket.ForcedReads;
+import io.minikafka.net.socket.MutedOutput;
 import io.minikafka.text.Printable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -132,6 +133,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private boolean resuming;
   private boolean stopping;
   private boolean socketFailed;
+  private boolean closesAfterProduce;
   private boolean closed;
 
   /** Whether all responses are sent and the socket's output is shut down. */
@@ -222,10 +224,17 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   private void startTls(SSLEngine engine) {
     tlsWriter = new TlsWriter(memory);
+    var tls = new TlsHandler(engine, this::refuse);
+    // TLS would respond to the client's close_notify at once, although requests still wait.
+    var muted =
+        new MutedOutput(() -> engine.isInboundDone() && (decoder.isHeld() || produceWaits()));
     socket
         .pipeline()
-        .addBefore(socket.name(), "tls", new TlsHandler(engine, this::refuse))
+        .addBefore(socket.name(), "muted", muted)
+        .addBefore(socket.name(), "tls", tls)
         .addBefore(socket.name(), "tls-writer", tlsWriter);
+    // Some clients close their socket only after that response.
+    tls.sslCloseFuture().addListener(_ -> execute(decoder::onEndOfInput));
   }
 
   private void refuse(CloseReason reason, String advice) {
@@ -262,6 +271,10 @@ final class Connection extends ChannelInboundHandlerAdapter
       return null;
     }
     protocol = chosen;
+    socket
+        .channel()
+        .config()
+        .setOption(ChannelOption.ALLOW_HALF_CLOSURE, chosen.framing().oneWay());
     if (chosen.copiesRecords()) {
       limitUnsent(MIN_UNSENT_BYTES);
     }
@@ -351,6 +364,10 @@ final class Connection extends ChannelInboundHandlerAdapter
     responses.expect(request);
   }
 
+  void onOneWayRequest() {
+    decoder.onOneWayRequest();
+  }
+
   void startInTurn(Request request, Runnable start) {
     responses.startInTurn(request, start);
     if (responses.deferred() != null) {
@@ -378,6 +395,16 @@ final class Connection extends ChannelInboundHandlerAdapter
       session.endOfBurst();
       resumeLater();
     }
+    if (closesAfterProduce) {
+      clientGone();
+    }
+  }
+
+  /** Whether a produce request waits for heap, and may have acks=0. */
+  private boolean produceWaits() {
+    return awaitingHeap != null
+        && Objects.requireNonNull(protocol).framing().oneWay()
+        && protocol.isProduce(awaitingHeap.frame.nioBuffer());
   }
 
   @Override
@@ -477,6 +504,11 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public boolean isMuted() {
+    return decoder.isDraining();
+  }
+
+  @Override
   public void onSent() {
     if (closed) {
       return;
@@ -494,12 +526,12 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void onSocketError() {
     if (closed || !socket.channel().isActive()) {
-      clientGone();
+      closeSocket();
     } else if (!socketFailed) {
       socketFailed = true;
       ForcedReads.resume(socket.channel());
       socket.read();
-      port.afterNextRead(this::clientGone);
+      port.afterNextRead(this::closeSocket);
     }
   }
 
@@ -665,13 +697,19 @@ final class Connection extends ChannelInboundHandlerAdapter
   public void close(CloseReason reason) {
     if (!closed) {
       port.closing(reason);
-      end();
-      socket.close();
+      closeSocket();
     }
   }
 
   @Override
   public void clientGone() {
+    closesAfterProduce = produceWaits();
+    if (!closesAfterProduce) {
+      closeSocket();
+    }
+  }
+
+  private void closeSocket() {
     end();
     socket.close();
   }

@@ -9,7 +9,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -35,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * read back. If the disk refuses a write, the frame returns early and continues in memory. The
  * decoder holds its input during each disk operation.
  *
- * <p><b>Disconnects.</b> If the protocol has one-way requests, which get no response, all input is
- * decoded before the connection closes. Until its turn, it stays in the socket ({@link
- * ForcedReads}). With other protocols, and after a socket error, the input is dropped, except for
+ * <p><b>Disconnects.</b> If the protocol has one-way requests, which get no response, the decoder
+ * continues after the client has closed the connection. It leaves waiting input in the socket
+ * ({@link ForcedReads}). With other protocols, and after a reset, the input is dropped, except for
  * requests to leave a group ({@link PendingDepartures}).
  *
  * <p>Event loop only. The handler that receives a frame owns its buffer.
@@ -73,9 +72,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private @Nullable Framing framing;
   private boolean decoding;
   private boolean ended;
+  private boolean sentOneWayRequest;
+
+  /** Whether the client has closed its side. The socket may still have input. */
   private boolean disconnected;
 
-  /** Whether the socket's last input has been read. */
+  /** Whether the client's last input has left the socket. */
   private boolean endOfInput;
 
   /** How many bytes of the length field have arrived. */
@@ -191,9 +193,17 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     return given;
   }
 
-  /** Whether the client has closed its side while input was held. */
   boolean isDisconnected() {
     return disconnected;
+  }
+
+  void onOneWayRequest() {
+    sentOneWayRequest = true;
+  }
+
+  /** Whether a client that sends one-way requests has disconnected. */
+  boolean isDraining() {
+    return sentOneWayRequest && disconnected;
   }
 
   /** Whether {@link #spool} may be called. */
@@ -301,13 +311,17 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext socket, Object event) {
     if (ForcedReads.isEndOfInput(event)) {
-      disconnected = true;
-      endOfInput = true;
-      if (!held || ended) {
-        gate.clientGone();
-      }
+      onEndOfInput();
     } else {
       socket.fireUserEventTriggered(event);
+    }
+  }
+
+  void onEndOfInput() {
+    disconnected = true;
+    endOfInput = true;
+    if (!held || ended) {
+      gate.clientGone();
     }
   }
 
@@ -354,10 +368,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** After a reset, reads continue up to the limit, so that the error and departures are seen. */
+  /**
+   * Limits the input that arrives while reading is paused. Unless the client sends one-way
+   * requests, the decoder takes all that fits, so that it finds departures if a reset follows.
+   */
   private void limitHeldInput(Channel channel) {
     if (hasOneWayRequests()) {
-      if (unread.isOverLimit() || ForcedReads.isHalfClosed(channel)) {
+      if (sentOneWayRequest || unread.isOverLimit()) {
         disconnected |= ForcedReads.stop(channel);
       }
     } else if (unread.isOverLimit()) {
@@ -519,9 +536,6 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private void hold(ChannelHandlerContext socket) {
     held = true;
     socket.channel().config().setAutoRead(false);
-    if (hasOneWayRequests() && !disconnected) {
-      socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-    }
   }
 
   /** Returns whether the length field is complete and valid. */

@@ -19,9 +19,9 @@ final class HeldInput {
     return reads.isEmpty();
   }
 
-  /** A single read may have any size. */
+  /** The first read does not count, because its buffer may be large and nearly empty. */
   boolean isOverLimit() {
-    return reads.size() > 1 && reads.stream().mapToLong(ByteBuf::capacity).sum() > MAX_BYTES;
+    return reads.stream().skip(1).mapToLong(ByteBuf::capacity).sum() > MAX_BYTES;
   }
 
   void add(ByteBuf buffer) {

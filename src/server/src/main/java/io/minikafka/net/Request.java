@@ -98,6 +98,11 @@ public final class Request {
     connection.onBegun(this, version);
   }
 
+  /** Records that the client expects no response, and may disconnect while later requests wait. */
+  public void markOneWay() {
+    connection.onOneWayRequest();
+  }
+
   /**
    * Whether the connection has closed. If so, the handler must drop this request, unless it is a
    * request to leave a group, which must start immediately.

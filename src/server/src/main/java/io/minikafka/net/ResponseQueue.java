@@ -59,6 +59,9 @@ final class ResponseQueue {
     /** The request's frame is no longer needed. */
     void onSettled(Request request);
 
+    /** Whether to discard responses, because a reset from the client would drop its requests. */
+    boolean isMuted();
+
     /** The socket has accepted responses. */
     void onSent();
 
@@ -236,7 +239,7 @@ final class ResponseQueue {
   }
 
   private void send(Response response) {
-    if (closing) {
+    if (closing || listener.isMuted()) {
       response.discard();
       return;
     }

@@ -227,6 +227,19 @@ class DepartureTest {
   }
 
   @Test
+  void departureAfterManyRequestsSurvivesTheResetThatFollowsAClose() throws Exception {
+    String member = CONSUMER.join(client, group, "");
+    byte[] produce = KafkaWire.frame(topic.produce(1, batch("none", "x".repeat(40_000))), 13, 0);
+    byte[] parks = KafkaWire.frame(topic.fetch(1).setMinBytes(1).setMaxWaitMs(600_000), 13, 0);
+    queue(
+        CONSUMER, Place.SOCKET, Wire.concat(parks, parks, produce, CONSUMER.leave(group, member)));
+
+    disconnect(CONSUMER, Place.SOCKET, Ending.CLOSE);
+
+    assertEquals(List.of(), members());
+  }
+
+  @Test
   void acksZeroRecordsAroundADepartureAreStored() throws Exception {
     String member = CONSUMER.join(client, group, "");
     byte[] produce = KafkaWire.frame(topic.produce(0, batch("none", "x")), 13, 0);

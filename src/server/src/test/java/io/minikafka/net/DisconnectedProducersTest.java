@@ -2,6 +2,7 @@ package io.minikafka.net;
 
 import static io.minikafka.frontend.kafka.DataRequests.batch;
 import static io.minikafka.frontend.kafka.DataRequests.listed;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,8 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.net.memory.NetMemory;
+import io.minikafka.net.memory.RequestHeap;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Poll;
@@ -20,9 +23,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Producers with acks=0 that disconnect while their requests wait. */
@@ -79,7 +83,8 @@ class DisconnectedProducersTest {
     byte[] request = produce(200_000);
     Callable<Void> producer =
         () -> {
-          try (var wire = connect()) {
+          try (var client = client()) {
+            var wire = greet(client);
             for (int i = 0; i < requests; i++) {
               wire.write(request);
             }
@@ -99,49 +104,108 @@ class DisconnectedProducersTest {
 
   @Test
   void waitingRequestsStayInTheSocket() throws Exception {
-    try (var socket = socket()) {
-      long receivedBytes = endInputWhilePaused(socket, 6);
+    long receivedBytes = disconnectWhilePaused(6);
 
-      // One read of at most 16 KiB, and the rest of a TLS record.
-      assertTrue(receivedBytes <= 32 << 10, receivedBytes + " bytes");
-      try (var wire = connect()) {
-        wire.call(topic.produce(-1, batch("none", "ends the pause")), 13);
+    // One read of at most 16 KiB, and the rest of a TLS record.
+    assertTrue(receivedBytes <= 32 << 10, receivedBytes + " bytes");
+    endPause();
+    Poll.await(() -> connections().isEmpty());
+    awaitEndOffset(8);
+  }
+
+  /** A response or TLS's close_notify would make the closed socket reset the connection. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 6})
+  void brokerDoesNotProvokeAResetWhileRequestsWait(int requests) throws Exception {
+    try (var client = client()) {
+      var wire = greet(client);
+      wire.write(produce(10));
+      awaitEndOffset(1);
+      pauseUntilRecord(wire, 1);
+      pauseUntilRecord(wire, 2);
+      for (int i = 0; i < requests; i++) {
+        wire.write(produce(10_000));
       }
-      Poll.await(() -> connections().isEmpty());
-      awaitEndOffset(7);
+      Poll.await(() -> connections().getFirst().held());
     }
+
+    for (int i = 0; i < 2; i++) {
+      assertStaysConnected();
+      endPause();
+    }
+
+    awaitEndOffset(requests + 3);
+  }
+
+  @Test
+  void lastRequestIsStoredAfterItHasWaitedForHeap() throws Exception {
+    int partitions = 50;
+    topic = DataRequests.create(broker, "wide", partitions);
+    var batches = Collections.nCopies(partitions, batch("none", "x"));
+    RequestHeap heap = ((NetMemory) broker.data().pool()).heap();
+    long takenBytes = 0;
+    try (var client = client()) {
+      var wire = greet(client);
+      while (heap.tryReserve(RequestHeap.Kind.PROMPT, 1 << 10)) {
+        takenBytes += 1 << 10;
+      }
+      wire.send(topic.produce(0, batches.toArray(MemoryRecords[]::new)), 13);
+      Poll.await(heap::isContended);
+    }
+    assertStaysConnected();
+
+    heap.release(takenBytes);
+
+    Poll.await(() -> connections().isEmpty());
+    awaitEndOffset(1);
   }
 
   @Test
   void stoppingDoesNotWaitForADisconnectedProducer() throws Exception {
     broker.restart("shutdown.drain-timeout-ms", "600000");
-    try (var socket = socket()) {
-      endInputWhilePaused(socket, 6);
+    disconnectWhilePaused(6);
 
-      assertTimeoutPreemptively(Duration.ofMinutes(1), broker::stop);
-    }
+    assertTimeoutPreemptively(Duration.ofMinutes(1), broker::stop);
   }
 
-  /** Returns the bytes that the broker reads while it is paused. */
-  private long endInputWhilePaused(Socket socket, int requests) throws Exception {
-    var wire = new KafkaWire(socket);
+  /** Stores one record first. Returns the bytes that the broker reads while it is paused. */
+  private long disconnectWhilePaused(int requests) throws Exception {
     byte[] request = produce(10_000);
-    // A request that waits for a parked fetch pauses the connection.
-    wire.send(topic.fetch(0).setMinBytes(1).setMaxWaitMs(600_000), 18);
-    wire.send(topic.listOffsets(-1), 7);
-    wire.write(request);
-    Poll.await(() -> connections().stream().anyMatch(ConnectionDescription::held));
-    long before = receivedBytes();
-    for (int i = 1; i < requests; i++) {
+    long before;
+    try (var client = client()) {
+      var wire = greet(client);
+      wire.write(produce(10));
+      awaitEndOffset(1);
+      pauseUntilRecord(wire, 1);
       wire.write(request);
+      Poll.await(() -> connections().getFirst().held());
+      before = connections().getFirst().receivedBytes();
+      for (int i = 1; i < requests; i++) {
+        wire.write(request);
+      }
     }
-    socket.shutdownOutput();
-    Poll.await(() -> receivedBytes() > before);
-    return receivedBytes() - before;
+    Poll.await(() -> connections().getFirst().receivedBytes() > before);
+    assertStaysConnected();
+    return connections().getFirst().receivedBytes() - before;
   }
 
-  private long receivedBytes() {
-    return connections().getFirst().receivedBytes();
+  /** A request that waits for a parked fetch pauses the connection. */
+  private void pauseUntilRecord(KafkaWire wire, long offset) throws IOException {
+    wire.send(topic.fetch(offset).setMinBytes(1).setMaxWaitMs(600_000), 18);
+    wire.send(topic.listOffsets(-1), 7);
+  }
+
+  private void endPause() throws IOException {
+    try (var client = client()) {
+      greet(client).call(topic.produce(-1, batch("none", "x")), 13);
+    }
+  }
+
+  /** Each call gives the event loops a turn, in which they can see a disconnect or a reset. */
+  private void assertStaysConnected() {
+    for (int turn = 0; turn < 20; turn++) {
+      assertFalse(connections().isEmpty());
+    }
   }
 
   private byte[] produce(int valueBytes) {
@@ -149,23 +213,36 @@ class DisconnectedProducersTest {
   }
 
   private void awaitEndOffset(long expected) throws Exception {
-    try (var wire = connect()) {
+    try (var client = client()) {
+      var wire = greet(client);
       Poll.await(() -> listed(wire.call(topic.listOffsets(-1), 7)).offset() == expected);
     }
   }
 
+  /** Closes like Kafka's clients, which do not wait for the broker's close_notify. */
+  private record Client(Socket tcp, Socket socket) implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      socket.shutdownOutput();
+      tcp.close();
+    }
+  }
+
+  private Client client() throws IOException {
+    var tcp = new Socket("localhost", broker.port());
+    return new Client(
+        tcp,
+        usesTls ? tls.getSocketFactory().createSocket(tcp, "localhost", broker.port(), true) : tcp);
+  }
+
   /** The response also brings TLS's session tickets. Closing with those unread would reset. */
-  private KafkaWire connect() throws IOException {
-    var wire = new KafkaWire(socket());
+  private static KafkaWire greet(Client client) throws IOException {
+    var wire = new KafkaWire(client.socket);
     wire.call(new ApiVersionsRequestData(), 0);
     return wire;
   }
 
-  private Socket socket() throws IOException {
-    var factory = usesTls ? tls.getSocketFactory() : SocketFactory.getDefault();
-    return factory.createSocket("localhost", broker.port());
-  }
-
+  /** In the order of their opening. */
   private List<ConnectionDescription> connections() {
     var page = broker.controls().broker().connections(100, 0).join();
     return page instanceof Result.Done(var value) ? value.connections() : List.of();

@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -159,7 +160,10 @@ final class KafkaConnection implements Consumer<Request> {
     // The previous request has started, because nothing is read while one waits for its turn.
     boolean pipelines = lastWasCommitOrHeartbeat && api.isCommitOrHeartbeat();
     lastWasCommitOrHeartbeat = api.isCommitOrHeartbeat();
-    if (api.key() == KafkaApi.PRODUCE) {
+    if (body instanceof ProduceRequestData produce) {
+      if (produce.acks() == 0) {
+        request.markOneWay();
+      }
       produces.add(start);
       startProduces();
     } else if (pipelines

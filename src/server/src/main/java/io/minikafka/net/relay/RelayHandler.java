@@ -3,6 +3,7 @@ package io.minikafka.net.relay;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.net.socket.ForcedReads;
+import io.minikafka.net.socket.MutedOutput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -26,8 +27,8 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   private final RelayMemory memory;
 
   /**
-   * Whether the source is the client. Its last requests reach the leader however long that takes,
-   * because a producer with acks=0 does not send them again.
+   * Whether the source is the client. Its last requests wait for the leader, because a producer
+   * with acks=0 does not send them again.
    */
   private final boolean fromClient;
 
@@ -41,6 +42,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
 
   static void start(Channel client, Channel leader, RelayMemory memory) {
     client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    client.pipeline().addFirst(new MutedOutput(((DuplexChannel) client)::isInputShutdown));
     new RelayHandler(client, memory, false).readFrom(leader);
     new RelayHandler(leader, memory, true).readFrom(client);
   }

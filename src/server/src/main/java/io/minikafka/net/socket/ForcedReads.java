@@ -10,8 +10,10 @@ import io.netty.channel.socket.ChannelInputShutdownReadComplete;
  *
  * <p>Netty's epoll transport ignores {@code autoRead} once the peer has disconnected, and reads all
  * remaining input. That can be megabytes for each socket. It stops only while the input is shut
- * down and half-closure is not allowed. Shutting down the input loses nothing here: no more input
- * can arrive, and Linux still returns what it has queued. Allowing half-closure resumes the reads.
+ * down and half-closure is not allowed. Allowing half-closure resumes the reads. The shutdown
+ * discards nothing: no more input can arrive, and Linux still returns what it has queued.
+ *
+ * <p>A reset still closes the channel, so write nothing to such a peer; see {@link MutedOutput}.
  *
  * <p>Call these methods on the channel's event loop. Other transports force no reads, so the
  * methods do nothing there.
@@ -23,16 +25,13 @@ public final class ForcedReads {
 
   private ForcedReads() {}
 
-  /** Whether the peer has closed its side in the normal way, and has not reset the connection. */
-  public static boolean isHalfClosed(Channel channel) {
-    return tcpState(channel) == CLOSE_WAIT;
-  }
-
   /** Stops the reads until {@link #resume}. Returns false if the peer has not disconnected. */
   public static boolean stop(Channel channel) {
-    int state = tcpState(channel);
-    if ((state != CLOSE_WAIT && state != CLOSE)
-        || !(channel instanceof EpollSocketChannel socket)) {
+    if (!(channel instanceof EpollSocketChannel socket) || !socket.isOpen()) {
+      return false;
+    }
+    int state = socket.tcpInfo().state();
+    if (state != CLOSE_WAIT && state != CLOSE) {
       return false;
     }
     socket.config().setAllowHalfClosure(false);
@@ -55,11 +54,5 @@ public final class ForcedReads {
     // After stop(), Netty sends only the second event.
     return event instanceof ChannelInputShutdownEvent
         || event instanceof ChannelInputShutdownReadComplete;
-  }
-
-  private static int tcpState(Channel channel) {
-    return channel instanceof EpollSocketChannel socket && socket.isOpen()
-        ? socket.tcpInfo().state()
-        : 0;
   }
 }
