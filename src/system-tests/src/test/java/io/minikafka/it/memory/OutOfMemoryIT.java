@@ -30,26 +30,18 @@ class OutOfMemoryIT {
   @Test
   @Slow
   void brokerOutOfMemoryExitsWithAMessage() throws Exception {
-    // Enough to start, and less than what many clients sent that has to wait.
+    // That is enough to start, but less than Netty reserves for its first read.
     try (BrokerProcess broker =
-        BrokerProcess.startBy(
-            List.of("env", "JAVA_OPTS=-XX:MaxDirectMemorySize=1m"), dir.resolve("data"))) {
-      List<Socket> clients = new ArrayList<>();
-      try {
-        for (int i = 0; i < 3_000; i++) {
-          Socket client = new Socket(InetAddress.getLoopbackAddress(), broker.port());
-          clients.add(client);
-          announce(client, 60_000, 2_000);
-        }
-      } catch (IOException e) {
-        // It has ended.
+        BrokerProcess.launchBy(
+            List.of("env", "JAVA_OPTS=-XX:MaxDirectMemorySize=2m"), dir.resolve("data"))) {
+      broker.awaitReadyLine();
+
+      try (Socket client = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
+        announce(client, 60_000, 2_000);
+        assertEquals(1, broker.exitCode());
       }
-      assertEquals(1, broker.exitCode());
-      String said = broker.output();
-      assertTrue(said.contains("minikafka serve: out of memory: "), said);
-      for (Socket client : clients) {
-        client.close();
-      }
+
+      assertTrue(broker.output().contains("minikafka serve: out of memory: "), broker.output());
     }
   }
 
