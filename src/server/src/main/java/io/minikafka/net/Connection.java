@@ -183,6 +183,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     limitUnsent(Math.clamp(memory.limitBytes() / 32, MIN_UNSENT_BYTES, 1 << 30));
     socket
         .pipeline()
+        .addBefore(socket.name(), "muted", new MutedOutput(this::mustNotRespond))
         .addBefore(socket.name(), "frames", decoder)
         .addBefore(socket.name(), "requests", this);
   }
@@ -230,7 +231,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         new MutedOutput(() -> engine.isInboundDone() && (decoder.isHeld() || produceWaits()));
     socket
         .pipeline()
-        .addBefore(socket.name(), "muted", muted)
+        .addBefore(socket.name(), "tls-muted", muted)
         .addBefore(socket.name(), "tls", tls)
         .addBefore(socket.name(), "tls-writer", tlsWriter);
     // Some clients close their socket only after that response.
@@ -271,10 +272,9 @@ final class Connection extends ChannelInboundHandlerAdapter
       return null;
     }
     protocol = chosen;
-    socket
-        .channel()
-        .config()
-        .setOption(ChannelOption.ALLOW_HALF_CLOSURE, chosen.framing().oneWay());
+    if (chosen.framing().oneWay()) {
+      socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    }
     if (chosen.copiesRecords()) {
       limitUnsent(MIN_UNSENT_BYTES);
     }
@@ -364,8 +364,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     responses.expect(request);
   }
 
-  void onOneWayRequest() {
-    decoder.onOneWayRequest();
+  void classify(boolean oneWay) {
+    decoder.classify(oneWay);
   }
 
   void startInTurn(Request request, Runnable start) {
@@ -400,7 +400,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Whether a produce request waits for heap, and may have acks=0. */
+  /** Whether a request that may be a produce with acks=0 waits for heap. */
   private boolean produceWaits() {
     return awaitingHeap != null
         && Objects.requireNonNull(protocol).framing().oneWay()
@@ -503,9 +503,12 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  @Override
-  public boolean isMuted() {
-    return decoder.isDraining();
+  /** Whether a response would make a closed client reset the connection before its last input. */
+  private boolean mustNotRespond() {
+    return decoder.mayBeOneWayClient()
+        && (decoder.isDisconnected()
+            || ((decoder.frameNumber() > 0 || hasUnreadInput())
+                && ForcedReads.hasDisconnected(socket.channel())));
   }
 
   @Override

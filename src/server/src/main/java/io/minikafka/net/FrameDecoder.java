@@ -73,6 +73,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private boolean decoding;
   private boolean ended;
   private boolean sentOneWayRequest;
+  private boolean sentTwoWayRequest;
 
   /** Whether the client has closed its side. The socket may still have input. */
   private boolean disconnected;
@@ -197,13 +198,15 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     return disconnected;
   }
 
-  void onOneWayRequest() {
-    sentOneWayRequest = true;
+  /** See {@link Request#classify}. */
+  void classify(boolean oneWay) {
+    sentOneWayRequest |= oneWay;
+    sentTwoWayRequest |= !oneWay;
   }
 
-  /** Whether a client that sends one-way requests has disconnected. */
-  boolean isDraining() {
-    return sentOneWayRequest && disconnected;
+  /** Whether the client has sent one-way requests, or has yet to show what it sends. */
+  boolean mayBeOneWayClient() {
+    return hasOneWayRequests() && (sentOneWayRequest || !sentTwoWayRequest);
   }
 
   /** Whether {@link #spool} may be called. */
@@ -369,12 +372,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Limits the input that arrives while reading is paused. Unless the client sends one-way
+   * Limits the input that arrives while reading is paused. Unless the client may send one-way
    * requests, the decoder takes all that fits, so that it finds departures if a reset follows.
    */
   private void limitHeldInput(Channel channel) {
     if (hasOneWayRequests()) {
-      if (sentOneWayRequest || unread.isOverLimit()) {
+      if (mayBeOneWayClient() || unread.isOverLimit()) {
         disconnected |= ForcedReads.stop(channel);
       }
     } else if (unread.isOverLimit()) {

@@ -98,9 +98,12 @@ public final class Request {
     connection.onBegun(this, version);
   }
 
-  /** Records that the client expects no response, and may disconnect while later requests wait. */
-  public void markOneWay() {
-    connection.onOneWayRequest();
+  /**
+   * Records whether the client expects a response. A one-way client may disconnect while its later
+   * requests wait. Do not call it for requests that every client sends, such as for metadata.
+   */
+  public void classify(boolean oneWay) {
+    connection.classify(oneWay);
   }
 
   /**

@@ -59,9 +59,6 @@ final class ResponseQueue {
     /** The request's frame is no longer needed. */
     void onSettled(Request request);
 
-    /** Whether to discard responses, because a reset from the client would drop its requests. */
-    boolean isMuted();
-
     /** The socket has accepted responses. */
     void onSent();
 
@@ -239,7 +236,7 @@ final class ResponseQueue {
   }
 
   private void send(Response response) {
-    if (closing || listener.isMuted()) {
+    if (closing) {
       response.discard();
       return;
     }

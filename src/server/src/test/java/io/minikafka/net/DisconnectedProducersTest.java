@@ -25,6 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,6 +136,30 @@ class DisconnectedProducersTest {
     }
 
     awaitEndOffset(requests + 3);
+  }
+
+  /** As kcat does, which repeats its request for metadata and does not await the response. */
+  @Test
+  void metadataRequestBeforeTheFirstRecordsProvokesNoReset() throws Exception {
+    NetMemory memory = (NetMemory) broker.data().pool();
+    try (var client = client()) {
+      var wire = greet(client);
+      memory.addToFrames(memory.limitBytes());
+      memory.addAnswers(memory.limitBytes());
+      wire.send(new MetadataRequestData().setTopics(List.of()), 12);
+      Poll.await(() -> connections().getFirst().held());
+      wire.write(produce(30_000));
+    }
+    assertStaysConnected();
+
+    // Responses hold back only large requests, so the records still wait after the metadata.
+    memory.release(memory.limitBytes() / 2);
+    Poll.await(() -> connections().getFirst().requests() == 2);
+    assertStaysConnected();
+    memory.release(memory.limitBytes() / 2);
+    memory.releaseAnswers(memory.limitBytes());
+
+    awaitEndOffset(1);
   }
 
   @Test

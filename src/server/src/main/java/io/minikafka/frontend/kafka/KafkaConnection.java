@@ -160,10 +160,10 @@ final class KafkaConnection implements Consumer<Request> {
     // The previous request has started, because nothing is read while one waits for its turn.
     boolean pipelines = lastWasCommitOrHeartbeat && api.isCommitOrHeartbeat();
     lastWasCommitOrHeartbeat = api.isCommitOrHeartbeat();
-    if (body instanceof ProduceRequestData produce) {
-      if (produce.acks() == 0) {
-        request.markOneWay();
-      }
+    if (!api.isSentByEveryClient()) {
+      request.classify(body instanceof ProduceRequestData produce && produce.acks() == 0);
+    }
+    if (api.key() == KafkaApi.PRODUCE) {
       produces.add(start);
       startProduces();
     } else if (pipelines

@@ -25,13 +25,18 @@ public final class ForcedReads {
 
   private ForcedReads() {}
 
-  /** Stops the reads until {@link #resume}. Returns false if the peer has not disconnected. */
-  public static boolean stop(Channel channel) {
+  /** Whether the kernel has seen the peer's close or reset, even if input is left to read. */
+  public static boolean hasDisconnected(Channel channel) {
     if (!(channel instanceof EpollSocketChannel socket) || !socket.isOpen()) {
       return false;
     }
     int state = socket.tcpInfo().state();
-    if (state != CLOSE_WAIT && state != CLOSE) {
+    return state == CLOSE_WAIT || state == CLOSE;
+  }
+
+  /** Stops the reads until {@link #resume}. Returns false if the peer has not disconnected. */
+  public static boolean stop(Channel channel) {
+    if (!(channel instanceof EpollSocketChannel socket) || !hasDisconnected(socket)) {
       return false;
     }
     socket.config().setAllowHalfClosure(false);
