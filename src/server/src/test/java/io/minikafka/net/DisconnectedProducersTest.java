@@ -100,7 +100,7 @@ class DisconnectedProducersTest {
     }
 
     Poll.await(() -> connections().isEmpty());
-    awaitEndOffset(producers * requests);
+    awaitEndOffset((long) producers * requests);
   }
 
   @Test

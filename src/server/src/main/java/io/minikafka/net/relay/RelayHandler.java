@@ -82,7 +82,12 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (ForcedReads.isEndOfInput(event)) {
-      destination.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> context.close());
+      destination
+          .writeAndFlush(Unpooled.EMPTY_BUFFER)
+          .addListener(
+              _ -> {
+                var _ = context.close();
+              });
     }
   }
 
