@@ -69,6 +69,8 @@ class AdminMemoryIT {
       // Results pile up only in rounds in which the workers get ahead of the event loop.
       for (int round = 0; round < 15; round++) {
         ManagedChannel stalled = connect(broker);
+        // Calls that wait for the connection would be sent one by one, each with its request.
+        awaitResponse(TopicServiceGrpc.newBlockingStub(stalled), broker);
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, describeWithoutReading(stalled).getCode());
         stalled.shutdownNow();
         awaitResponse(topics, broker);
@@ -79,6 +81,7 @@ class AdminMemoryIT {
   /** Starts many calls, and returns the status of the first one that ends. */
   private static Status describeWithoutReading(ManagedChannel channel) throws Exception {
     CompletableFuture<Status> ended = new CompletableFuture<>();
+    List<ClientCall<TopicServiceDescribeRequest, ?>> calls = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       var call = channel.newCall(TopicServiceGrpc.getDescribeMethod(), CallOptions.DEFAULT);
       call.start(
@@ -89,6 +92,11 @@ class AdminMemoryIT {
             }
           },
           new Metadata());
+      calls.add(call);
+    }
+    // All calls open before the first request. One that opens after unread responses have filled
+    // the connection's window only waits, and is not refused.
+    for (var call : calls) {
       call.sendMessage(DESCRIBE);
       call.halfClose();
     }
