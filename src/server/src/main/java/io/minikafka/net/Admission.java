@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,8 @@ final class Admission implements FrameGate {
   /** The current frame's request for memory, whether it is granted or waits. */
   private @Nullable Reservation reservation;
 
-  private volatile boolean granted;
+  /** Replaced when a reservation is cancelled, because its grant can still arrive. */
+  private AtomicBoolean granted = new AtomicBoolean();
 
   /** The current frame's place in the order of arrival, which outlasts its time in the spool. */
   private long arrival;
@@ -62,9 +64,6 @@ final class Admission implements FrameGate {
     /** Logs that a frame exceeds the limit. */
     void logOversized(long frameBytes);
 
-    /** Called when the client has disconnected. */
-    void clientGone();
-
     /** Lets the decoder ask again. */
     void resumeLater();
   }
@@ -74,13 +73,6 @@ final class Admission implements FrameGate {
     this.memory = memory;
     this.spooler = spooler;
     this.client = client;
-  }
-
-  /** Updates the memory accounting after the connection has closed. */
-  void end() {
-    if (held) {
-      memory.connectionPaused(false);
-    }
   }
 
   @Override
@@ -102,22 +94,20 @@ final class Admission implements FrameGate {
     if (reservation == null && hasRoomFor(frameBytes)) {
       arrival = arrival == 0 ? memory.nextArrival() : arrival;
       long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;
-      reservation = new Reservation(bytes, arrival, this::onGranted);
+      reservation = new Reservation(bytes, arrival, onGranted(granted));
       if (memory.reserve(reservation, complete)) {
         return hold(true);
       }
     }
-    boolean admitted = granted;
-    if (admitted) {
-      granted = false;
-    }
-    return hold(admitted);
+    return hold(granted.getAndSet(false));
   }
 
-  /** Any thread. */
-  private void onGranted() {
-    granted = true;
-    client.execute(client::resumeLater);
+  /** Any thread may run the result. */
+  private Runnable onGranted(AtomicBoolean flag) {
+    return () -> {
+      flag.set(true);
+      client.execute(client::resumeLater);
+    };
   }
 
   /** Completes the frame, and returns the bytes to pass to {@link NetMemory#releaseFrame}. */
@@ -136,7 +126,9 @@ final class Admission implements FrameGate {
     if (reservation != null) {
       memory.cancel(reservation);
       reservation = null;
+      granted = new AtomicBoolean();
     }
+    hold(true);
   }
 
   private boolean hasRoomFor(int frameBytes) {
@@ -190,11 +182,6 @@ final class Admission implements FrameGate {
   @Override
   public boolean othersWait() {
     return memory.isContended();
-  }
-
-  @Override
-  public void clientGone() {
-    client.clientGone();
   }
 
   @Override

@@ -11,8 +11,7 @@ import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.RequestHeap;
 import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
-import io.minikafka.net.socket.ForcedReads;
-import io.minikafka.net.socket.MutedOutput;
+import io.minikafka.net.socket.PausableInput;
 import io.minikafka.text.Printable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -44,9 +43,11 @@ import org.jspecify.annotations.Nullable;
  * One client's connection. It turns frames into requests in arrival order, and responses into
  * frames.
  *
- * <p><b>Lifecycle.</b> {@link #begin} adds the connection to its channel's pipeline. When the
- * channel closes, the connection releases its resources, once. An in-flight request still keeps its
- * frame until it completes, and the broker completes every request.
+ * <p><b>Lifecycle.</b> {@link #begin} adds the connection to its channel's pipeline. Once the
+ * client can receive no more responses, the connection {@linkplain #drain drains}, which can
+ * outlast the channel. After its last input, or when the broker closes it, the connection releases
+ * its resources. An in-flight request still keeps its frame until it completes, and the broker
+ * completes every request.
  *
  * <p><b>Back-pressure.</b> The connection accepts no new frame while:
  *
@@ -61,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  * runs on the channel's event loop.
  */
 final class Connection extends ChannelInboundHandlerAdapter
-    implements Admission.Client, ResponseQueue.Listener, Session.Peer {
+    implements FrameDecoder.Receiver, Admission.Client, ResponseQueue.Listener, Session.Peer {
 
   /** The limit on in-flight requests whose response may be far larger than the request. */
   private static final int MAX_LARGE_RESPONSES = 4;
@@ -96,6 +97,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private RelayHandshake.@Nullable Addresses relayed;
   private @Nullable WireProtocol protocol;
   private @Nullable Consumer<Request> handler;
+  private @Nullable PendingDepartures departures;
   private @Nullable TlsWriter tlsWriter;
   private @Nullable FrameReads reads;
   private long inFlightBytes;
@@ -132,12 +134,9 @@ final class Connection extends ChannelInboundHandlerAdapter
   private boolean congested;
   private boolean resuming;
   private boolean stopping;
-  private boolean socketFailed;
-  private boolean closesAfterProduce;
+  private boolean draining;
+  private boolean inputEnded;
   private boolean closed;
-
-  /** Whether all responses are sent and the socket's output is shut down. */
-  private boolean outputShutDown;
 
   /**
    * @param socket the context for writing to the client
@@ -156,7 +155,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.socket = socket;
     this.slot = slot;
     this.admission = new Admission(settings, memory, port.server.spooler, this);
-    this.decoder = new FrameDecoder(settings.maxFrameBytes(), admission);
+    this.decoder = new FrameDecoder(settings.maxFrameBytes(), admission, this);
     ResponseEncoder encoder =
         new ResponseEncoder(socket.alloc(), memory, settings.sendfileMinBytes());
     this.responses =
@@ -172,18 +171,16 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** Adds this connection's handlers to the pipeline, before the handler of {@link #socket}. */
   void begin(Optional<Supplier<SSLEngine>> tls) {
     slot.onEviction(() -> execute(() -> close(CloseReason.TOO_MANY_CONNECTIONS)));
+    socket.pipeline().addFirst(new PausableInput(this::drain));
     tls.ifPresent(engines -> startTls(engines.get()));
     reads = new FrameReads(decoder, port.server.spooler, tlsWriter != null);
     socket.channel().config().setRecvByteBufAllocator(reads);
-    // Stay open after a failed write, so that onSocketError can read once more.
-    socket.channel().config().setAutoClose(false);
     if (settings.sendBufferBytes() > 0) {
       socket.channel().config().setOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
     }
     limitUnsent(Math.clamp(memory.limitBytes() / 32, MIN_UNSENT_BYTES, 1 << 30));
     socket
         .pipeline()
-        .addBefore(socket.name(), "muted", new MutedOutput(this::mustNotRespond))
         .addBefore(socket.name(), "frames", decoder)
         .addBefore(socket.name(), "requests", this);
   }
@@ -226,16 +223,12 @@ final class Connection extends ChannelInboundHandlerAdapter
   private void startTls(SSLEngine engine) {
     tlsWriter = new TlsWriter(memory);
     var tls = new TlsHandler(engine, this::refuse);
-    // TLS would respond to the client's close_notify at once, although requests still wait.
-    var muted =
-        new MutedOutput(() -> engine.isInboundDone() && (decoder.isHeld() || produceWaits()));
     socket
         .pipeline()
-        .addBefore(socket.name(), "tls-muted", muted)
         .addBefore(socket.name(), "tls", tls)
         .addBefore(socket.name(), "tls-writer", tlsWriter);
-    // Some clients close their socket only after that response.
-    tls.sslCloseFuture().addListener(_ -> execute(decoder::onEndOfInput));
+    // Some clients close their socket only after the response to their close_notify.
+    tls.sslCloseFuture().addListener(_ -> execute(this::closeChannel));
   }
 
   private void refuse(CloseReason reason, String advice) {
@@ -272,9 +265,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       return null;
     }
     protocol = chosen;
-    if (chosen.framing().oneWay()) {
-      socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-    }
+    departures = new PendingDepartures(chosen);
     if (chosen.copiesRecords()) {
       limitUnsent(MIN_UNSENT_BYTES);
     }
@@ -334,11 +325,11 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext context, Object message) {
+  public void onFrame(ByteBuf frame) {
     // The previous request may have completed the login.
     slot.tryKeep(!mustAuthenticate());
     OversizedFrame oversized = decoder.oversized();
-    Request request = new Request(this, (ByteBuf) message, admission.handOver(), oversized);
+    Request request = new Request(this, frame, admission.handOver(), oversized);
     if (previousPart != null) {
       request.earlierHeapBytes = previousPart.takeHeap();
       retainHeap(0);
@@ -364,10 +355,6 @@ final class Connection extends ChannelInboundHandlerAdapter
     responses.expect(request);
   }
 
-  void classify(boolean oneWay) {
-    decoder.classify(oneWay);
-  }
-
   void startInTurn(Request request, Runnable start) {
     responses.startInTurn(request, start);
     if (responses.deferred() != null) {
@@ -383,9 +370,10 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void onHeap(Request request, long bytes, Runnable start) {
+    boolean dropped = closed || (draining && !isOneWay(request));
     awaitingHeap = null;
     request.heapBytes = bytes;
-    if (closed) {
+    if (dropped) {
       request.respond(_ -> {});
       return;
     }
@@ -395,26 +383,18 @@ final class Connection extends ChannelInboundHandlerAdapter
       session.endOfBurst();
       resumeLater();
     }
-    if (closesAfterProduce) {
-      clientGone();
-    }
-  }
-
-  /** Whether a request that may be a produce with acks=0 waits for heap. */
-  private boolean produceWaits() {
-    return awaitingHeap != null
-        && Objects.requireNonNull(protocol).framing().oneWay()
-        && protocol.isProduce(awaitingHeap.frame.nioBuffer());
+    endIfDrained();
   }
 
   @Override
-  public void channelReadComplete(ChannelHandlerContext context) {
+  public void onBurstEnd() {
     try {
       session.endOfBurst();
     } finally {
       responses.endBurst();
     }
     slowFrameTimer.start();
+    endIfDrained();
   }
 
   private boolean hasUnreadInput() {
@@ -450,8 +430,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public boolean takesNone() {
     return !slot.tryUse()
-        || stopping
-        || socketFailed
+        || (stopping && !draining)
         || awaitingHeap != null
         // Do not pause between the parts of a split request. A client that timed out during the
         // pause would resend the parts that are already stored.
@@ -503,14 +482,6 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Whether a response would make a closed client reset the connection before its last input. */
-  private boolean mustNotRespond() {
-    return decoder.mayBeOneWayClient()
-        && (decoder.isDisconnected()
-            || ((decoder.frameNumber() > 0 || hasUnreadInput())
-                && ForcedReads.hasDisconnected(socket.channel())));
-  }
-
   @Override
   public void onSent() {
     if (closed) {
@@ -523,19 +494,9 @@ final class Connection extends ChannelInboundHandlerAdapter
     closeIfDone();
   }
 
-  /**
-   * Reads once more before closing, because a request to leave a group may still be in the socket.
-   */
   @Override
   public void onSocketError() {
-    if (closed || !socket.channel().isActive()) {
-      closeSocket();
-    } else if (!socketFailed) {
-      socketFailed = true;
-      ForcedReads.resume(socket.channel());
-      socket.read();
-      port.afterNextRead(this::closeSocket);
-    }
+    drain();
   }
 
   /**
@@ -585,7 +546,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean isDisconnected() {
-    return closed || socketFailed || decoder.isDisconnected();
+    return closed || draining;
   }
 
   Optional<ConnectionDescription> describe() {
@@ -625,16 +586,12 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void closeIfDone() {
-    if (!stopping || outputShutDown || inFlight > 0 || responses.unsentBytes() > 0) {
+    if (!stopping || draining || inFlight > 0 || responses.unsentBytes() > 0) {
       return;
     }
-    if (decoder.isHeld() && socket.channel() instanceof DuplexChannel both) {
+    if (decoder.isHeld()) {
       // Closing a socket with unread input resets it, and the client may lose the last responses.
-      // So shut down only the output, and wait for the client to close.
-      outputShutDown = true;
-      decoder.end();
-      both.shutdownOutput();
-      both.config().setAutoRead(true);
+      drain();
     } else {
       close(CloseReason.STOPPING);
     }
@@ -700,27 +657,71 @@ final class Connection extends ChannelInboundHandlerAdapter
   public void close(CloseReason reason) {
     if (!closed) {
       port.closing(reason);
-      closeSocket();
+      end();
+      closeChannel();
     }
+  }
+
+  private void closeChannel() {
+    var _ = socket.close();
+  }
+
+  /**
+   * Ends the responses, and reads the rest of the input. One-way requests are handled as before,
+   * under the same back-pressure. Other requests that have not started are dropped, because the
+   * client retries them; departures among them run at the {@link #end}.
+   */
+  private void drain() {
+    if (draining || closed) {
+      return;
+    }
+    draining = true;
+    dropResponses();
+    if (socket.channel() instanceof DuplexChannel both && both.isActive()) {
+      // A client that is still connected closes when it sees this.
+      var _ = both.shutdownOutput();
+    }
+    decoder.drain();
+    resumeLater();
+  }
+
+  private void dropResponses() {
+    // Waiting for heap or for earlier requests pauses the decoder, so at most one request waits.
+    Request waiting = awaitingHeap != null ? awaitingHeap : responses.deferred();
+    if (waiting != null) {
+      onSkipped(waiting.frame);
+    }
+    responses.close();
   }
 
   @Override
-  public void clientGone() {
-    closesAfterProduce = produceWaits();
-    if (!closesAfterProduce) {
-      closeSocket();
-    }
+  public boolean mayBeOneWay(ByteBuffer head) {
+    return Objects.requireNonNull(protocol).mayBeOneWay(head);
   }
 
-  private void closeSocket() {
-    end();
-    socket.close();
+  private boolean isOneWay(@Nullable Request request) {
+    return request != null && mayBeOneWay(request.frame.nioBuffer());
+  }
+
+  @Override
+  public void onSkipped(ByteBuf frame) {
+    if (departures != null && !mustAuthenticate() && !session.authentication().expectsToken()) {
+      departures.offer(frame);
+    }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    end();
+    inputEnded = true;
+    drain();
+    endIfDrained();
     context.fireChannelInactive();
+  }
+
+  private void endIfDrained() {
+    if (inputEnded && !decoder.isHeld() && !isOneWay(awaitingHeap)) {
+      end();
+    }
   }
 
   @Override
@@ -728,29 +729,20 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (cause instanceof IOException) {
       // An abrupt disconnect is normal, and needs no warning.
       LOG.log(Level.DEBUG, "Connection lost", cause);
-      if (!closed && !socketFailed) {
+      if (!isDisconnected() && socket.channel().isActive()) {
         port.closing(CloseReason.FAILED);
       }
-      onSocketError();
+      drain();
     } else {
-      LOG.log(Level.ERROR, "Closing a connection after an unexpected error", cause);
-      port.ifOutOfMemory(cause);
-      close(CloseReason.FAILED);
+      onError(cause);
     }
   }
 
-  private List<byte[]> pendingDepartures() {
-    if (protocol == null || mustAuthenticate() || session.authentication().expectsToken()) {
-      return List.of();
-    }
-    var departures = new PendingDepartures(protocol);
-    // Waiting for heap or for earlier requests pauses the decoder, so at most one request waits.
-    Request waiting = awaitingHeap != null ? awaitingHeap : responses.deferred();
-    if (waiting != null) {
-      departures.offer(waiting.frame);
-    }
-    decoder.offerHeldFrames(departures);
-    return departures.frames();
+  @Override
+  public void onError(Throwable cause) {
+    LOG.log(Level.ERROR, "Closing a connection after an unexpected error", cause);
+    port.ifOutOfMemory(cause);
+    close(CloseReason.FAILED);
   }
 
   private void end() {
@@ -758,12 +750,16 @@ final class Connection extends ChannelInboundHandlerAdapter
       return;
     }
     closed = true;
-    List<byte[]> departures = pendingDepartures();
-    decoder.end();
-    responses.close();
     try {
-      departures.forEach(
-          frame -> handle(new Request(this, Unpooled.wrappedBuffer(frame), 0, null)));
+      if (!draining) {
+        dropResponses();
+      }
+      decoder.end();
+      if (departures != null) {
+        departures
+            .frames()
+            .forEach(frame -> handle(new Request(this, Unpooled.wrappedBuffer(frame), 0, null)));
+      }
       session.close();
     } finally {
       if (previousPart != null) {
@@ -771,7 +767,6 @@ final class Connection extends ChannelInboundHandlerAdapter
         retainHeap(0);
         previousPart = null;
       }
-      admission.end();
       slot.release();
       port.ended(this);
     }

@@ -1,15 +1,16 @@
 package io.minikafka.net;
 
 import io.minikafka.net.WireProtocol.Framing;
-import io.minikafka.net.socket.ForcedReads;
 import io.minikafka.record.BatchMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,20 +27,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Back-pressure.</b> Once a frame's first bytes have arrived, the decoder asks the {@link
  * FrameGate} for the memory of the whole frame. While the gate refuses, the decoder stops reading
- * the socket and <em>holds</em> the undecoded input ({@link HeldInput}). {@link FrameReads} keeps
- * that input small when memory is short.
+ * the socket and <em>holds</em> the undecoded input. {@link FrameReads} keeps that input small when
+ * memory is short.
  *
  * <p><b>Slow frames.</b> {@link #spool} moves an incomplete frame to disk, and releases its memory.
  * The rest of the frame follows it there. The complete frame then asks for memory again, and is
  * read back. If the disk refuses a write, the frame returns early and continues in memory. The
  * decoder holds its input during each disk operation.
  *
- * <p><b>Disconnects.</b> If the protocol has one-way requests, which get no response, the decoder
- * continues after the client has closed the connection. It leaves waiting input in the socket
- * ({@link ForcedReads}). With other protocols, and after a reset, the input is dropped, except for
- * requests to leave a group ({@link PendingDepartures}).
+ * <p><b>Draining.</b> After {@link #drain}, the decoder delivers only one-way requests, and skips
+ * other frames without memory. It continues with its held input after the channel has closed.
  *
- * <p>Event loop only. The handler that receives a frame owns its buffer.
+ * <p>Event loop only.
  */
 final class FrameDecoder extends ChannelInboundHandlerAdapter {
   static final int HEADROOM_BYTES = BatchMarker.BYTES;
@@ -59,7 +58,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private final int maxFrameBytes;
   private final FrameGate gate;
-  private final HeldInput unread = new HeldInput();
+  private final Receiver receiver;
+
+  /** The held input. That is a few socket reads, which no memory limit counts. */
+  private final Deque<ByteBuf> unread = new ArrayDeque<>();
 
   private @Nullable ChannelHandlerContext context;
 
@@ -72,14 +74,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private @Nullable Framing framing;
   private boolean decoding;
   private boolean ended;
-  private boolean sentOneWayRequest;
-  private boolean sentTwoWayRequest;
+  private Wanted wanted = Wanted.ALL;
 
-  /** Whether the client has closed its side. The socket may still have input. */
-  private boolean disconnected;
+  /** Whether the current frame may be a one-way request. Valid once its head has arrived. */
+  private boolean oneWay;
 
-  /** Whether the client's last input has left the socket. */
-  private boolean endOfInput;
+  /** How much of a skipped frame is still to come. */
+  private int skipBytes;
 
   /** How many bytes of the length field have arrived. */
   private int lengthBytes;
@@ -107,9 +108,34 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private long framesBegun;
   private long receivedBytes;
 
-  FrameDecoder(int maxFrameBytes, FrameGate gate) {
+  private enum Wanted {
+    ALL,
+    ONE_WAY,
+    NONE
+  }
+
+  /** The decoder calls it directly, because a closed channel has no pipeline. */
+  interface Receiver {
+    /** The receiver owns the buffer. */
+    void onFrame(ByteBuf frame);
+
+    /** Called when the decoder has used up its input, or holds the rest. */
+    void onBurstEnd();
+
+    /** See {@link WireProtocol#mayBeOneWay}. */
+    boolean mayBeOneWay(ByteBuffer head);
+
+    /** Gets each skipped frame that is small enough for a departure. The buffer is borrowed. */
+    void onSkipped(ByteBuf frame);
+
+    /** Called when decoding the held input has failed. */
+    void onError(Throwable cause);
+  }
+
+  FrameDecoder(int maxFrameBytes, FrameGate gate, Receiver receiver) {
     this.maxFrameBytes = maxFrameBytes;
     this.gate = gate;
+    this.receiver = receiver;
   }
 
   /** Identifies the current frame or part. Returns 0 between frames. */
@@ -186,27 +212,16 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   @Nullable ByteBuf restOfLargeFrame() {
     ByteBuf into = frame;
     rest = null;
-    if (into == null || held || ended || oversized != null || into.writableBytes() < LARGE_BYTES) {
+    if (into == null
+        || held
+        || !isWanted()
+        || oversized != null
+        || into.writableBytes() < LARGE_BYTES) {
       return null;
     }
     ByteBuf given = into.retainedSlice(into.writerIndex(), into.writableBytes()).writerIndex(0);
     rest = given;
     return given;
-  }
-
-  boolean isDisconnected() {
-    return disconnected;
-  }
-
-  /** See {@link Request#classify}. */
-  void classify(boolean oneWay) {
-    sentOneWayRequest |= oneWay;
-    sentTwoWayRequest |= !oneWay;
-  }
-
-  /** Whether the client has sent one-way requests, or has yet to show what it sends. */
-  boolean mayBeOneWayClient() {
-    return hasOneWayRequests() && (sentOneWayRequest || !sentTwoWayRequest);
   }
 
   /** Whether {@link #spool} may be called. */
@@ -242,7 +257,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   /** Pauses decoding until the returned callback has run. */
   private Consumer<Boolean> awaitSpool(Consumer<Boolean> then) {
     awaitsSpool = true;
-    hold(Objects.requireNonNull(context));
+    hold();
     return succeeded -> {
       awaitsSpool = false;
       then.accept(succeeded);
@@ -254,51 +269,32 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     };
   }
 
-  /**
-   * Passes each complete frame of the held input to {@code departures}, without asking the gate for
-   * memory.
-   */
-  void offerHeldFrames(PendingDepartures departures) {
-    if (unread.isEmpty() || decoding || framing == null) {
-      return;
-    }
-    ByteBuf in = unread.retainedView();
-    try {
-      // Skip the rest of a partly decoded frame, which is too large to be a request to leave a
-      // group.
-      boolean whole = frame == null && spooled == null && oversized == null;
-      int bytes = missingBytes();
-      while (bytes <= in.readableBytes() && (!whole || bytes >= framing.minFrameBytes())) {
-        ByteBuf next = in.readSlice(bytes);
-        if (whole) {
-          departures.offer(next);
-        }
-        if (!in.isReadable(Integer.BYTES)) {
-          return;
-        }
-        whole = true;
-        bytes = framing.order().equals(ByteOrder.BIG_ENDIAN) ? in.readInt() : in.readIntLE();
-      }
-    } finally {
-      in.release();
-    }
+  /** Skips all frames but one-way requests from now on. Held input waits for {@link #resume}. */
+  void drain() {
+    wanted = wanted == Wanted.ALL ? Wanted.ONE_WAY : wanted;
   }
 
-  /** Ends decoding and drops what is held. */
+  /** Skips the held input, and ends decoding. */
   void end() {
+    wanted = Wanted.NONE;
+    if (mayResume()) {
+      decodeHeld();
+    }
     ended = true;
     // The buffers of a disk operation stay counted, or a stalled disk could exhaust the memory.
     if (!awaitsSpool) {
       release();
     }
-    if (disconnected && context != null) {
-      var _ = context.close();
-    }
   }
 
   private void release() {
-    unread.release();
+    unread.forEach(ByteBuf::release);
+    unread.clear();
     head = null;
+    releaseFrame();
+  }
+
+  private void releaseFrame() {
     closeSpooled();
     gate.release(frame);
     frame = null;
@@ -312,43 +308,35 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext socket, Object event) {
-    if (ForcedReads.isEndOfInput(event)) {
-      onEndOfInput();
-    } else {
-      socket.fireUserEventTriggered(event);
-    }
-  }
-
-  void onEndOfInput() {
-    disconnected = true;
-    endOfInput = true;
-    if (!held || ended) {
-      gate.clientGone();
-    }
-  }
-
-  @Override
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
   }
 
   /** Asks the gate again, and continues decoding if it agrees. */
   void resume() {
-    if (!held || awaitsSpool || decoding || ended || context == null) {
+    if (!mayResume()) {
       return;
     }
+    try {
+      decodeHeld();
+      receiver.onBurstEnd();
+    } catch (RuntimeException | Error e) {
+      receiver.onError(e);
+    }
+    if (!held && !ended) {
+      setAutoRead(true);
+    }
+  }
+
+  private boolean mayResume() {
+    return held && !awaitsSpool && !decoding && !ended;
+  }
+
+  private void decodeHeld() {
     held = false;
     do {
-      decodeOrKeep(context, unread.take());
+      decodeOrKeep(Objects.requireNonNullElse(unread.poll(), Unpooled.EMPTY_BUFFER));
     } while (!held && !ended && !unread.isEmpty());
-    context.fireChannelReadComplete();
-    if (!held && endOfInput) {
-      gate.clientGone();
-    } else if (!held && !ended) {
-      ForcedReads.resume(context.channel());
-      context.channel().config().setAutoRead(true);
-    }
   }
 
   @Override
@@ -362,41 +350,26 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       int read = bytes.readableBytes();
       bytes.release();
       frame.writerIndex(frame.writerIndex() + read);
-      endIfWhole(socket, frame);
+      endIfWhole(frame);
     } else if (!held) {
-      decodeOrKeep(socket, bytes);
+      decodeOrKeep(bytes);
     } else {
       unread.add(bytes);
-      limitHeldInput(socket.channel());
     }
   }
 
-  /**
-   * Limits the input that arrives while reading is paused. Unless the client may send one-way
-   * requests, the decoder takes all that fits, so that it finds departures if a reset follows.
-   */
-  private void limitHeldInput(Channel channel) {
-    if (hasOneWayRequests()) {
-      if (mayBeOneWayClient() || unread.isOverLimit()) {
-        disconnected |= ForcedReads.stop(channel);
-      }
-    } else if (unread.isOverLimit()) {
-      gate.clientGone();
-      end();
-    }
+  @Override
+  public void channelReadComplete(ChannelHandlerContext socket) {
+    receiver.onBurstEnd();
   }
 
-  private boolean hasOneWayRequests() {
-    return framing != null && framing.oneWay();
-  }
-
-  private void decodeOrKeep(ChannelHandlerContext socket, ByteBuf input) {
+  private void decodeOrKeep(ByteBuf input) {
     ByteBuf in = head == null ? input : Unpooled.wrappedBuffer(head, input);
     head = null;
     decoding = true;
     boolean keep = false;
     try {
-      decode(socket, in);
+      decode(in);
       keep = held && !ended && in.isReadable();
     } finally {
       decoding = false;
@@ -405,15 +378,21 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       }
     }
     if (keep) {
-      unread.putBack(in);
+      unread.addFirst(in);
     }
   }
 
   /** Decodes until the input is used up or held. */
-  private void decode(ChannelHandlerContext socket, ByteBuf in) {
+  private void decode(ByteBuf in) {
     while (!ended && !held) {
-      if (spooled != null && !spooled.isReceiving()) {
-        readBack(socket, spooled);
+      if (skipBytes > 0) {
+        if (!skip(in)) {
+          return;
+        }
+      } else if (!isWanted() && (frame != null || spooled != null || awaitsPart())) {
+        skipFrame();
+      } else if (spooled != null && !spooled.isReceiving()) {
+        readBack(spooled);
       } else if ((lengthBytes < Integer.BYTES || framing == null) && !readLength(in)) {
         return;
       } else if ((frame == null && gate.refuses(length)) || !in.isReadable()) {
@@ -423,9 +402,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       } else if (frame != null && mustArriveWhole(frame, in)) {
         spool();
       } else if (frame != null) {
-        consume(socket, in, frame);
+        consume(in, frame);
       } else if (in.readableBytes() >= headBytes()) {
-        admit(socket, in.readableBytes() >= length);
+        begin(in);
       } else {
         head = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(in));
         return;
@@ -447,31 +426,71 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         && gate.maySpool(in.nioBuffer());
   }
 
-  /** An oversized frame needs only its header, by which its filter may reject it at once. */
   private int headBytes() {
+    if (wanted != Wanted.ALL) {
+      return Math.min(PendingDepartures.MAX_FRAME_BYTES, missingBytes());
+    }
+    // An oversized frame needs only its header, by which its filter may reject it at once.
     int bytes = oversized == null ? HEAD_BYTES : Objects.requireNonNull(framing).minFrameBytes();
     return Math.min(bytes, missingBytes());
   }
 
-  private void admit(ChannelHandlerContext socket, boolean complete) {
+  /** Admits or skips the frame or part whose head is in the input. */
+  private void begin(ByteBuf in) {
+    if (!awaitsPart()) {
+      int bytes = Math.min(in.readableBytes(), Math.min(length, HEAD_BYTES));
+      oneWay = receiver.mayBeOneWay(in.nioBuffer(in.readerIndex(), bytes));
+    }
+    if (isWanted()) {
+      admit(in.readableBytes() >= length);
+      return;
+    }
+    if (oversized == null && length <= PendingDepartures.MAX_FRAME_BYTES) {
+      receiver.onSkipped(in.slice(in.readerIndex(), length));
+    }
+    skipFrame();
+  }
+
+  private boolean isWanted() {
+    return wanted == Wanted.ALL || (wanted == Wanted.ONE_WAY && oneWay);
+  }
+
+  private void skipFrame() {
+    skipBytes = missingBytes();
+    releaseFrame();
+    oversized = null;
+    lengthBytes = 0;
+    wasSpooled = false;
+  }
+
+  /** Returns whether the skipped frame has ended. */
+  private boolean skip(ByteBuf in) {
+    int bytes = Math.min(skipBytes, in.readableBytes());
+    in.skipBytes(bytes);
+    skipBytes -= bytes;
+    return skipBytes == 0;
+  }
+
+  private void admit(boolean complete) {
     if (gate.admit(length, complete)) {
-      frame = gate.allocate(socket.alloc(), HEADROOM_BYTES + length).writerIndex(HEADROOM_BYTES);
+      var allocator = Objects.requireNonNull(context).alloc();
+      frame = gate.allocate(allocator, HEADROOM_BYTES + length).writerIndex(HEADROOM_BYTES);
     } else {
-      hold(socket);
+      hold();
     }
   }
 
   /** Takes the next step in returning a spooled frame to memory. */
-  private void readBack(ChannelHandlerContext socket, SpooledFrame from) {
+  private void readBack(SpooledFrame from) {
     if (from.isReadBack()) {
       closeSpooled();
       if (frame != null && oversized == null) {
-        endIfWhole(socket, frame);
+        endIfWhole(frame);
       }
     } else if (frame == null) {
-      admit(socket, from.missingBytes() == 0);
+      admit(from.missingBytes() == 0);
     } else if (from.input().isReadable()) {
-      consume(socket, from.input(), frame);
+      consume(from.input(), frame);
     } else {
       from.read(
           frame,
@@ -484,18 +503,18 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void consume(ChannelHandlerContext socket, ByteBuf in, ByteBuf into) {
+  private void consume(ByteBuf in, ByteBuf into) {
     if (oversized != null) {
-      filter(socket, in, into, oversized);
+      filter(in, into, oversized);
     } else {
       into.writeBytes(
           in, Math.min(in.readableBytes(), HEADROOM_BYTES + length - into.writerIndex()));
-      endIfWhole(socket, into);
+      endIfWhole(into);
     }
   }
 
   /** Consumes input until it is used up, or the frame is complete or rejected. */
-  private void filter(ChannelHandlerContext socket, ByteBuf in, ByteBuf into, OversizedFrame of) {
+  private void filter(ByteBuf in, ByteBuf into, OversizedFrame of) {
     into.writeBytes(of.prefix);
     while (true) {
       int bytes = Math.min(of.advance(in, into), in.readableBytes());
@@ -504,7 +523,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         gate.badLength(of.declaredBytes);
         return;
       } else if (of.isComplete() || of.isSplitting()) {
-        deliver(socket, into);
+        deliver(into);
         return;
       } else if (bytes == 0) {
         return;
@@ -514,18 +533,18 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void endIfWhole(ChannelHandlerContext socket, ByteBuf into) {
+  private void endIfWhole(ByteBuf into) {
     if (into.writerIndex() - HEADROOM_BYTES == length) {
-      deliver(socket, into);
+      deliver(into);
     }
   }
 
-  private void deliver(ChannelHandlerContext socket, ByteBuf into) {
+  private void deliver(ByteBuf into) {
     frame = null;
     lengthBytes = 0;
     wasSpooled = false;
     lastWasLarge = length >= LARGE_BYTES;
-    socket.fireChannelRead(into.readerIndex(HEADROOM_BYTES));
+    receiver.onFrame(into.readerIndex(HEADROOM_BYTES));
     if (oversized != null && oversized.isSplitting()) {
       // Each part is admitted and timed like a frame.
       length = oversized.nextPart();
@@ -536,9 +555,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void hold(ChannelHandlerContext socket) {
+  private void hold() {
     held = true;
-    socket.channel().config().setAutoRead(false);
+    setAutoRead(false);
+  }
+
+  private void setAutoRead(boolean autoRead) {
+    Objects.requireNonNull(context).channel().config().setAutoRead(autoRead);
   }
 
   /** Returns whether the length field is complete and valid. */

@@ -53,9 +53,6 @@ interface FrameGate {
   /** Whether other frames wait for memory, so that new input will probably be held. */
   boolean othersWait();
 
-  /** Called when the client has disconnected, and no more of its input will be decoded. */
-  void clientGone();
-
   /** See {@link WireProtocol#oversizedFrameFilter}. */
   default FrameFilter oversizedFrameFilter() {
     return _ -> new FrameFilter.Reject();

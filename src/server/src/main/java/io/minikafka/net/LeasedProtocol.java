@@ -41,6 +41,11 @@ public record LeasedProtocol(WireProtocol protocol, BooleanSupplier lease) imple
   }
 
   @Override
+  public boolean mayBeOneWay(ByteBuffer frame) {
+    return protocol.mayBeOneWay(frame);
+  }
+
+  @Override
   public boolean mayBeDeparture(ByteBuffer frame) {
     return protocol.mayBeDeparture(frame);
   }

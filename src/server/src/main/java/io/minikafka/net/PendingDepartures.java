@@ -7,18 +7,18 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Selects the departures (requests to leave a group) that had not started when their connection
- * closed, so that they still run.
+ * Selects the departures (requests to leave a group) among the requests that a closing connection
+ * drops, so that they still run.
  *
- * <p>A client may retry any other request elsewhere, so those are dropped. A member that has left
- * its group does not retry, and the group would wait for its session to time out.
+ * <p>A client may retry a dropped request elsewhere. A member that has left its group does not
+ * retry, and the group would wait for its session to time out.
  */
 final class PendingDepartures {
   /**
    * Larger frames are dropped, because these requests bypass the memory limits. A departure holds
    * only a few names.
    */
-  private static final int MAX_FRAME_BYTES = 16 << 10;
+  static final int MAX_FRAME_BYTES = 16 << 10;
 
   /**
    * Only this many of the newest frames are kept. Heartbeats can use the same API as a departure,

@@ -99,14 +99,6 @@ public final class Request {
   }
 
   /**
-   * Records whether the client expects a response. A one-way client may disconnect while its later
-   * requests wait. Do not call it for requests that every client sends, such as for metadata.
-   */
-  public void classify(boolean oneWay) {
-    connection.classify(oneWay);
-  }
-
-  /**
    * Whether the connection has closed. If so, the handler must drop this request, unless it is a
    * request to leave a group, which must start immediately.
    */

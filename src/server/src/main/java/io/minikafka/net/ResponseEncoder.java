@@ -147,27 +147,28 @@ public final class ResponseEncoder implements Sink {
    */
   PendingWrite writeTo(ChannelHandlerContext socket, LongConsumer onTaken, ChannelPromise sent) {
     sealTail();
-    int last = parts.size() - 1;
+    List<Object> output = List.copyOf(parts);
+    var promises = new ChannelPromise[output.size()];
     long untold = 0;
-    for (int i = 0; i < last; i++) {
-      untold += bytesOf(parts.get(i));
-      ChannelPromise taken = socket.voidPromise();
-      if (untold >= PROGRESS_INTERVAL_BYTES) {
-        taken = reportingProgress(untold, onTaken, socket.newPromise());
+    for (int i = 0; i < promises.length; i++) {
+      untold += bytesOf(output.get(i));
+      promises[i] = i == promises.length - 1 ? sent : socket.voidPromise();
+      if (untold >= PROGRESS_INTERVAL_BYTES && promises[i].isVoid()) {
+        promises[i] = reportingProgress(untold, onTaken, socket.newPromise());
         untold = 0;
       }
-      socket.write(parts.get(i), taken);
     }
-    PendingWrite pendingWrite =
-        new PendingWrite(
-            memory, bytes, copiedBytes, memoryBytes(), untold + bytesOf(parts.get(last)), loans);
+    var pendingWrite = new PendingWrite(memory, bytes, copiedBytes, memoryBytes(), untold, loans);
     memory.addAnswers(copiedBytes);
-    socket.write(parts.get(last), sent);
     parts.clear();
     loans = new ArrayList<>();
     bytes = 0;
     copiedBytes = 0;
     lentBytes = 0;
+    // The encoder must be empty by now, because a write that fails at once can call dropAll.
+    for (int i = 0; i < promises.length; i++) {
+      var _ = socket.write(output.get(i), promises[i]);
+    }
     return pendingWrite;
   }
 

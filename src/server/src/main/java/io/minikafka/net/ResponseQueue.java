@@ -110,7 +110,7 @@ final class ResponseQueue {
    * request order.
    */
   void expect(Request request) {
-    if (request.ordered) {
+    if (request.ordered && !closed) {
       ordered.add(request);
     }
   }
@@ -299,7 +299,7 @@ final class ResponseQueue {
     sentBytes += bytes;
   }
 
-  /** Discards all queued and future responses, because the connection has closed. */
+  /** Discards all queued and future responses, and the request that waits for its turn. */
   void close() {
     closed = true;
     encoder.dropAll();

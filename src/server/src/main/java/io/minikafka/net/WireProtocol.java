@@ -11,15 +11,8 @@ public interface WireProtocol {
   /**
    * How a protocol delimits its frames. Each starts with the number of bytes that follow, as a
    * 32-bit integer in byte order {@code order}.
-   *
-   * @param oneWay whether some requests get no response, like a produce with acks=0. A client never
-   *     retries such a request, and may disconnect right after sending it.
    */
-  record Framing(ByteOrder order, int minFrameBytes, boolean oneWay) {
-    public Framing(ByteOrder order, int minFrameBytes) {
-      this(order, minFrameBytes, false);
-    }
-  }
+  record Framing(ByteOrder order, int minFrameBytes) {}
 
   Framing framing();
 
@@ -50,6 +43,16 @@ public interface WireProtocol {
    * @param frame the request's first bytes, as for {@link #mayBeDeparture}
    */
   default boolean isProduce(ByteBuffer frame) {
+    return false;
+  }
+
+  /**
+   * Whether the frame might be a one-way request, which gets no response. A client never retries
+   * such a request, so the handler gets it even after the client has disconnected.
+   *
+   * @param frame the request's first bytes, as for {@link #mayBeDeparture}
+   */
+  default boolean mayBeOneWay(ByteBuffer frame) {
     return false;
   }
 

@@ -1,5 +1,6 @@
 package io.minikafka.net;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,6 +47,18 @@ class AdmissionTest {
     assertFalse(younger.admit(FRAME_BYTES, false));
   }
 
+  @Test
+  void grantForASkippedFrameDoesNotAdmitTheNext() {
+    memory.addToFrames(memory.limitBytes());
+    assertFalse(admission.admit(FRAME_BYTES, false));
+    memory.release(memory.limitBytes());
+    admission.release(null);
+    client.throttled = true;
+
+    assertFalse(admission.admit(FRAME_BYTES, false));
+    assertEquals(0, memory.usedBytes());
+  }
+
   private static final class Client implements Admission.Client {
     boolean throttled;
 
@@ -82,9 +95,6 @@ class AdmissionTest {
 
     @Override
     public void logOversized(long frameBytes) {}
-
-    @Override
-    public void clientGone() {}
 
     @Override
     public boolean maySpool(ByteBuffer frame) {

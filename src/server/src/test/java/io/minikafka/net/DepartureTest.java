@@ -106,7 +106,7 @@ class DepartureTest {
     queue(wire, place, wire.leave(group, member));
     assertEquals(List.of(member), members());
 
-    disconnect(wire, place, ending);
+    disconnect(ending);
 
     assertEquals(List.of(), members());
   }
@@ -119,7 +119,7 @@ class DepartureTest {
     WireClient next = connect();
     wire.join(next, group, member);
 
-    disconnect(wire, place, ending);
+    disconnect(ending);
 
     assertEquals(List.of(member), members());
     next.send(wire.leave(group, member)).socket().getInputStream().readNBytes(1);
@@ -227,30 +227,29 @@ class DepartureTest {
   }
 
   @Test
-  void departureAfterManyRequestsSurvivesTheResetThatFollowsAClose() throws Exception {
+  void departureAfterLargeRequestsInTheSocketTakesEffect() throws Exception {
     String member = CONSUMER.join(client, group, "");
     byte[] produce = KafkaWire.frame(topic.produce(1, batch("none", "x".repeat(40_000))), 13, 0);
     byte[] parks = KafkaWire.frame(topic.fetch(1).setMinBytes(1).setMaxWaitMs(600_000), 13, 0);
     queue(
         CONSUMER, Place.SOCKET, Wire.concat(parks, parks, produce, CONSUMER.leave(group, member)));
 
-    disconnect(CONSUMER, Place.SOCKET, Ending.CLOSE);
+    disconnect(Ending.CLOSE);
 
     assertEquals(List.of(), members());
   }
 
-  @Test
-  void acksZeroRecordsAroundADepartureAreStored() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void acksZeroRecordsAroundADepartureAreStored(Ending ending) throws Exception {
     String member = CONSUMER.join(client, group, "");
     byte[] produce = KafkaWire.frame(topic.produce(0, batch("none", "x")), 13, 0);
     queue(CONSUMER, Place.DECODER, Wire.concat(produce, CONSUMER.leave(group, member), produce));
 
-    client.socket().shutdownOutput();
-    produce("ends the wait");
-    awaitClosed();
+    disconnect(ending);
 
     assertEquals(List.of(), members());
-    assertEquals(3, produce("last"));
+    assertEquals(2, produce("last"));
   }
 
   @Test
@@ -288,17 +287,6 @@ class DepartureTest {
             connection.inFlight() == 2 && (place == Place.NEXT_IN_TURN || connection.held()));
     if (place == Place.SOCKET) {
       client.send(requests);
-    }
-  }
-
-  private void disconnect(MemberWire wire, Place place, Ending ending) throws Exception {
-    if (ending == Ending.CLOSE && place != Place.NEXT_IN_TURN && !wire.isNative()) {
-      // The broker keeps such a connection for its acks=0 records, until a write fails.
-      client.close();
-      produce("ends the wait");
-      awaitClosed();
-    } else {
-      disconnect(ending);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.minikafka.net;
 
 import static io.minikafka.frontend.kafka.DataRequests.batch;
-import static io.minikafka.frontend.kafka.DataRequests.listed;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,10 +22,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Producers with acks=0 that disconnect while their requests wait. */
@@ -53,11 +57,15 @@ class DisconnectedProducersTest {
     "net.total-in-flight-bytes", "2097152"
   };
 
+  /** Two reads of 16 KiB, and with TLS the record that was incomplete before them. */
+  private static final int MAX_FORCED_BYTES = 48 << 10;
+
   @Parameter boolean usesTls;
   @TempDir Path directory;
   private SSLContext tls;
   private EmbeddedBroker broker;
   private DataRequests topic;
+  private NetMemory exhausted;
 
   @BeforeEach
   void start() throws Exception {
@@ -99,131 +107,141 @@ class DisconnectedProducersTest {
       }
     }
 
-    Poll.await(() -> connections().isEmpty());
-    awaitEndOffset((long) producers * requests);
+    assertStored((long) producers * requests);
   }
 
-  @Test
-  void waitingRequestsStayInTheSocket() throws Exception {
-    long receivedBytes = disconnectWhilePaused(6);
-
-    // One read of at most 16 KiB, and the rest of a TLS record.
-    assertTrue(receivedBytes <= 32 << 10, receivedBytes + " bytes");
-    endPause();
-    Poll.await(() -> connections().isEmpty());
-    awaitEndOffset(8);
-  }
-
-  /** A response or TLS's close_notify would make the closed socket reset the connection. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 6})
-  void brokerDoesNotProvokeAResetWhileRequestsWait(int requests) throws Exception {
-    try (var client = client()) {
-      var wire = greet(client);
-      wire.write(produce(10));
-      awaitEndOffset(1);
-      pauseUntilRecord(wire, 1);
-      pauseUntilRecord(wire, 2);
-      for (int i = 0; i < requests; i++) {
-        wire.write(produce(10_000));
-      }
-      Poll.await(() -> connections().getFirst().held());
-    }
+  @CsvSource({"CLOSE, 1", "CLOSE, 6", "RESET, 1", "RESET, 6"})
+  void waitingRequestsStayInTheSocketAndAreStored(Ending ending, int requests) throws Exception {
+    var client = client();
+    var wire = greet(client);
+    exhaustMemory();
+    wire.write(produce(10));
+    awaitPause();
+    long before = connection().receivedBytes();
+    wire.write(repeat(produce(10_000), requests));
 
-    for (int i = 0; i < 2; i++) {
-      assertStaysConnected();
-      endPause();
-    }
+    client.end(ending);
 
-    awaitEndOffset(requests + 3);
+    assertStaysConnected();
+    assertTrue(connection().receivedBytes() - before <= MAX_FORCED_BYTES);
+    releaseMemory();
+    assertStored(1 + requests);
   }
 
-  /** As kcat does, which repeats its request for metadata and does not await the response. */
-  @Test
-  void metadataRequestBeforeTheFirstRecordsProvokesNoReset() throws Exception {
-    NetMemory memory = (NetMemory) broker.data().pool();
-    try (var client = client()) {
-      var wire = greet(client);
-      memory.addToFrames(memory.limitBytes());
-      memory.addAnswers(memory.limitBytes());
-      wire.send(new MetadataRequestData().setTopics(List.of()), 12);
-      Poll.await(() -> connections().getFirst().held());
-      wire.write(produce(30_000));
-    }
-    assertStaysConnected();
+  @ParameterizedTest
+  @EnumSource
+  void onlyRequestsThatTheClientDoesNotRetryRun(Ending ending) throws Exception {
+    byte[] metadata = KafkaWire.frame(new MetadataRequestData().setTopics(List.of()), 12, 0);
+    byte[] retried = KafkaWire.frame(topic.produce(1, batch("none", "x".repeat(17_000))), 13, 0);
+    var client = client();
+    var wire = greet(client);
+    // With half of the memory in responses, only large requests wait.
+    long halfBytes = memory().limitBytes() / 2;
+    memory().addToFrames(halfBytes);
+    memory().addAnswers(halfBytes);
+    wire.write(Wire.concat(retried, metadata, produce(10), produce(17_000), retried, produce(10)));
+    awaitPause();
 
-    // Responses hold back only large requests, so the records still wait after the metadata.
-    memory.release(memory.limitBytes() / 2);
-    Poll.await(() -> connections().getFirst().requests() == 2);
-    assertStaysConnected();
-    memory.release(memory.limitBytes() / 2);
-    memory.releaseAnswers(memory.limitBytes());
+    client.end(ending);
 
-    awaitEndOffset(1);
+    Poll.await(() -> connection().requests() == 2);
+    assertStaysConnected();
+    memory().releaseAnswers(halfBytes);
+    memory().release(halfBytes);
+    assertStored(3);
   }
 
   @Test
-  void lastRequestIsStoredAfterItHasWaitedForHeap() throws Exception {
+  void requestsAfterAResponseThatFailsAreStored() throws Exception {
+    var client = client();
+    var wire = greet(client);
+    wire.call(topic.produce(-1, batch("none", "x".repeat(900_000))), 13);
+    wire.write(repeat(KafkaWire.frame(topic.fetch(0), 18, 0), 100));
+    awaitPause();
+    wire.write(repeat(produce(10_000), 5));
+
+    client.end(Ending.RESET);
+
+    assertStored(1 + 5);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void lastRequestIsStoredAfterItHasWaitedForHeap(Ending ending) throws Exception {
     int partitions = 50;
     topic = DataRequests.create(broker, "wide", partitions);
     var batches = Collections.nCopies(partitions, batch("none", "x"));
-    RequestHeap heap = ((NetMemory) broker.data().pool()).heap();
+    RequestHeap heap = memory().heap();
     long takenBytes = 0;
-    try (var client = client()) {
-      var wire = greet(client);
-      while (heap.tryReserve(RequestHeap.Kind.PROMPT, 1 << 10)) {
-        takenBytes += 1 << 10;
-      }
-      wire.send(topic.produce(0, batches.toArray(MemoryRecords[]::new)), 13);
-      Poll.await(heap::isContended);
+    var client = client();
+    var wire = greet(client);
+    while (heap.tryReserve(RequestHeap.Kind.PROMPT, 1 << 10)) {
+      takenBytes += 1 << 10;
     }
+    wire.send(topic.produce(0, batches.toArray(MemoryRecords[]::new)), 13);
+    Poll.await(heap::isContended);
+
+    client.end(ending);
+
     assertStaysConnected();
-
     heap.release(takenBytes);
+    assertStored(1);
+  }
 
-    Poll.await(() -> connections().isEmpty());
-    awaitEndOffset(1);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stopStoresTheWaitingRequests(boolean disconnectsFirst) throws Exception {
+    broker.restart("shutdown.drain-timeout-ms", "600000");
+    var client = client();
+    var wire = greet(client);
+    exhaustMemory();
+    wire.write(repeat(produce(10_000), 6));
+    awaitPause();
+    if (disconnectsFirst) {
+      client.close();
+    }
+
+    var stopped = CompletableFuture.runAsync(broker::stop, Thread::startVirtualThread);
+    if (!disconnectsFirst) {
+      assertTrue(wire.isClosedByBroker());
+      client.end(Ending.RESET);
+    }
+    releaseMemory();
+    stopped.get();
+
+    broker.restart();
+    assertStored(6);
   }
 
   @Test
-  void stoppingDoesNotWaitForADisconnectedProducer() throws Exception {
-    broker.restart("shutdown.drain-timeout-ms", "600000");
-    disconnectWhilePaused(6);
+  void stopClosesADisconnectedProducerAtItsTimeout() throws Exception {
+    broker.restart("shutdown.drain-timeout-ms", "100");
+    try (var client = client()) {
+      var wire = greet(client);
+      exhaustMemory();
+      wire.write(repeat(produce(10_000), 6));
+      awaitPause();
+    }
 
     assertTimeoutPreemptively(Duration.ofMinutes(1), broker::stop);
   }
 
-  /** Stores one record first. Returns the bytes that the broker reads while it is paused. */
-  private long disconnectWhilePaused(int requests) throws Exception {
-    byte[] request = produce(10_000);
-    long before;
-    try (var client = client()) {
-      var wire = greet(client);
-      wire.write(produce(10));
-      awaitEndOffset(1);
-      pauseUntilRecord(wire, 1);
-      wire.write(request);
-      Poll.await(() -> connections().getFirst().held());
-      before = connections().getFirst().receivedBytes();
-      for (int i = 1; i < requests; i++) {
-        wire.write(request);
-      }
-    }
-    Poll.await(() -> connections().getFirst().receivedBytes() > before);
-    assertStaysConnected();
-    return connections().getFirst().receivedBytes() - before;
+  private NetMemory memory() {
+    return (NetMemory) broker.data().pool();
   }
 
-  /** A request that waits for a parked fetch pauses the connection. */
-  private void pauseUntilRecord(KafkaWire wire, long offset) throws IOException {
-    wire.send(topic.fetch(offset).setMinBytes(1).setMaxWaitMs(600_000), 18);
-    wire.send(topic.listOffsets(-1), 7);
+  private void exhaustMemory() {
+    exhausted = memory();
+    exhausted.addToFrames(exhausted.limitBytes());
   }
 
-  private void endPause() throws IOException {
-    try (var client = client()) {
-      greet(client).call(topic.produce(-1, batch("none", "x")), 13);
-    }
+  private void releaseMemory() {
+    exhausted.release(exhausted.limitBytes());
+  }
+
+  private void awaitPause() throws Exception {
+    Poll.await(() -> connection().held());
   }
 
   /** Each call gives the event loops a turn, in which they can see a disconnect or a reset. */
@@ -237,11 +255,23 @@ class DisconnectedProducersTest {
     return KafkaWire.frame(topic.produce(0, batch("none", "x".repeat(valueBytes))), 13, 0);
   }
 
-  private void awaitEndOffset(long expected) throws Exception {
+  private static byte[] repeat(byte[] request, int times) {
+    return Wire.concat(Collections.nCopies(times, request).toArray(byte[][]::new));
+  }
+
+  private void assertStored(long records) throws Exception {
+    Poll.await(() -> connections().isEmpty());
     try (var client = client()) {
-      var wire = greet(client);
-      Poll.await(() -> listed(wire.call(topic.listOffsets(-1), 7)).offset() == expected);
+      // The fsync for this record also makes the earlier ones visible.
+      var response =
+          greet(client).<ProduceResponseData>call(topic.produce(-1, batch("none", "x")), 13);
+      assertEquals(records, DataRequests.produced(response, 0).baseOffset());
     }
+  }
+
+  enum Ending {
+    CLOSE,
+    RESET
   }
 
   /** Closes like Kafka's clients, which do not wait for the broker's close_notify. */
@@ -251,10 +281,21 @@ class DisconnectedProducersTest {
       socket.shutdownOutput();
       tcp.close();
     }
+
+    void end(Ending ending) throws IOException {
+      if (ending == Ending.RESET) {
+        tcp.setSoLinger(true, 0);
+        tcp.close();
+      } else {
+        close();
+      }
+    }
   }
 
   private Client client() throws IOException {
     var tcp = new Socket("localhost", broker.port());
+    // A reset discards what the client's kernel has not sent.
+    tcp.setTcpNoDelay(true);
     return new Client(
         tcp,
         usesTls ? tls.getSocketFactory().createSocket(tcp, "localhost", broker.port(), true) : tcp);
@@ -267,7 +308,10 @@ class DisconnectedProducersTest {
     return wire;
   }
 
-  /** In the order of their opening. */
+  private ConnectionDescription connection() {
+    return connections().getFirst();
+  }
+
   private List<ConnectionDescription> connections() {
     var page = broker.controls().broker().connections(100, 0).join();
     return page instanceof Result.Done(var value) ? value.connections() : List.of();

@@ -6,13 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.net.WireProtocol.Framing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,15 +18,13 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(BufferLeaks.class)
 class FrameDecoderTest {
   private static final int MAX_FRAME_BYTES = 16 << 20;
 
   private final HandGate gate = new HandGate();
-  private final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate);
+  private final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate, gate);
   private final EmbeddedChannel channel = new EmbeddedChannel(decoder);
 
   private static byte[] frame(byte[] content) {
@@ -45,7 +41,7 @@ class FrameDecoderTest {
 
   /** The next frame's bytes; none if there is no frame. */
   private byte[] next() {
-    ByteBuf frame = channel.readInbound();
+    ByteBuf frame = gate.frames.poll();
     if (frame == null) {
       return new byte[0];
     }
@@ -143,13 +139,13 @@ class FrameDecoderTest {
           0, 5, MAX_FRAME_BYTES + OversizedFrame.MAX_EXCESS_BYTES + 1, Integer.MAX_VALUE, -1
         }) {
       HandGate asked = new HandGate();
-      EmbeddedChannel other = new EmbeddedChannel(new FrameDecoder(MAX_FRAME_BYTES, asked));
+      EmbeddedChannel other = new EmbeddedChannel(new FrameDecoder(MAX_FRAME_BYTES, asked, asked));
       byte[] bytes = Wire.concat(Wire.body().u32(length).bytes(), new byte[100]);
       other.writeInbound(Unpooled.copiedBuffer(bytes));
       other.writeInbound(Unpooled.copiedBuffer(frame(new byte[10])));
       assertEquals(List.of(length), asked.bad);
       assertEquals(List.of(), asked.asked);
-      assertTrue(other.inboundMessages().isEmpty());
+      assertTrue(asked.frames.isEmpty());
     }
   }
 
@@ -167,21 +163,6 @@ class FrameDecoderTest {
 
     feed(Arrays.copyOfRange(sent, headEnd, sent.length));
     assertArrayEquals(content, next());
-  }
-
-  /** Netty reads all there is from a client that has ended, whether reading is on or off. */
-  @Test
-  void backlogOfADisconnectedClientIsLimited() {
-    gate.open = false;
-    byte[] sent = frame(new byte[300_000]);
-    feed(Arrays.copyOf(sent, 2000));
-    assertTrue(decoder.isHeld());
-    feed(Arrays.copyOfRange(sent, 2000, 50_000));
-    assertEquals(0, gate.gone);
-    feed(Arrays.copyOfRange(sent, 50_000, 200_000));
-    feed(Arrays.copyOfRange(sent, 200_000, sent.length));
-    assertEquals(1, gate.gone);
-    assertEquals(0, next().length);
   }
 
   @Test
@@ -226,7 +207,7 @@ class FrameDecoderTest {
     feed(new byte[200]);
     assertEquals(0, next().length);
     gate.open = false;
-    FrameDecoder other = new FrameDecoder(MAX_FRAME_BYTES, gate);
+    FrameDecoder other = new FrameDecoder(MAX_FRAME_BYTES, gate, gate);
     EmbeddedChannel held = new EmbeddedChannel(other);
     held.writeInbound(held.alloc().directBuffer().writeBytes(frame(new byte[10])));
     other.end();
@@ -274,24 +255,57 @@ class FrameDecoderTest {
     assertFalse(reads.hasUnreadInput());
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, 4", "false, 0"})
-  void heldInputOfADisconnectedClientIsDecodedForOneWayRequests(boolean oneWay, int frames) {
-    gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, oneWay);
+  @Test
+  void heldOneWayRequestsOutliveTheChannel() {
+    gate.isOneWay = _ -> true;
     gate.open = false;
     for (int i = 0; i < 4; i++) {
       feed(frame(new byte[100_000]));
     }
-    channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
-    assertEquals(!oneWay, gate.gone > 0);
+    channel.close().syncUninterruptibly();
+    decoder.drain();
 
-    gate.open = true;
-    decoder.resume();
-
-    for (int i = 0; i < frames; i++) {
+    for (int i = 0; i < 4; i++) {
+      assertEquals(0, next().length);
+      gate.letInOne();
+      decoder.resume();
       assertEquals(100_000, next().length);
     }
+    assertFalse(decoder.isHeld());
+  }
+
+  @Test
+  void drainingSkipsOtherFramesWithoutMemoryAndShowsTheSmallOnes() {
+    byte[] small = new byte[PendingDepartures.MAX_FRAME_BYTES];
+    new Random(1).nextBytes(small);
+    byte[] sent = Wire.concat(frame(new byte[100_000]), frame(small), frame(new byte[20_000]));
+    gate.open = false;
+    feed(Arrays.copyOf(sent, 2000));
+    gate.asked.clear();
+
+    decoder.drain();
+    decoder.resume();
+    for (int at = 2000; at < sent.length; at += 700) {
+      feed(Arrays.copyOfRange(sent, at, Math.min(at + 700, sent.length)));
+    }
+
+    assertEquals(List.of(ByteBuffer.wrap(small)), gate.skipped);
+    assertEquals(List.of(), gate.asked);
     assertEquals(0, next().length);
-    assertTrue(gate.gone > 0);
+    assertTrue(channel.config().isAutoRead());
+  }
+
+  @Test
+  void endShowsTheHeldFramesAndDeliversNone() {
+    gate.isOneWay = _ -> true;
+    gate.open = false;
+    byte[] content = {1, 2, 3, 4, 5, 6};
+    feed(Wire.concat(frame(content), frame(content)));
+    gate.open = true;
+
+    decoder.end();
+
+    assertEquals(List.of(ByteBuffer.wrap(content), ByteBuffer.wrap(content)), gate.skipped);
+    assertEquals(0, next().length);
   }
 }

@@ -5,15 +5,22 @@ import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.net.WireProtocol.Framing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** A decoder's gate that the test opens and closes. Disk operations wait for {@link #runSpool}. */
-final class HandGate implements FrameGate {
+/**
+ * A decoder's receiver, and a gate that the test opens and closes. Disk operations wait for {@link
+ * #runSpool}.
+ */
+final class HandGate implements FrameGate, FrameDecoder.Receiver {
+  final Queue<ByteBuf> frames = new ArrayDeque<>();
+  final List<ByteBuffer> skipped = new ArrayList<>();
   final List<Integer> asked = new ArrayList<>();
   final List<Integer> bad = new ArrayList<>();
   final TestSpool spool = TestSpool.inMemory();
@@ -24,7 +31,7 @@ final class HandGate implements FrameGate {
   boolean heapRetained;
   boolean isProduce = true;
   boolean othersWait;
-  int gone;
+  Predicate<ByteBuffer> isOneWay = _ -> false;
   int releasedFrames;
   int spoolFailures;
   Framing framing = NativeProtocol.FRAMING;
@@ -105,8 +112,26 @@ final class HandGate implements FrameGate {
   }
 
   @Override
-  public void clientGone() {
-    gone++;
+  public void onFrame(ByteBuf frame) {
+    frames.add(frame);
+  }
+
+  @Override
+  public void onBurstEnd() {}
+
+  @Override
+  public boolean mayBeOneWay(ByteBuffer head) {
+    return isOneWay.test(head);
+  }
+
+  @Override
+  public void onSkipped(ByteBuf frame) {
+    skipped.add(ByteBuffer.wrap(ByteBufUtil.getBytes(frame)));
+  }
+
+  @Override
+  public void onError(Throwable cause) {
+    throw new AssertionError(cause);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.relay.Relays;
 import io.minikafka.net.relay.Route;
+import io.minikafka.suite.Poll;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
@@ -24,6 +25,8 @@ import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Standbys in front of leaders that echo every byte. */
 @Timeout(120)
@@ -159,8 +165,9 @@ class RelayTest {
     assertTrue(writing.get());
   }
 
-  @Test
-  void lastBytesOfADisconnectedClientReachASlowLeader() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lastBytesOfADisconnectedClientReachASlowLeader(boolean resets) throws Exception {
     var received = new CompletableFuture<Integer>();
     ClusterPorts standby = standby(new Relays.Limits(MAX_CONNECTIONS, 16 << 10, 600_000));
     follow(standby, serve(standby(), () -> new SlowReader(received)));
@@ -168,9 +175,27 @@ class RelayTest {
 
     try (Socket client = connect(standby)) {
       client.getOutputStream().write(new byte[bytes]);
+      if (resets) {
+        // A reset discards what the client's kernel has not sent.
+        Poll.await(() -> isAcknowledged(client));
+        client.setSoLinger(true, 0);
+      }
     }
 
     assertEquals(bytes, received.get());
+  }
+
+  /** Whether Linux lists the socket as established, with an empty send queue. */
+  private static boolean isAcknowledged(Socket client) throws IOException {
+    var row =
+        Pattern.compile(
+            ":%04X \\w+:%04X 01 0{8}:".formatted(client.getLocalPort(), client.getPort()));
+    for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+      if (Files.exists(table) && row.matcher(Files.readString(table)).find()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private ClusterPorts standby() throws IOException {

@@ -23,12 +23,16 @@ import io.minikafka.protocol.Frames;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.FileRegion;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.ReferenceCountUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
@@ -130,6 +134,28 @@ class ResponseEncoderTest {
 
   private boolean encode(int id, Blob... blobs) {
     return NativeResponse.frame(encoder, id, ErrorCode.NONE, BLOBS, List.of(blobs), Long.MAX_VALUE);
+  }
+
+  /** A closed channel fails each write at once, and its connection then drops the responses. */
+  @Test
+  void droppingDuringAWriteReleasesEachPartOnce() {
+    encoder.frame(
+        ByteOrder.BIG_ENDIAN, out -> BLOBS.write(List.of(slice(0, 5000), slice(0, 5000)), out));
+    channel
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void write(
+                  ChannelHandlerContext context, Object part, ChannelPromise promise) {
+                ReferenceCountUtil.release(part);
+                encoder.dropAll();
+              }
+            });
+
+    encoder.writeTo(socket, taken::addAndGet, socket.newPromise()).release();
+
+    assertEquals(0, leases.get());
   }
 
   @Test

@@ -240,7 +240,6 @@ final class SenderSimulation {
     Socket(Sender sender) {
       this.sender = sender;
       broker = new SimulatedConnection(SenderSimulation.this, this::respond);
-      broker.oneWay = sender.oneWay;
     }
 
     void send() {
@@ -319,7 +318,7 @@ final class SenderSimulation {
 
     void close() {
       closed = true;
-      broker.clientGone();
+      broker.end();
     }
   }
 }

@@ -6,12 +6,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -20,7 +17,7 @@ import java.util.Queue;
  * The broker's side of a connection in {@link SenderSimulation}: the real decoder, admission and
  * closing rules, wired as in {@link Connection}. Its buffers count bytes without storing them.
  */
-final class SimulatedConnection extends ChannelInboundHandlerAdapter implements Admission.Client {
+final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Client {
   private static final ByteBuffer SCRATCH = ByteBuffer.allocate(54 << 20);
 
   private final SenderSimulation simulation;
@@ -31,7 +28,6 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
   private final EmbeddedChannel channel;
   private final Runnable onRequest;
   private int frameBytes;
-  boolean oneWay;
   private long requests;
   private long busyBytes;
 
@@ -43,10 +39,10 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
     this.onRequest = onRequest;
     NetSettings settings = simulation.settings;
     admission = new Admission(settings, simulation.memory, simulation.spooler, this);
-    decoder = new FrameDecoder(settings.maxFrameBytes(), withoutStorage(admission));
+    decoder = new FrameDecoder(settings.maxFrameBytes(), withoutStorage(admission), this);
     timeouts = new ConnectionTimeouts(settings, decoder);
     timer = new SlowFrameTimer(decoder, () -> false, simulation::nextTick);
-    channel = new EmbeddedChannel(decoder, this);
+    channel = new EmbeddedChannel(decoder);
   }
 
   private static FrameGate withoutStorage(Admission real) {
@@ -100,7 +96,7 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext context, Object frame) {
+  public void onFrame(ByteBuf frame) {
     long bytes = admission.handOver();
     boolean isLast = decoder.oversized() == null || !decoder.oversized().isSplitting();
     requests++;
@@ -118,14 +114,25 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
   }
 
   @Override
-  public void channelReadComplete(ChannelHandlerContext context) {
+  public void onBurstEnd() {
     timer.start();
   }
 
   @Override
-  public void clientGone() {
+  public boolean mayBeOneWay(ByteBuffer head) {
+    return false;
+  }
+
+  @Override
+  public void onSkipped(ByteBuf frame) {}
+
+  @Override
+  public void onError(Throwable cause) {
+    throw new AssertionError(cause);
+  }
+
+  void end() {
     decoder.end();
-    admission.end();
   }
 
   @Override
@@ -135,7 +142,7 @@ final class SimulatedConnection extends ChannelInboundHandlerAdapter implements 
 
   @Override
   public Framing framing(int firstFour, int fifth) {
-    return oneWay ? new Framing(ByteOrder.LITTLE_ENDIAN, 1, true) : NativeProtocol.FRAMING;
+    return NativeProtocol.FRAMING;
   }
 
   @Override

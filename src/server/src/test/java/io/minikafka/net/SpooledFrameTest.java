@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -33,7 +34,7 @@ class SpooledFrameTest {
 
   private static final class Decoding {
     final HandGate gate = new HandGate();
-    final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate);
+    final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate, gate);
     final EmbeddedChannel channel = new EmbeddedChannel(decoder);
 
     Decoding() {
@@ -49,7 +50,7 @@ class SpooledFrameTest {
 
     List<ByteBuffer> frames() {
       List<ByteBuffer> frames = new ArrayList<>();
-      for (ByteBuf frame; (frame = channel.readInbound()) != null; frame.release()) {
+      for (ByteBuf frame; (frame = gate.frames.poll()) != null; frame.release()) {
         frames.add(ByteBuffer.wrap(ByteBufUtil.getBytes(frame)));
       }
       return frames;
@@ -130,7 +131,7 @@ class SpooledFrameTest {
     gate.framing = KAFKA.framing();
     List<EmbeddedChannel> channels = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
-      var decoder = new FrameDecoder(1_000_000, gate);
+      var decoder = new FrameDecoder(1_000_000, gate, gate);
       channels.add(new EmbeddedChannel(decoder));
       channels.getLast().writeInbound(Unpooled.wrappedBuffer(start));
       decoder.spool();
@@ -153,28 +154,40 @@ class SpooledFrameTest {
     assertEquals(0, gate.spooler.heldBytes());
   }
 
-  /** Netty's epoll transport still runs a read that it had scheduled before the pause. */
+  /** Version 9 stands for a one-way request, because every head shows the version. */
   @Test
-  void secondReadDuringAWriteIsNotTakenForADisconnect() {
-    var run = new Decoding();
-    run.feed(ByteBuffer.allocate(5000).putInt(0, MAX_FRAME_BYTES), 5000);
-    run.decoder.spool();
-    run.gate.runSpool();
-    var reads = new FrameReads(run.decoder, run.gate.spooler, false).newHandle();
+  void drainingAtAnyPointDeliversExactlyTheOneWayRequestsThatWereLeft() {
+    for (long seed : seeds()) {
+      var random = new Random(seed);
+      ByteBuffer stream = requests(random);
+      Predicate<ByteBuffer> isOneWay = frame -> frame.getShort(frame.position() + 2) == 9;
+      var plain = new Decoding();
+      plain.feed(stream.duplicate(), stream.remaining());
+      List<ByteBuffer> all = plain.frames();
 
-    for (int i = 0; i < 2; i++) {
-      run.channel.writeInbound(reads.allocate(run.channel.alloc()).writeZero(1448));
+      var run = new Decoding();
+      run.gate.isOneWay = isOneWay;
+      for (int steps = random.nextInt(300); steps > 0; steps--) {
+        run.step(random, stream);
+      }
+      int before = run.frames().size();
+      run.decoder.drain();
+      while (stream.hasRemaining() || run.decoder.isHeld()) {
+        run.step(random, stream);
+      }
+      run.gate.runSpool();
+
+      List<ByteBuffer> expected = all.stream().skip(before).filter(isOneWay).toList();
+      assertEquals(expected, run.frames(), "replay with -Dseed=" + seed);
+      assertEquals(0, run.gate.spool.usedBytes());
+      assertEquals(0, run.decoder.frameNumber());
     }
-
-    assertEquals(0, run.gate.gone);
-    run.decoder.end();
-    run.gate.runSpool();
   }
 
   @Test
   void departureAfterASpooledFrameIsFound() {
     var run = new Decoding();
-    byte[] produce = produce(Stream.of(150_000));
+    byte[] produce = produce(Stream.of(150_000), 9);
     byte[] leave = MemberWire.NATIVE_V1.leave("group", "member");
     run.gate.framing = NativeProtocol.FRAMING;
     ByteBuffer stream = ByteBuffer.wrap(Wire.concat(Requests.produce0(1, "t", 0, produce), leave));
@@ -183,14 +196,10 @@ class SpooledFrameTest {
     run.gate.runSpool();
     run.feed(stream, stream.remaining());
 
-    var departures = new PendingDepartures(new NativeProtocol(null, 0));
-    run.decoder.offerHeldFrames(departures);
-    run.decoder.end();
+    run.decoder.drain();
     run.gate.runSpool();
 
-    assertEquals(
-        List.of(ByteBuffer.wrap(leave).position(Integer.BYTES)),
-        departures.frames().stream().map(ByteBuffer::wrap).toList());
+    assertEquals(List.of(ByteBuffer.wrap(leave).position(Integer.BYTES)), run.gate.skipped);
   }
 
   private static long[] seeds() {
@@ -203,16 +212,16 @@ class SpooledFrameTest {
     byte[][] requests = new byte[1 + random.nextInt(5)][];
     for (int i = 0; i < requests.length; i++) {
       int maxBytes = random.nextInt(3) == 0 ? 2000 : MAX_FRAME_BYTES + 30_000;
-      requests[i] = produce(random.ints(1 + random.nextInt(4), 1, maxBytes).boxed());
+      requests[i] = produce(random.ints(1 + random.nextInt(4), 1, maxBytes).boxed(), 9 + i % 2);
     }
     return ByteBuffer.wrap(Wire.concat(requests));
   }
 
-  private static byte[] produce(Stream<Integer> batchBytes) {
+  private static byte[] produce(Stream<Integer> batchBytes, int version) {
     MemoryRecords[] batches =
         batchBytes
             .map(bytes -> batch("none", (bytes + "|").repeat(1 + bytes / 7)))
             .toArray(MemoryRecords[]::new);
-    return KafkaWire.frame(new DataRequests("t", Uuid.ZERO_UUID).produce(-1, batches), 9, 1);
+    return KafkaWire.frame(new DataRequests("t", Uuid.ZERO_UUID).produce(-1, batches), version, 1);
   }
 }

@@ -19,7 +19,6 @@ public record KafkaApi<Q extends ApiMessage>(
     KafkaHandler<Q> handler) {
   static final short PRODUCE = 0;
   private static final short FETCH = 1;
-  private static final short METADATA = 3;
   private static final short OFFSET_COMMIT = 8;
   private static final short JOIN_GROUP = 11;
   private static final short HEARTBEAT = 12;
@@ -40,13 +39,6 @@ public record KafkaApi<Q extends ApiMessage>(
   /** Whether a request can wait for other clients, and so hold its memory for long. */
   boolean mayPark() {
     return key == FETCH || key == JOIN_GROUP || key == SYNC_GROUP || key == SHARE_FETCH;
-  }
-
-  boolean isSentByEveryClient() {
-    return key == API_VERSIONS
-        || key == SASL_HANDSHAKE
-        || key == SASL_AUTHENTICATE
-        || key == METADATA;
   }
 
   /** Whether its handler passes it straight to the coordinator, which keeps the order. */

@@ -16,7 +16,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -160,9 +159,6 @@ final class KafkaConnection implements Consumer<Request> {
     // The previous request has started, because nothing is read while one waits for its turn.
     boolean pipelines = lastWasCommitOrHeartbeat && api.isCommitOrHeartbeat();
     lastWasCommitOrHeartbeat = api.isCommitOrHeartbeat();
-    if (!api.isSentByEveryClient()) {
-      request.classify(body instanceof ProduceRequestData produce && produce.acks() == 0);
-    }
     if (api.key() == KafkaApi.PRODUCE) {
       produces.add(start);
       startProduces();

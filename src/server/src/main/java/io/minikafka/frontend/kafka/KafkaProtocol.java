@@ -24,7 +24,7 @@ public final class KafkaProtocol implements WireProtocol {
   private static final System.Logger LOG = System.getLogger(KafkaProtocol.class.getName());
 
   /** The shortest frame is a PLAIN token with a one-byte name and password. */
-  private static final Framing FRAMING = new Framing(ByteOrder.BIG_ENDIAN, 4, /* oneWay= */ true);
+  private static final Framing FRAMING = new Framing(ByteOrder.BIG_ENDIAN, 4);
 
   private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofSeconds(10));
   private final Supplier<CompletableFuture<ApiTable>> loader;
@@ -55,6 +55,11 @@ public final class KafkaProtocol implements WireProtocol {
   @Override
   public boolean isProduce(ByteBuffer frame) {
     return frame.getShort(frame.position()) == KafkaApi.PRODUCE;
+  }
+
+  @Override
+  public boolean mayBeOneWay(ByteBuffer frame) {
+    return isProduce(frame) && ProduceAcks.mayBeZero(frame);
   }
 
   @Override

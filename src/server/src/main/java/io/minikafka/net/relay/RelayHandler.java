@@ -2,8 +2,7 @@ package io.minikafka.net.relay;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.minikafka.net.socket.ForcedReads;
-import io.minikafka.net.socket.MutedOutput;
+import io.minikafka.net.socket.PausableInput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -41,8 +40,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   }
 
   static void start(Channel client, Channel leader, RelayMemory memory) {
-    client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-    client.pipeline().addFirst(new MutedOutput(((DuplexChannel) client)::isInputShutdown));
+    client.pipeline().addFirst(new PausableInput(() -> {}));
     new RelayHandler(client, memory, false).readFrom(leader);
     new RelayHandler(leader, memory, true).readFrom(client);
   }
@@ -62,10 +60,8 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     pendingWrites++;
     destination.writeAndFlush(message).addListener(_ -> onWritten(context.channel(), bytes));
     context.channel().config().setAutoRead(pendingWrites == 0);
-    // Netty reads all that is left of a socket whose peer has closed, even if it is paused.
-    if (paused && fromClient && pendingWrites > 0) {
-      ForcedReads.stop(context.channel());
-    } else if (paused && !fromClient && !fits) {
+    // Netty reads all that a closed leader has left, even while the relay is paused.
+    if (paused && !fromClient && !fits) {
       var _ = destination.close();
     }
   }
@@ -74,33 +70,25 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     memory.release(bytes);
     pendingWrites--;
     if (pendingWrites == 0) {
-      ForcedReads.resume(source);
       source.config().setAutoRead(true);
     }
   }
 
-  @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (ForcedReads.isEndOfInput(event)) {
-      destination
-          .writeAndFlush(Unpooled.EMPTY_BUFFER)
-          .addListener(
-              _ -> {
-                var _ = context.close();
-              });
-    }
-  }
-
-  /** A close with unread input would reset the destination, and discard its last responses. */
+  /**
+   * A close with unread input would reset the destination, and discard what it has not received.
+   */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (destination.isActive()) {
-      destination
-          .writeAndFlush(Unpooled.EMPTY_BUFFER)
-          .addListener(
-              _ -> {
-                var _ = ((DuplexChannel) destination).shutdownOutput();
-              });
+    if (!destination.isActive()) {
+      return;
+    }
+    destination
+        .writeAndFlush(Unpooled.EMPTY_BUFFER)
+        .addListener(
+            _ -> {
+              var _ = ((DuplexChannel) destination).shutdownOutput();
+            });
+    if (!fromClient) {
       var timeout =
           context
               .executor()

@@ -167,6 +167,7 @@ public final class Relays {
     private final EventLoop loop;
     private final Future<?> deadline;
     private @Nullable RelayKey relayedWith;
+    private @Nullable Channel toLeader;
 
     Client(String listener, Channel channel) {
       this.listener = listener;
@@ -220,6 +221,7 @@ public final class Relays {
       } else {
         deadline.cancel(false);
         relayedWith = leader.key;
+        toLeader = upstream;
         upstream.closeFuture().addListener(_ -> channel.closeFuture().addListener(_ -> leave()));
         channel.pipeline().remove(this);
         RelayHandler.start(channel, upstream, memory);
@@ -239,8 +241,9 @@ public final class Relays {
     void closeUnlessRelayedWith(RelayKey key) {
       loop.execute(
           () -> {
-            if (relayedWith != null && !relayedWith.equals(key)) {
+            if (toLeader != null && !key.equals(relayedWith)) {
               var _ = channel.close();
+              var _ = toLeader.close();
             }
           });
     }
