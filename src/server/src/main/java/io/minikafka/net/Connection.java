@@ -76,6 +76,12 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** A connection that is silent for this long is not a standby's relay. */
   private static final long RELAY_HANDSHAKE_MS = 2000;
 
+  /**
+   * A stop lifts the quotas, so it limits the further input of a client that keeps sending. This
+   * exceeds what the socket buffers of both sides hold by default.
+   */
+  private static final long MAX_STOP_BYTES = 16 << 20;
+
   private static final System.Logger LOG = System.getLogger(Connection.class.getName());
 
   // Constant after construction.
@@ -102,6 +108,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private @Nullable FrameReads reads;
   private long inFlightBytes;
   private int inFlight;
+  private int oneWayInFlight;
   private int largeResponses;
   private long requests;
   private long seenFailedSpills;
@@ -130,6 +137,9 @@ final class Connection extends ChannelInboundHandlerAdapter
    * both apply.
    */
   private final Set<Pressure> slowedBy = new HashSet<>();
+
+  /** Where a stop ends the input of a draining connection. */
+  private long maxReceivedBytes = Long.MAX_VALUE;
 
   private boolean congested;
   private boolean resuming;
@@ -222,13 +232,22 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   private void startTls(SSLEngine engine) {
     tlsWriter = new TlsWriter(memory);
-    var tls = new TlsHandler(engine, this::refuse);
+    var tls = new TlsHandler(engine, this::onTlsFailure);
     socket
         .pipeline()
         .addBefore(socket.name(), "tls", tls)
         .addBefore(socket.name(), "tls-writer", tlsWriter);
     // Some clients close their socket only after the response to their close_notify.
     tls.sslCloseFuture().addListener(_ -> execute(this::closeChannel));
+  }
+
+  private void onTlsFailure(CloseReason reason, String advice) {
+    if (draining) {
+      // OpenSSL sends an alert when the output is shut down. The held input is still valid.
+      closeChannel();
+    } else {
+      refuse(reason, advice);
+    }
   }
 
   private void refuse(CloseReason reason, String advice) {
@@ -325,11 +344,12 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public void onFrame(ByteBuf frame) {
+  public void onFrame(ByteBuf frame, boolean oneWay) {
     // The previous request may have completed the login.
     slot.tryKeep(!mustAuthenticate());
     OversizedFrame oversized = decoder.oversized();
     Request request = new Request(this, frame, admission.handOver(), oversized);
+    request.oneWay = oneWay;
     if (previousPart != null) {
       request.earlierHeapBytes = previousPart.takeHeap();
       retainHeap(0);
@@ -344,6 +364,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private void handle(Request request) {
     inFlightBytes += request.bytes;
     inFlight++;
+    oneWayInFlight += request.oneWay ? 1 : 0;
     requests++;
     responses.beginBurst();
     Objects.requireNonNull(handler).accept(request);
@@ -370,10 +391,9 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void onHeap(Request request, long bytes, Runnable start) {
-    boolean dropped = closed || (draining && !isOneWay(request));
     awaitingHeap = null;
     request.heapBytes = bytes;
-    if (dropped) {
+    if (closed || (draining && !request.oneWay)) {
       request.respond(_ -> {});
       return;
     }
@@ -383,7 +403,6 @@ final class Connection extends ChannelInboundHandlerAdapter
       session.endOfBurst();
       resumeLater();
     }
-    endIfDrained();
   }
 
   @Override
@@ -429,8 +448,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean takesNone() {
-    return !slot.tryUse()
-        || (stopping && !draining)
+    return (draining ? decoder.receivedBytes() > maxReceivedBytes : stopping || !slot.tryUse())
         || awaitingHeap != null
         // Do not pause between the parts of a split request. A client that timed out during the
         // pause would resend the parts that are already stored.
@@ -456,6 +474,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     memory.recycle(request.frame);
     inFlightBytes -= request.bytes;
     inFlight--;
+    oneWayInFlight -= request.oneWay ? 1 : 0;
     largeResponses -= request.largeResponse ? 1 : 0;
     if (request.equals(previousPart)) {
       retainHeap(request.heapBytes + request.earlierHeapBytes);
@@ -467,6 +486,10 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (!closed) {
       resumeLater();
       closeIfDone();
+    }
+    if (inputEnded && request.oneWay && oneWayInFlight == 0) {
+      // The decoder may be running, and have more input.
+      execute(this::endIfDrained);
     }
   }
 
@@ -582,6 +605,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** Stops accepting requests, and closes once all responses are sent. */
   void stop() {
     stopping = true;
+    maxReceivedBytes = decoder.receivedBytes() + MAX_STOP_BYTES;
     closeIfDone();
   }
 
@@ -637,7 +661,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void checkSlot() {
-    slot.setIdleMs(timeouts.idleMs());
+    // Producers that disconnect faster than their quota drains must not lock out other addresses.
+    slot.setIdleMs(Math.max(timeouts.idleMs(), draining ? 1 : 0));
     boolean hasAddress = protocol != null || ageMs > RELAY_HANDSHAKE_MS;
     if (hasAddress && !slot.tryKeep(!mustAuthenticate()) && timeouts.idleMs() > 0) {
       close(CloseReason.TOO_MANY_CONNECTIONS);
@@ -699,10 +724,6 @@ final class Connection extends ChannelInboundHandlerAdapter
     return Objects.requireNonNull(protocol).mayBeOneWay(head);
   }
 
-  private boolean isOneWay(@Nullable Request request) {
-    return request != null && mayBeOneWay(request.frame.nioBuffer());
-  }
-
   @Override
   public void onSkipped(ByteBuf frame) {
     if (departures != null && !mustAuthenticate() && !session.authentication().expectsToken()) {
@@ -718,8 +739,9 @@ final class Connection extends ChannelInboundHandlerAdapter
     context.fireChannelInactive();
   }
 
+  /** A stop waits only for open connections, so this waits until the records are stored. */
   private void endIfDrained() {
-    if (inputEnded && !decoder.isHeld() && !isOneWay(awaitingHeap)) {
+    if (inputEnded && !decoder.isHeld() && oneWayInFlight == 0) {
       end();
     }
   }

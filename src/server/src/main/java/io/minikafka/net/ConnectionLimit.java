@@ -166,7 +166,7 @@ final class ConnectionLimit {
     if (idlest.idleMs.getAndUpdate(idle -> idle > 0 ? EVICTED : idle) <= 0) {
       return false;
     }
-    warnings.evicted(SharedLimit.CONNECTIONS, "an idle connection", this::holder);
+    warnings.evicted(SharedLimit.CONNECTIONS, "an idle or disconnected client", this::holder);
     removeRegular(idlest);
     idlest.close.run();
     return true;

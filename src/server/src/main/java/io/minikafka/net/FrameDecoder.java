@@ -116,8 +116,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   /** The decoder calls it directly, because a closed channel has no pipeline. */
   interface Receiver {
-    /** The receiver owns the buffer. */
-    void onFrame(ByteBuf frame);
+    /**
+     * The receiver owns the buffer.
+     *
+     * @param oneWay the result of {@link #mayBeOneWay}
+     */
+    void onFrame(ByteBuf frame, boolean oneWay);
 
     /** Called when the decoder has used up its input, or holds the rest. */
     void onBurstEnd();
@@ -544,7 +548,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     lengthBytes = 0;
     wasSpooled = false;
     lastWasLarge = length >= LARGE_BYTES;
-    receiver.onFrame(into.readerIndex(HEADROOM_BYTES));
+    receiver.onFrame(into.readerIndex(HEADROOM_BYTES), oneWay);
     if (oversized != null && oversized.isSplitting()) {
       // Each part is admitted and timed like a frame.
       length = oversized.nextPart();

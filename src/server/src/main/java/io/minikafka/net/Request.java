@@ -38,6 +38,9 @@ public final class Request {
    */
   long earlierHeapBytes;
 
+  /** See {@link WireProtocol#mayBeOneWay}. */
+  boolean oneWay;
+
   boolean largeResponse;
   boolean ordered;
 

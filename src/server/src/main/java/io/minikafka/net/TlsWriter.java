@@ -164,7 +164,7 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
     return part;
   }
 
-  /** Fails all pending writes. {@link ResponseQueue} then closes the connection. */
+  /** Fails all pending writes. The connection then sends no more responses. */
   private void failAll(List<Part> failed, Throwable cause) {
     while (!parts.isEmpty()) {
       failed.add(removeFirst());

@@ -3,6 +3,7 @@ package io.minikafka.net;
 import static io.minikafka.frontend.kafka.DataRequests.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import io.minikafka.result.Result;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Poll;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +25,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -136,10 +140,7 @@ class DisconnectedProducersTest {
     byte[] retried = KafkaWire.frame(topic.produce(1, batch("none", "x".repeat(17_000))), 13, 0);
     var client = client();
     var wire = greet(client);
-    // With half of the memory in responses, only large requests wait.
-    long halfBytes = memory().limitBytes() / 2;
-    memory().addToFrames(halfBytes);
-    memory().addAnswers(halfBytes);
+    holdLargeRequests();
     wire.write(Wire.concat(retried, metadata, produce(10), produce(17_000), retried, produce(10)));
     awaitPause();
 
@@ -147,8 +148,7 @@ class DisconnectedProducersTest {
 
     Poll.await(() -> connection().requests() == 2);
     assertStaysConnected();
-    memory().releaseAnswers(halfBytes);
-    memory().release(halfBytes);
+    releaseLargeRequests();
     assertStored(3);
   }
 
@@ -196,7 +196,9 @@ class DisconnectedProducersTest {
     var client = client();
     var wire = greet(client);
     exhaustMemory();
-    wire.write(repeat(produce(10_000), 6));
+    // The broker validates compressed batches on another thread.
+    var compressed = topic.produce(0, batch("gzip", "x".repeat(500_000)));
+    wire.write(repeat(KafkaWire.frame(compressed, 13, 0), 50));
     awaitPause();
     if (disconnectsFirst) {
       client.close();
@@ -211,7 +213,62 @@ class DisconnectedProducersTest {
     stopped.get();
 
     broker.restart();
-    assertStored(6);
+    assertStored(50);
+  }
+
+  @Test
+  void stopTakesLimitedInputFromAProducerThatKeepsSending() throws Exception {
+    broker.restart("shutdown.drain-timeout-ms", "2000");
+    byte[] request = produce(1_000_000);
+    var client = client();
+    var wire = greet(client);
+    exhaustMemory();
+    var sending =
+        new FutureTask<>(
+            () -> {
+              while (true) {
+                wire.write(request);
+              }
+            });
+    Thread.startVirtualThread(sending);
+    awaitPause();
+
+    var stopped = CompletableFuture.runAsync(broker::stop, Thread::startVirtualThread);
+    assertTrue(wire.isClosedByBroker());
+    releaseMemory();
+    stopped.get();
+
+    assertThrows(ExecutionException.class, sending::get);
+    client.end(Ending.RESET);
+    broker.restart();
+    assertTrue(storedRecords() <= 20);
+  }
+
+  @Test
+  void disconnectedProducersDoNotLockOutAnotherAddress() throws Exception {
+    int limit = 4;
+    broker.restart("net.max-connections", String.valueOf(limit));
+    holdLargeRequests();
+    for (int i = 0; i < limit; i++) {
+      var client = client();
+      greet(client).write(produce(20_000));
+      client.end(Ending.RESET);
+    }
+    Poll.await(() -> connections().stream().filter(ConnectionDescription::held).count() == limit);
+
+    Poll.await(() -> isServed("127.0.0.9"));
+
+    releaseLargeRequests();
+    assertStored(limit - 1);
+  }
+
+  private boolean isServed(String address) {
+    try (var client = client(address)) {
+      greet(client);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   @Test
@@ -240,6 +297,17 @@ class DisconnectedProducersTest {
     exhausted.release(exhausted.limitBytes());
   }
 
+  /** With half of the memory in responses, only large requests wait. */
+  private void holdLargeRequests() {
+    memory().addToFrames(memory().limitBytes() / 2);
+    memory().addAnswers(memory().limitBytes() / 2);
+  }
+
+  private void releaseLargeRequests() {
+    memory().releaseAnswers(memory().limitBytes() / 2);
+    memory().release(memory().limitBytes() / 2);
+  }
+
   private void awaitPause() throws Exception {
     Poll.await(() -> connection().held());
   }
@@ -261,11 +329,15 @@ class DisconnectedProducersTest {
 
   private void assertStored(long records) throws Exception {
     Poll.await(() -> connections().isEmpty());
+    assertEquals(records, storedRecords());
+  }
+
+  private long storedRecords() throws IOException {
     try (var client = client()) {
       // The fsync for this record also makes the earlier ones visible.
       var response =
           greet(client).<ProduceResponseData>call(topic.produce(-1, batch("none", "x")), 13);
-      assertEquals(records, DataRequests.produced(response, 0).baseOffset());
+      return DataRequests.produced(response, 0).baseOffset();
     }
   }
 
@@ -293,7 +365,11 @@ class DisconnectedProducersTest {
   }
 
   private Client client() throws IOException {
-    var tcp = new Socket("localhost", broker.port());
+    return client("127.0.0.1");
+  }
+
+  private Client client(String address) throws IOException {
+    var tcp = new Socket("127.0.0.1", broker.port(), InetAddress.ofLiteral(address), 0);
     // A reset discards what the client's kernel has not sent.
     tcp.setTcpNoDelay(true);
     return new Client(

@@ -112,7 +112,7 @@ final class HandGate implements FrameGate, FrameDecoder.Receiver {
   }
 
   @Override
-  public void onFrame(ByteBuf frame) {
+  public void onFrame(ByteBuf frame, boolean oneWay) {
     frames.add(frame);
   }
 

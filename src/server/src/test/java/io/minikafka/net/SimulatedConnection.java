@@ -96,7 +96,7 @@ final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Clie
   }
 
   @Override
-  public void onFrame(ByteBuf frame) {
+  public void onFrame(ByteBuf frame, boolean oneWay) {
     long bytes = admission.handOver();
     boolean isLast = decoder.oversized() == null || !decoder.oversized().isSplitting();
     requests++;
