@@ -13,6 +13,7 @@ import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.RequestHeap;
+import io.minikafka.net.socket.Resets;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Poll;
@@ -238,8 +239,8 @@ class DisconnectedProducersTest {
     releaseMemory();
     stopped.get();
 
+    client.tcp.close();
     assertThrows(ExecutionException.class, sending::get);
-    client.end(Ending.RESET);
     broker.restart();
     assertTrue(storedRecords() <= 20);
   }
@@ -354,10 +355,9 @@ class DisconnectedProducersTest {
       tcp.close();
     }
 
-    void end(Ending ending) throws IOException {
+    void end(Ending ending) throws Exception {
       if (ending == Ending.RESET) {
-        tcp.setSoLinger(true, 0);
-        tcp.close();
+        Resets.afterLastByte(tcp);
       } else {
         close();
       }
@@ -370,8 +370,6 @@ class DisconnectedProducersTest {
 
   private Client client(String address) throws IOException {
     var tcp = new Socket("127.0.0.1", broker.port(), InetAddress.ofLiteral(address), 0);
-    // A reset discards what the client's kernel has not sent.
-    tcp.setTcpNoDelay(true);
     return new Client(
         tcp,
         usesTls ? tls.getSocketFactory().createSocket(tcp, "localhost", broker.port(), true) : tcp);

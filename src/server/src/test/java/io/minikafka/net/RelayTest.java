@@ -13,7 +13,7 @@ import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.relay.Relays;
 import io.minikafka.net.relay.Route;
-import io.minikafka.suite.Poll;
+import io.minikafka.net.socket.Resets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
@@ -25,8 +25,6 @@ import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +35,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -176,26 +173,11 @@ class RelayTest {
     try (Socket client = connect(standby)) {
       client.getOutputStream().write(new byte[bytes]);
       if (resets) {
-        // A reset discards what the client's kernel has not sent.
-        Poll.await(() -> isAcknowledged(client));
-        client.setSoLinger(true, 0);
+        Resets.afterLastByte(client);
       }
     }
 
     assertEquals(bytes, received.get());
-  }
-
-  /** Whether Linux lists the socket as established, with an empty send queue. */
-  private static boolean isAcknowledged(Socket client) throws IOException {
-    var row =
-        Pattern.compile(
-            ":%04X \\w+:%04X 01 0{8}:".formatted(client.getLocalPort(), client.getPort()));
-    for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
-      if (Files.exists(table) && row.matcher(Files.readString(table)).find()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private ClusterPorts standby() throws IOException {

@@ -98,11 +98,12 @@ class PausableInputTest {
     Channel server = listen(accepted);
     var address = (InetSocketAddress) server.localAddress();
     try (var client = new Socket(address.getAddress(), address.getPort())) {
-      client.setTcpNoDelay(true);
       client.getOutputStream().write(bytes);
       Poll.await(() -> accepted.get().received.size() > 0);
-      client.setSoLinger(ending == Ending.RESET, 0);
-      if (ending == Ending.CLOSE_AND_WRITE) {
+      if (ending == Ending.RESET) {
+        Resets.afterLastByte(client);
+      } else if (ending == Ending.CLOSE_AND_WRITE) {
+        Resets.awaitSent(client);
         loop.submit(() -> closeAndWrite(client, accepted.join().channel)).get();
       }
     }
