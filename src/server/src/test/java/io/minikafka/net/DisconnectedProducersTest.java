@@ -239,8 +239,8 @@ class DisconnectedProducersTest {
     releaseMemory();
     stopped.get();
 
-    client.tcp.close();
     assertThrows(ExecutionException.class, sending::get);
+    client.tcp.close();
     broker.restart();
     assertTrue(storedRecords() <= 20);
   }

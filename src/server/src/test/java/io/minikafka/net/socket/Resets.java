@@ -23,11 +23,11 @@ public final class Resets {
 
   /** Waits until the peer's kernel has all output, because a reset discards the rest. */
   static void awaitSent(Socket socket) throws Exception {
-    // The local and remote port, the state, and a send queue that is not empty.
-    var sending =
+    // The local and remote port, the state, and an empty send queue.
+    var sent =
         Pattern.compile(
-            ":%04X \\w+:%04X \\w+ (?!0{8})".formatted(socket.getLocalPort(), socket.getPort()));
-    Poll.await(() -> !isListed(sending));
+            ":%04X \\w+:%04X \\w+ 0{8}:".formatted(socket.getLocalPort(), socket.getPort()));
+    Poll.await(() -> isListed(sent));
   }
 
   private static boolean isListed(Pattern row) throws IOException {
