@@ -33,7 +33,8 @@ class ClientApiTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"
+        "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0",
+        "0.11.0"
       })
   void isCompatibleWith(String release) throws Exception {
     assertEquals("", ReleasedApi.incompatibilities("client-" + release, currentJar()));

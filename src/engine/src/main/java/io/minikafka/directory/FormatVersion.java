@@ -63,7 +63,7 @@ public final class FormatVersion {
       case BUCKET -> "0.4.0";
       case HISTORY -> "0.5.0";
       case USER_GROUPS -> "0.6.0";
-      case SCHEDULES -> "1.0.0";
+      case SCHEDULES -> "0.11.0";
       default -> throw new IllegalArgumentException("no release for format " + version);
     };
   }

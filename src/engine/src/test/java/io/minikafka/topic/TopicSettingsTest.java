@@ -415,7 +415,7 @@ class TopicSettingsTest {
   /** A release cannot open a catalog that has its version and a name that it does not know. */
   @Test
   void newConfigNeedsAnUnreleasedFormatVersion() {
-    List<Integer> released = List.of(12, 16, 12, 0, 5, 0);
+    List<Integer> released = List.of(12, 16, 12, 0, 5, 0, 1);
     List<Integer> versions =
         Arrays.stream(SettingKey.values())
             .map(key -> key.formatVersion(key.defaultIn(DEFAULTS)))

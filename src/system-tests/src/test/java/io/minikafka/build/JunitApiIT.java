@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class JunitApiIT {
   @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"})
+  @ValueSource(
+      strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"})
   void isCompatibleWith(String release) throws Exception {
     String prefix = System.getProperty("it.artifact.prefix");
     Path jar = Path.of(prefix.replaceFirst("minikafka-(?=[^/]*$)", "minikafka-junit-") + ".jar");

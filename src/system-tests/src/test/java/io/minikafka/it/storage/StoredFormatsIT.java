@@ -96,13 +96,13 @@ public class StoredFormatsIT {
         rig,
         """
         $ upgrade finalize --dry-run
-        {"previousFormatVersion":2,"formatVersion":7,"oldestRelease":"1.0.0","dryRun":true}
+        {"previousFormatVersion":2,"formatVersion":7,"oldestRelease":"0.11.0","dryRun":true}
         $ upgrade status
         {"finalized":false,"formatVersion":2,"latestFormatVersion":7,"oldestRelease":"0.3.0"}
         $ upgrade finalize --yes
         {"previousFormatVersion":2,"formatVersion":7,"dryRun":false}
         $ upgrade status
-        {"finalized":true,"formatVersion":7,"oldestRelease":"1.0.0"}
+        {"finalized":true,"formatVersion":7,"oldestRelease":"0.11.0"}
         $ upgrade finalize
         {"previousFormatVersion":7,"formatVersion":7}
         """);
