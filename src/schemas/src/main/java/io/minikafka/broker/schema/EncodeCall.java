@@ -7,6 +7,7 @@ import io.minikafka.broker.schema.RecordEncoder.Selector;
 import io.minikafka.broker.schema.RecordEncoder.Target;
 import io.minikafka.codec.Bytes;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.io.IOException;
@@ -21,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 record EncodeCall(
     SchemaLoader loader, Target target, Selector selector, Deadline deadline, int maxBytes) {
   /**
-   * @param text tells apart the schemas that have the same id in different contexts
+   * @param schema its text tells apart the schemas that have the same id in different contexts
    * @param prefix empty if a header has the schema id
    */
   private record Encoding(
-      String name, String text, int version, Bytes prefix, PayloadWriter writer) {}
+      String name, RegisteredSchema schema, int version, Bytes prefix, PayloadWriter writer) {}
 
   /** Writes one input, and returns whether all of the original is kept. */
   private interface Step {
@@ -33,11 +34,22 @@ record EncodeCall(
   }
 
   Result<Encoded> run(List<String> inputs, List<Bytes> originals) throws IOException {
-    return switch (select()) {
+    return switch (select().flatMap(this::requireNoTransform)) {
       case Result.Done<Encoding>(Encoding how) ->
           encode(how, steps(how, inputs.size(), originals), inputs);
       case Result.Refused<Encoding>(Refusal why) -> Result.refused(why);
     };
+  }
+
+  /** Without its rule, a field that serializers encrypt would be stored in clear text. */
+  private Result<Encoding> requireNoTransform(Encoding how) {
+    Optional<String> rule = how.schema.writeTransform();
+    return rule.isEmpty()
+        ? Result.done(how)
+        : Result.refused(
+            BrokerError.NOT_POSSIBLE,
+            "the schema (%s) has the rule '%s', which transforms the %s on write, as encryption does; minikafka runs no rules, so write this record with a serializer that does"
+                .formatted(how.name, Echo.of(rule.get()), target.role()));
   }
 
   /** Only the first original may have another schema, so that a call fetches at most two. */
@@ -69,7 +81,7 @@ record EncodeCall(
       return replacing(how, false);
     }
     byte[] payload = PayloadFormat.remainingBytes(original);
-    return own.name.equals(how.name) && own.text.equals(how.text)
+    return own.name.equals(how.name) && own.schema.text().equals(how.schema.text())
         ? (text, json, out) -> how.writer.edit(payload, text, json, out)
         : (text, json, out) ->
             replacing(how, own.writer.showsAll(payload, maxBytes)).write(text, json, out);
@@ -118,7 +130,7 @@ record EncodeCall(
     return Result.done(
         new Encoding(
             writer.name() + ", id " + schema.id(),
-            schema.text(),
+            schema,
             schema.version(),
             concat(SchemaId.prefix(schema.id()), writer.indexes()),
             writer));
@@ -138,7 +150,7 @@ record EncodeCall(
     }
     PayloadWriter writer = loader.writer(schema, "", bytes, deadline);
     Bytes prefix = target.idHeader().isPresent() ? Bytes.EMPTY : concat(idBytes, writer.indexes());
-    return Result.done(new Encoding(writer.name() + ", " + id, schema.text(), 0, prefix, writer));
+    return Result.done(new Encoding(writer.name() + ", " + id, schema, 0, prefix, writer));
   }
 
   /** Errors name types and fields, so an id must not reach a schema that its subjects hide. */

@@ -3,15 +3,23 @@ package io.minikafka.broker.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.minikafka.registry.client.RegistryClient;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A schema in the registry. A lookup by id may leave the subject empty and the numbers 0.
  *
  * @param subject with its context, as in {@code :.crm:users-value}
  * @param type AVRO, PROTOBUF or JSON
+ * @param writeTransform see {@link SchemaRules#findWriteTransform}
  */
 public record RegisteredSchema(
-    String subject, int version, int id, String type, String text, List<Reference> references) {
+    String subject,
+    int version,
+    int id,
+    String type,
+    String text,
+    List<Reference> references,
+    Optional<String> writeTransform) {
 
   /**
    * @param name what the referring schema calls it
@@ -33,7 +41,8 @@ public record RegisteredSchema(
         response.path("id").asInt(),
         response.path("schemaType").asText("AVRO"),
         response.path("schema").asText(),
-        response.path("references").valueStream().map(one -> reference(one, owner)).toList());
+        response.path("references").valueStream().map(one -> reference(one, owner)).toList(),
+        SchemaRules.findWriteTransform(response.path("ruleSet")));
   }
 
   /** A reference without a context is in that of the schema that makes it. */

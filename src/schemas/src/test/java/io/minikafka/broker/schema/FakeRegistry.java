@@ -76,6 +76,11 @@ public final class FakeRegistry implements AutoCloseable {
     return id;
   }
 
+  /** Gives the schema that was registered last this {@code ruleSet}, in JSON. */
+  public void setRules(String ruleSet) throws IOException {
+    registered.getLast().set("ruleSet", new ObjectMapper().readTree(ruleSet));
+  }
+
   private static String subject(JsonNode schema) {
     return schema.get("subject").asText();
   }

@@ -22,6 +22,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
@@ -252,7 +253,9 @@ class RoundTripPropertiesTest {
 
   @Test
   void jsonSchema() throws IOException {
-    var registered = new RegisteredSchema("", 1, 1, "JSON", "{\"required\":[\"mark\"]}", List.of());
+    var registered =
+        new RegisteredSchema(
+            "", 1, 1, "JSON", "{\"required\":[\"mark\"]}", List.of(), Optional.empty());
     var loader = new SchemaLoader(null, MAX_BYTES);
     assertRoundTrips(
         loader.format(registered),

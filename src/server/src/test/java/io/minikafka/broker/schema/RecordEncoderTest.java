@@ -63,6 +63,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the broker encodes is read by each format's own library. */
 @Timeout(60)
@@ -120,6 +122,70 @@ class RecordEncoderTest {
   private Refusal refusal(Selector selector, String json) {
     var result = registry.encoder().encode(VALUE, selector, List.of(json), List.of()).join();
     return assertInstanceOf(Result.Refused.class, result, json).refusal();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'domainRules':[{'name':'pii','kind':'TRANSFORM','mode':'WRITEREAD','type':'ENCRYPT'}]",
+        "'domainRules':[{'name':'pii','kind':'TRANSFORM','mode':'WRITE','type':'CEL_FIELD'}]",
+        "'domainRules':[{'name':'short','kind':'CONDITION'},{'name':'pii','type':'ENCRYPT'}]",
+        "'encodingRules':[{'name':'pii','type':'ENCRYPT_PAYLOAD','disabled':false}]",
+        "'enableAt':'GATEWAY','domainRules':[{'name':'pii','type':'ENCRYPT'}]"
+      })
+  void refusesASchemaWhoseRulesTransformOnWrite(String rules) throws IOException {
+    Bytes id = registerWithRules(rules);
+    var header = new Header(Role.VALUE.idHeader(), Optional.of(id));
+    var byHeader = new Target("t", Role.VALUE, List.of(header));
+
+    for (var result :
+        List.of(
+            registry.encoder().encode(VALUE, LATEST, List.of("secret"), List.of()),
+            registry
+                .encoder()
+                .encode(VALUE, selector("", 0, "", id), List.of("secret"), List.of(id)),
+            registry.encoder().encode(byHeader, LATEST, List.of("secret"), List.of()))) {
+      String message = assertInstanceOf(Result.Refused.class, result.join()).refusal().message();
+      assertTrue(message.contains("has the rule 'pii', which transforms"), message);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "'domainRules':[{'name':'short','kind':'CONDITION','mode':'WRITE','type':'CEL'}]",
+        "'domainRules':[{'name':'mask','kind':'TRANSFORM','mode':'READ','type':'CEL_FIELD'}]",
+        "'domainRules':[{'name':'pii','type':'ENCRYPT','disabled':true}]",
+        "'enableAt':'NONE','domainRules':[{'name':'pii','type':'ENCRYPT'}]",
+        "'migrationRules':[{'name':'rename','kind':'TRANSFORM','mode':'UPDOWN','type':'JSONATA'}]"
+      })
+  void encodesWithRulesThatChangeNothingOnWrite(String rules) throws IOException {
+    Bytes id = registerWithRules(rules);
+    byte[] expected = framed(1, new byte[] {2, 'a'});
+    assertArrayEquals(expected, encode(LATEST, "a"));
+    assertArrayEquals(expected, encode(selector("", 0, "", id), "a"));
+  }
+
+  @Test
+  void onlyTheRulesOfTheSelectedVersionCount() throws IOException {
+    Bytes original = registerWithRules("'domainRules':[{'name':'pii','type':'ENCRYPT'}]");
+    fake.register("t-value", "AVRO", "\"string\"");
+    Bytes stored = Bytes.of(framed(1, new byte[] {2, 'a'}));
+
+    var edit = registry.encoder().encode(VALUE, LATEST, List.of("b"), List.of(stored)).join();
+
+    var done = (Encoded) assertInstanceOf(Result.Done.class, edit).value();
+    assertArrayEquals(framed(2, new byte[] {2, 'b'}), done.results().getFirst());
+    assertEquals(Optional.empty(), done.warning());
+    assertEquals(BrokerError.NOT_POSSIBLE, refusal(selector("", 0, "", original), "b").error());
+  }
+
+  /** Returns the schema's id, as a record begins with it. */
+  private Bytes registerWithRules(String rules) throws IOException {
+    int id = fake.register("t-value", "AVRO", "\"string\"");
+    fake.setRules("{" + rules.replace('\'', '"') + "}");
+    return Bytes.of(framed(id));
   }
 
   /** Each line has an input, " => " and a part of its error. */
