@@ -143,7 +143,7 @@ abstract class LossRig extends UndoRig {
     broker.stopWithoutRecoveryPoint();
     Disk.deleteTree(new LocalDisk(), data);
     new Restore(new LocalDisk(), data)
-        .run(new ArchiveSource(new ByteArrayInputStream(archive), Instant.EPOCH, gap));
+        .run(new ArchiveSource(new ByteArrayInputStream(archive), Instant.EPOCH, gap, false));
     broker.restart();
   }
 

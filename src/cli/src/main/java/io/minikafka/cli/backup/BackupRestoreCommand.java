@@ -88,7 +88,7 @@ final class BackupRestoreCommand extends BaseCommand {
 
   @Option(
       names = "--accept-loss",
-      description = "With --bucket: restore a recovery point that lacks records, without them.")
+      description = "Restore an archive or recovery point that lacks records, without them.")
   boolean acceptLoss;
 
   @Option(
@@ -126,14 +126,15 @@ final class BackupRestoreCommand extends BaseCommand {
     if (file == null) {
       throw usageError("Missing required parameter: 'FILE' or '--bucket=URL'");
     }
-    for (String option : List.of("--no-claim", "--at", "--accept-loss")) {
+    for (String option : List.of("--no-claim", "--at")) {
       if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
         throw usageError(option + " needs --bucket");
       }
     }
     RestoreTarget target = target();
     try (InputStream in = ArchiveParameter.open(file)) {
-      return restore(target, new ArchiveSource(in, Instant.now(), gap()), file.toString());
+      return restore(
+          target, new ArchiveSource(in, Instant.now(), gap(), acceptLoss), file.toString());
     }
   }
 
@@ -176,7 +177,6 @@ final class BackupRestoreCommand extends BaseCommand {
       if (at != null) {
         report.onWarning("Retention is paused until you run 'minikafka broker resume-retention'.");
       } else if (file != null && report.hasProblems()) {
-        // Released scripts rely on the exit code 0 for such an archive.
         report.onWarning(
             "The archive lacks records. Once the broker runs, use 'minikafka log verify' and 'minikafka log repair'.");
       }

@@ -10,7 +10,13 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "verify",
     description = "Check that an archive is complete and unaltered. Needs no broker.",
-    footer = {"", "Examples:", "  minikafka backup verify monday.backup"})
+    footer = {
+      "",
+      "Exits with 1 if the archive is corrupt or lacks records.",
+      "",
+      "Examples:",
+      "  minikafka backup verify monday.backup"
+    })
 final class BackupVerifyCommand extends BaseCommand {
   @Mixin ArchiveParameter archive;
 
@@ -21,8 +27,13 @@ final class BackupVerifyCommand extends BaseCommand {
       ArchiveReader reader = new ArchiveReader(report);
       reader.read(in);
       reader.finish();
-      report.printSummary("Verified", archive.file);
-      return report.hasProblems() ? 1 : 0;
+      if (!report.hasProblems()) {
+        report.printSummary("Verified", archive.file);
+        return 0;
+      }
+      report.printSummary("Read", archive.file);
+      report.onWarning("The archive lacks records, so 'backup restore' needs --accept-loss.");
+      return 1;
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.Backup;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.CheckpointEntry;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
@@ -23,21 +25,28 @@ public final class ArchiveSource implements Restore.Source {
 
   private final Restore.Source archive;
   private final OptionalInt gap;
+  private final boolean acceptLoss;
 
   /** An archive does not know of earlier restores, so the time makes each one's epoch higher. */
   private final int minEpoch;
 
+  private boolean lacksRecords;
+
+  /** Accepts no loss. */
   public ArchiveSource(InputStream in, Instant now) throws IOException {
-    this(in, now, OptionalInt.empty());
+    this(in, now, OptionalInt.empty(), false);
   }
 
   /**
    * Fails at once if the stream is not an archive.
    *
    * @param gap replaces the broker's gap in the offsets, for this restore
+   * @param acceptLoss whether an archive that lacks records is restored without them
    */
-  public ArchiveSource(InputStream in, Instant now, OptionalInt gap) throws IOException {
+  public ArchiveSource(InputStream in, Instant now, OptionalInt gap, boolean acceptLoss)
+      throws IOException {
     this.gap = gap;
+    this.acceptLoss = acceptLoss;
     this.archive = Restore.Source.of(in);
     this.minEpoch =
         Math.clamp(
@@ -46,9 +55,21 @@ public final class ArchiveSource implements Restore.Source {
             Integer.MAX_VALUE / 2);
   }
 
+  /** Reads to the end before it refuses, so that the operator sees every problem. */
   @Override
   public void read(ArchiveReader.Listener out) throws IOException {
-    archive.read(out);
+    var problems =
+        new ArchiveReader.Listener() {
+          @Override
+          public void onProblem(Backup.Problem problem) {
+            lacksRecords = true;
+          }
+        };
+    archive.read(new Restore.Listeners(List.of(out, problems)));
+    if (lacksRecords && !acceptLoss) {
+      throw new IOException(
+          "the archive lacks records, and nothing was restored; to restore without those records, add --accept-loss");
+    }
   }
 
   @Override

@@ -185,7 +185,7 @@ public final class Restore {
     return new Checkpoint(0xffff, 1, false, List.of()).encode();
   }
 
-  private record Listeners(List<ArchiveReader.Listener> all) implements ArchiveReader.Listener {
+  record Listeners(List<ArchiveReader.Listener> all) implements ArchiveReader.Listener {
     @Override
     public void onManifest(Backup.Manifest manifest) throws IOException {
       for (ArchiveReader.Listener listener : all) {

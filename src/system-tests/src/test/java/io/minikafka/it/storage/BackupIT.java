@@ -1,18 +1,29 @@
 package io.minikafka.it.storage;
 
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.WarmCommands;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.result.Result;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.UUID;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The backup commands against a broker with security enabled. */
+/** The backup commands on archives. */
 class BackupIT {
   @TempDir Path dir;
 
@@ -55,6 +66,40 @@ class BackupIT {
       assertTrue(run(0, "offsets t --output json" + admin).out().contains("\"recordCount\":3000"));
       run(0, "log verify" + admin);
       run(0, "produce t --file " + password + alice);
+    }
+  }
+
+  @Test
+  void anArchiveThatLacksRecordsIsRestoredOnlyIfTheLossIsAccepted() throws Exception {
+    Path file = dir.resolve("corrupt.backup");
+    try (var broker = EmbeddedBroker.start(dir.resolve("data"));
+        var producer = broker.producer()) {
+      UUID id = broker.createTopic("t", 1);
+      for (int i = 0; i < 3; i++) {
+        producer.send(new ProducerRecord<>("t", new byte[1_000])).get();
+      }
+      broker.restart();
+      try (var segment =
+          FileChannel.open(dir.resolve("data/" + id + "/0/" + LogFiles.logName(0)), WRITE)) {
+        segment.write(ByteBuffer.wrap(new byte[] {1}), 1_500);
+      }
+      Files.write(file, broker.archive());
+    }
+    Path restored = dir.resolve("restored");
+    String restore = "backup restore " + file + " --data-dir " + restored;
+
+    Launcher.Result refused = run(1, restore);
+    assertTrue(refused.out().startsWith("t-0: offsets 1 to 1 are corrupt"), refused::out);
+    assertTrue(refused.err().contains("add --accept-loss"), refused::err);
+    assertArrayEquals(new String[0], restored.toFile().list());
+
+    Launcher.Result checked = run(1, "backup verify " + file);
+    assertFalse(checked.out().contains("Verified"), checked::out);
+    assertTrue(checked.err().contains("--accept-loss"), checked::err);
+
+    assertTrue(run(0, restore + " --accept-loss").out().contains("; 1 problem"));
+    try (var broker = EmbeddedBroker.start(restored)) {
+      assertInstanceOf(Result.Done.class, broker.controls().topics().describe("t"));
     }
   }
 
