@@ -4,17 +4,13 @@ import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.caller.Caller;
 import io.minikafka.directory.FormatGate;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
-import io.minikafka.topic.CatalogFormat;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -24,39 +20,28 @@ public final class UpgradeAdministration {
 
   private final MetaStore meta;
   private final FormatGate gate;
-  private final boolean hasBucket;
   private final Executor worker;
   private final Audit audit;
 
   /**
-   * @param oldestRelease opens the data, whatever clients do
+   * @param oldestRelease the oldest release that opens the data
    * @param blocker why the upgrade cannot be finalized now; otherwise empty
    */
-  public record Status(int format, String oldestRelease, List<String> warnings, String blocker) {
+  public record Status(int format, String oldestRelease, String blocker) {
     public boolean isFinalized() {
       return format == FormatVersion.LATEST;
     }
   }
 
-  public UpgradeAdministration(
-      MetaStore meta, FormatGate gate, boolean hasBucket, Executor worker, Audit audit) {
+  public UpgradeAdministration(MetaStore meta, FormatGate gate, Executor worker, Audit audit) {
     this.audit = audit;
     this.meta = meta;
     this.gate = gate;
-    this.hasBucket = hasBucket;
     this.worker = worker;
   }
 
   public CompletableFuture<Result<Status>> status() {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return Result.done(read());
-          } catch (IOException e) {
-            return failed(e);
-          }
-        },
-        worker);
+    return CompletableFuture.supplyAsync(() -> Result.done(read()), worker);
   }
 
   /** Returns the status before. */
@@ -69,13 +54,6 @@ public final class UpgradeAdministration {
         change -> CompletableFuture.supplyAsync(() -> raise(caller, validateOnly, change), worker));
   }
 
-  /** What the bucket lacks until the upgrade is finalized. */
-  public List<String> bucketWarnings() {
-    return hasBucket && meta.formatVersion() < FormatVersion.HISTORY
-        ? List.of("deletions cannot be undone: " + FormatVersion.NO_HISTORY)
-        : List.of();
-  }
-
   private Result<Status> raise(Caller caller, boolean validateOnly, Audit.Change change) {
     try {
       Status before = read();
@@ -83,35 +61,24 @@ public final class UpgradeAdministration {
         return Result.refused(BrokerError.NOT_POSSIBLE, before.blocker);
       }
       if (!validateOnly && !before.isFinalized()) {
-        meta.raiseFormat(FormatRaise.FINALIZE);
+        meta.raiseToLatestFormat();
         change.applied(
             event -> event.before("format", before.format).after("format", meta.formatVersion()));
         LOG.log(
             Level.INFO,
-            "The upgrade was finalized by %s at %s".formatted(caller.principal(), caller.host()));
+            "The upgrade was finalized by %s at %s; the data now has format version %d"
+                .formatted(caller.principal(), caller.host(), meta.formatVersion()));
       }
       return Result.done(before);
     } catch (IOException e) {
-      return failed(e);
+      return Result.refused(BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
     }
   }
 
-  private Status read() throws IOException {
+  private Status read() {
     int format = meta.formatVersion();
-    int allowed =
-        Math.max(format, hasBucket ? FormatRaise.OFFLOAD.version() : FormatVersion.BASELINE);
-    int catalog = CatalogFormat.storedVersion(meta);
-    String oldest = FormatVersion.firstRelease(Math.max(allowed, catalog));
-    List<String> warnings = new ArrayList<>(bucketWarnings());
-    if (audit.awaitsFinalize()) {
-      warnings.add(FormatVersion.NO_AUDIT);
-    }
-    if (catalog > allowed) {
-      warnings.add(
-          "topic configs need release %s; without them, %s opens the data; see docs/operate/upgrade.md"
-              .formatted(oldest, FormatVersion.firstRelease(allowed)));
-    }
-    return new Status(format, oldest, warnings, format < FormatVersion.LATEST ? blocker() : "");
+    return new Status(
+        format, FormatVersion.firstRelease(format), format < FormatVersion.LATEST ? blocker() : "");
   }
 
   private String blocker() {
@@ -121,9 +88,5 @@ public final class UpgradeAdministration {
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     }
-  }
-
-  private static Result<Status> failed(IOException e) {
-    return Result.refused(BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
   }
 }

@@ -195,11 +195,10 @@ public final class Access {
   /**
    * The caller in a form that can be stored, for decisions that are made after its request has
    * ended. A token's groups become unknown, because the broker would never learn that they have
-   * changed. Data formats below 6 can store only the name and host, so there the caller gets the
-   * groups of the local user with that name.
+   * changed.
    */
   public Caller storableCaller() {
-    boolean unknown = hasToken() && authorizer != null && authorizer.acceptsGroups();
+    boolean unknown = hasToken() && authorizer != null;
     return new Caller(
         0, caller.principal(), "", caller.host(), unknown ? UserGroups.UNKNOWN : UserGroups.LOCAL);
   }

@@ -75,19 +75,9 @@ public final class Authorizer {
     return !openWithoutAcls;
   }
 
-  /** Refuses a group ACL if the data's format version cannot store it yet. */
-  public Result<Acl> checkFormat(Acl acl) {
-    return acl.forGroup() && !acceptsGroups()
-        ? Result.refused(StoredValue.NEEDS_FINALIZE)
-        : Result.done(acl);
-  }
-
   /** Adds ACLs atomically and returns those that are new. */
   public CompletableFuture<Result<List<Acl>>> create(
       Caller caller, List<Acl> acls, boolean validateOnly) {
-    if (acls.stream().anyMatch(acl -> checkFormat(acl) instanceof Result.Refused<?>)) {
-      return Result.refusedFuture(StoredValue.NEEDS_FINALIZE);
-    }
     List<Acl> added = new ArrayList<>();
     return change(
         caller,
@@ -294,10 +284,6 @@ public final class Authorizer {
     AclSet acls = acls();
     return acls.allowsAny(requester(caller), operation, type)
         || (openWithoutAcls && !acls.covers(type, Acl.ANY));
-  }
-
-  boolean acceptsGroups() {
-    return stored.acceptsGroups();
   }
 
   AclSet acls() {

@@ -3,10 +3,8 @@ package io.minikafka.security;
 import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.result.BrokerError;
-import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.time.BatchQueue;
 import java.io.IOException;
@@ -24,7 +22,7 @@ import java.util.function.Function;
  * Thread-safe.
  *
  * <p>The value is one entry of the {@link MetaStore}, so a copy of that entry is always consistent.
- * The entries need format version 2, or version 6 once they name a group of users:
+ * These are the entries:
  *
  * <pre>
  * users:  list(str name, list(str mechanism, u32 iterations, blob salt, blob storedKey, blob serverKey))
@@ -37,12 +35,6 @@ import java.util.function.Function;
 public final class StoredValue<T> {
   /** The start of the {@link MetaStore} names of all security state. */
   public static final String PREFIX = "security-";
-
-  static final Refusal NEEDS_FINALIZE =
-      Refusal.of(
-          BrokerError.NOT_POSSIBLE,
-          "Groups of users need data format %d, which release 0.5.0 cannot open; run 'minikafka upgrade finalize' first"
-              .formatted(FormatVersion.USER_GROUPS));
 
   /**
    * The size is limited because the value stays on the heap, and each change rewrites all of it.
@@ -89,11 +81,6 @@ public final class StoredValue<T> {
     return value;
   }
 
-  /** Whether the value may name groups of users. Once true, it stays true. */
-  boolean acceptsGroups() {
-    return meta.formatVersion() >= FormatVersion.USER_GROUPS;
-  }
-
   /**
    * Applies a change on the worker, in order. Waiting changes share a write. The new value is
    * durable before it is visible.
@@ -136,8 +123,6 @@ public final class StoredValue<T> {
   private Result<T> store(T next) {
     ByteBuffer bytes = BufferSink.encode(codec, next);
     try {
-      // A build that knows only an older format would ignore the value and serve every client.
-      meta.requireFormat(FormatVersion.KAFKA);
       long version = meta.read(PREFIX + name).map(MetaStore.Versioned::version).orElse(0L);
       // The write may use the reserved disk space, so that access can be revoked on a full disk.
       if (!meta.replaceFromReserve(PREFIX + name, bytes, version)) {

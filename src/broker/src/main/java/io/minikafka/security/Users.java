@@ -393,9 +393,6 @@ public final class Users {
       if (error.isPresent()) {
         return invalid("groups", error.get());
       }
-      if (!stored.acceptsGroups()) {
-        return Result.refusedFuture(StoredValue.NEEDS_FINALIZE);
-      }
     }
     if (validateOnly) {
       return CompletableFuture.completedFuture(

@@ -9,7 +9,6 @@ import io.minikafka.broker.schedule.MarkLog;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.broker.topics.TopicHistory.SuspendedSetting;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.RestoreOffsets;
 import io.minikafka.group.result.GroupResult;
@@ -106,11 +105,6 @@ final class TopicRestore {
   }
 
   Outcome run(UncapturedDeletions uncaptured) throws IOException {
-    if (engine.logs().meta().formatVersion() < FormatVersion.HISTORY) {
-      throw new RefusedException(
-          BrokerError.NOT_POSSIBLE,
-          "release 0.4.0 cannot read a restored topic; run 'minikafka upgrade finalize' first");
-    }
     List<SavedTopic> points = new ArrayList<>();
     List<HistoryEntry> unreadable =
         history.forEach(

@@ -12,7 +12,6 @@ import io.minikafka.LogLines;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.codec.Bytes;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.result.BrokerError;
@@ -453,7 +452,7 @@ class BearerTokensTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void explainAndTheWarningAgreeWithATokenWithoutGroups(boolean allowMissing) throws IOException {
-    meta.raiseFormat(FormatRaise.NEW_DATA);
+    meta.raiseToLatestFormat();
     groupsClaim = new GroupsClaim("groups", allowMissing);
     restart("url");
     Acl deny = write("Group:contractors", true);

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.HandTimers;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.result.Result;
@@ -37,7 +36,7 @@ class GroupAclsTest {
 
   @BeforeEach
   void start() throws IOException {
-    meta.raiseFormat(FormatRaise.NEW_DATA);
+    meta.raiseToLatestFormat();
     restart();
     done(users().create(Caller.BROKER, "ann", "password", Set.of("a", "b"), false).join());
   }

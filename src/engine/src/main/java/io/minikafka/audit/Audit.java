@@ -38,11 +38,6 @@ public interface Audit {
     return false;
   }
 
-  /** Whether the audit is turned on, but records nothing until the upgrade is finalized. */
-  default boolean awaitsFinalize() {
-    return false;
-  }
-
   /** The error, such as {@code disk-full}, that has kept events from being written until now. */
   default Optional<String> writeError() {
     return Optional.empty();

@@ -1,7 +1,6 @@
 package io.minikafka.audit;
 
 import io.minikafka.caller.Caller;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.SettingKey;
@@ -48,7 +47,6 @@ public final class AuditStartup {
     this.trail =
         new AuditTrail(
             new AuditTopic(topics, AuditTopic.settings(retentionMs, retentionBytes)),
-            () -> meta.formatVersion() >= FormatVersion.AUDIT,
             retentionBytes / DAYS_TO_FILL,
             dependencies);
   }
@@ -62,10 +60,6 @@ public final class AuditStartup {
    * crash would otherwise leave the previous {@code audit.stop} as the last event.
    */
   public void recordStart(String version, boolean restored) {
-    if (trail.awaitsFinalize()) {
-      LOG.log(Level.WARNING, "minikafka.audit.enabled is set, but " + FormatVersion.NO_AUDIT);
-      return;
-    }
     Optional<AuditEvent> last = lastEvent(topics);
     gapReason(last, restored)
         .ifPresent(
@@ -140,7 +134,7 @@ public final class AuditStartup {
       Topics topics, MetaStore meta, AuditTrail.Dependencies dependencies) {
     if (lastEvent(topics).filter(last -> last.is(AuditAction.AUDIT_DISABLE)).isEmpty()) {
       var unchanged = new AuditTopic(topics, List.of());
-      var trail = new AuditTrail(unchanged, () -> true, Long.MAX_VALUE, dependencies);
+      var trail = new AuditTrail(unchanged, Long.MAX_VALUE, dependencies);
       var disable = new EventDraft(Caller.BROKER, AuditAction.AUDIT_DISABLE, "");
       recordOrMarkRun(trail, disable, topics, meta);
     }

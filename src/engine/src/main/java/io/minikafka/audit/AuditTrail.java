@@ -16,7 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -35,15 +34,11 @@ import java.util.function.Function;
  * <p>A user's events beyond a daily allowance go to {@link Category#ROUTINE}, so they cannot push
  * out those of other users. Refusing them would block deletions, and counting them would let a
  * flood hide what its user does next.
- *
- * <p>Nothing is recorded while an older release can open the data, because that release would not
- * protect the topic. The first event of upgraded data is that of its finalization.
  */
 public final class AuditTrail implements Audit {
   static final long SUMMARY_NANOS = TimeUnit.MINUTES.toNanos(1);
   static final long MAX_ACCESS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private final BooleanSupplier hasFormat;
   private final Dependencies dependencies;
   private final Map<Category, EventQueue> queues = new EnumMap<>(Category.class);
   private final Summaries denials = new Summaries();
@@ -65,13 +60,10 @@ public final class AuditTrail implements Audit {
   }
 
   /**
-   * @param hasFormat whether the data's format allows a trail; once true, it stays true
    * @param allowanceBytes what one user may add to one partition in a day
    */
-  AuditTrail(
-      EventLog log, BooleanSupplier hasFormat, long allowanceBytes, Dependencies dependencies) {
+  AuditTrail(EventLog log, long allowanceBytes, Dependencies dependencies) {
     this.allowances = new Allowances(allowanceBytes, dependencies.timers.nanoTime());
-    this.hasFormat = hasFormat;
     this.dependencies = dependencies;
     for (Category category : Category.values()) {
       queues.put(category, new EventQueue(category, log, dependencies));
@@ -80,12 +72,7 @@ public final class AuditTrail implements Audit {
 
   @Override
   public boolean isEnabled() {
-    return hasFormat.getAsBoolean();
-  }
-
-  @Override
-  public boolean awaitsFinalize() {
-    return !isEnabled();
+    return true;
   }
 
   @Override
@@ -103,7 +90,7 @@ public final class AuditTrail implements Audit {
       String resource,
       boolean validateOnly,
       Function<Change, CompletableFuture<Result<T>>> body) {
-    if (validateOnly || (awaitsFinalize() && action != AuditAction.BROKER_FINALIZE_UPGRADE)) {
+    if (validateOnly) {
       return body.apply(Change.IGNORED);
     }
     var change = new RecordedChange(caller, action, resource);
@@ -220,9 +207,6 @@ public final class AuditTrail implements Audit {
   @Override
   public CompletableFuture<Void> access(
       Caller caller, AuditAction action, String resource, Consumer<EventDraft> describe) {
-    if (awaitsFinalize()) {
-      return CompletableFuture.completedFuture(null);
-    }
     var draft = new EventDraft(caller, action, resource);
     describe.accept(draft);
     EventLog.Entry event = encode(draft);
@@ -250,9 +234,6 @@ public final class AuditTrail implements Audit {
   @Override
   public void count(
       Caller caller, AuditAction action, String resource, String topic, BrokerError result) {
-    if (awaitsFinalize()) {
-      return;
-    }
     (action.category == Category.DENIALS ? denials : routine)
         .add(dependencies.now(), caller, action, resource, topic, result);
     if (summariesScheduled.compareAndSet(false, true)) {

@@ -3,7 +3,6 @@ package io.minikafka.coordinator;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
-import io.minikafka.directory.MetaStore;
 import io.minikafka.group.TopicsView;
 import io.minikafka.partition.Partition;
 import java.time.InstantSource;
@@ -20,7 +19,6 @@ import java.util.concurrent.Executor;
  * @param expiryClock expires offsets and transactional IDs; it follows a wall-clock jump only after
  *     a delay
  * @param worker runs the state machines, and may block; one thread is enough
- * @param meta used only for its format version
  */
 public record Dependencies(
     InstantSource wallClock,
@@ -28,8 +26,7 @@ public record Dependencies(
     Timers timers,
     Executor worker,
     Topics topics,
-    EngineObserver observer,
-    MetaStore meta) {
+    EngineObserver observer) {
 
   /** The coordinator's access to topics. Thread-safe. */
   public interface Topics {

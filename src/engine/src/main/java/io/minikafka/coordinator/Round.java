@@ -1,6 +1,5 @@
 package io.minikafka.coordinator;
 
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.result.Answer;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.transaction.PartitionTask;
@@ -54,15 +53,6 @@ final class Round {
 
   /** The number of fetched offsets in this round's responses. */
   int fetchedOffsets;
-
-  /** The format version that the data directory must have before the append. */
-  int requiredFormat = FormatVersion.INITIAL;
-
-  /**
-   * Whether one of the records results from an operator setting a group's retry or dead-letter
-   * config, or from a redrive (a request to deliver dead-lettered records again).
-   */
-  boolean usesDeadLetters;
 
   /** Whether the state machines ran in this round. */
   boolean stepped;

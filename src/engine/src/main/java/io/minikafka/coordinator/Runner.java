@@ -1,8 +1,6 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.coordinator.GroupReply.Failed;
-import io.minikafka.directory.FormatRaise;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.Groups;
 import io.minikafka.group.codec.GroupRecordCodec;
@@ -312,9 +310,8 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
   }
 
   private void addToRound(Step step, boolean isAllOrNothing, Round round) {
-    boolean substitutes = dependencies.meta().formatVersion() < FormatVersion.NEGATIVE_OFFSETS;
     for (GroupRecord original : step.records()) {
-      GroupRecord record = NegativeCommits.toStored(original, substitutes, dependencies::logStart);
+      GroupRecord record = NegativeCommits.toStored(original);
       boolean isOfOffset =
           record.key() instanceof GroupRecord.CommitKey
               || record.key() instanceof GroupRecord.ResetKey;
@@ -325,8 +322,6 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
               GroupRecordCodec.headers(record),
               (isOfOffset || record.key() instanceof GroupRecord.TransactionKey)
                   && !isAllOrNothing);
-      round.requiredFormat = Math.max(round.requiredFormat, formatVersion(record));
-      round.usesDeadLetters |= record.format() == GroupRecord.Format.DEAD_LETTERS;
       if (record instanceof GroupRecord.Commit) {
         round.commits++;
       }
@@ -335,16 +330,6 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     round.tasks.addAll(step.tasks());
     round.nextDeadlineMs = step.nextDeadlineMs();
     round.stepped = true;
-  }
-
-  private static int formatVersion(GroupRecord record) {
-    return switch (record.format()) {
-      case INITIAL -> FormatVersion.INITIAL;
-      case KAFKA -> FormatVersion.KAFKA;
-      case KAFKA_4_GROUPS -> FormatVersion.KAFKA_4_GROUPS;
-      case NEGATIVE_OFFSETS -> FormatVersion.NEGATIVE_OFFSETS;
-      case DEAD_LETTERS -> FormatVersion.DEAD_LETTERS;
-    };
   }
 
   private OffsetsLog openLog() {
@@ -423,20 +408,6 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
   }
 
   private CompletableFuture<Void> append(Round round, Consumer<Optional<Failed>> done) {
-    if (round.requiredFormat > FormatVersion.INITIAL) {
-      try {
-        if (round.usesDeadLetters) {
-          dependencies.meta().raiseFormat(FormatRaise.DEAD_LETTERS);
-        }
-        dependencies.meta().requireFormat(round.requiredFormat);
-      } catch (IOException e) {
-        // A full disk is the usual cause, so report that: nothing was appended, and writes back
-        // off.
-        String message = "cannot upgrade the data format: " + e.getMessage();
-        done.accept(Optional.of(new Failed(BrokerError.DISK_FULL, message)));
-        return CompletableFuture.completedFuture(null);
-      }
-    }
     return openLog().append(done);
   }
 

@@ -31,21 +31,16 @@ public interface MetaStore {
     return replace(name, value, expectedVersion);
   }
 
-  /** The durable {@link FormatVersion}. Never blocks. A store without versions has the latest. */
+  /**
+   * The {@link FormatVersion} that writes may use, which is at least {@link
+   * FormatVersion#BASELINE}. Never blocks. A store without versions has the latest.
+   */
   default int formatVersion() {
     return FormatVersion.LATEST;
   }
 
-  /**
-   * Call before a write that needs this {@link FormatVersion}. Blocks only if {@link
-   * #formatVersion} is lower, to store a version up to {@link FormatVersion#BASELINE}.
-   *
-   * @throws IOException also if the version needs {@link #raiseFormat} first
-   */
-  default void requireFormat(int version) throws IOException {}
-
-  /** Raises the version for an operator, durably when it returns. Blocks only if it is lower. */
-  default void raiseFormat(FormatRaise cause) throws IOException {}
+  /** Durably raises the version to {@link FormatVersion#LATEST}. Blocks only if it is lower. */
+  default void raiseToLatestFormat() throws IOException {}
 
   /** Call before writing a higher version of a format that a value has of its own. May block. */
   default void checkRaise(StoredFormat format, int version) throws IOException {}

@@ -8,23 +8,16 @@ import java.util.Locale;
  */
 public enum StoredFormat {
   /** See {@link FormatVersion}. */
-  DIRECTORY(FormatVersion.LATEST, FormatVersion.BASELINE),
+  DIRECTORY(FormatVersion.LATEST),
   /** The topic catalog. Its version falls again when the configs that need it are removed. */
-  CATALOG(FormatVersion.LATEST, 5),
+  CATALOG(FormatVersion.LATEST),
   /** A cluster's root record and ledgers. */
-  LEDGERS(1, 1);
+  LEDGERS(1);
 
   private final int latest;
-  private final int baseline;
 
-  StoredFormat(int latest, int baseline) {
+  StoredFormat(int latest) {
     this.latest = latest;
-    this.baseline = baseline;
-  }
-
-  /** The highest version that may be written whatever version the directory has. */
-  public int baseline() {
-    return baseline;
   }
 
   /** The highest version that this build reads. */

@@ -3,11 +3,10 @@
  * versions, leader epochs and backups. The package {@code log} implements the interfaces, whose
  * calls may block.
  *
- * <p>To store what the last release would misread, add a {@code FormatVersion}, and call {@code
- * MetaStore.requireFormat} before the write. A format with a version of its own needs a {@code
- * StoredFormat} and {@code MetaStore.checkRaise}. Both fail until the operator finalizes, so keep
- * writing the old form until then. A feature that raises the version when it is turned on needs a
- * {@code FormatRaise}.
+ * <p>To store what the last release would misread, add a {@code FormatVersion}, and write the new
+ * form only once {@code MetaStore.formatVersion} has reached it. Existing data gets that version
+ * when the operator finalizes the upgrade. A format with a version of its own needs a {@code
+ * StoredFormat} and {@code MetaStore.checkRaise}.
  */
 @NullMarked
 package io.minikafka.directory;

@@ -198,28 +198,6 @@ final class Checkpointer implements LogContext.Checkpoints {
     writeOrdered();
   }
 
-  /**
-   * Records that the journal is in use, so that older builds without journal support refuse the
-   * directory. The previous checkpoint is kept as a fallback, so it must record this too.
-   */
-  synchronized void requireJournal() throws IOException {
-    file.setJournalInUse(true);
-    while (file.hasStaleVersion()) {
-      writeDurably();
-    }
-  }
-
-  /**
-   * Undoes {@link #requireJournal} once the journal is deleted. After {@link #writeLast}, older
-   * builds accept the directory again.
-   */
-  synchronized void releaseJournal() throws IOException {
-    file.setJournalInUse(false);
-    if (file.hasStaleVersion()) {
-      writeUnshared(false);
-    }
-  }
-
   /** Raises an unopened log's durable offset to the offset that the journal shows as fsynced. */
   synchronized void raiseDurable(PartitionId id, long durable) {
     entries.computeIfPresent(id, (_, entry) -> entry.durableTo(durable));

@@ -28,11 +28,7 @@ record Flushing(FlushScheduler scheduler, JournalCommitter journal, UnflushedByt
         new GroupCommitter(
             forcers, settings.forcers(), context.timers(), context.observer(), context.failure());
     var journal =
-        new JournalCommitter(
-            context,
-            committer,
-            mayUseJournal ? settings.journalBytes() : 0,
-            checkpointer::requireJournal);
+        new JournalCommitter(context, committer, mayUseJournal ? settings.journalBytes() : 0);
     Replication replication = context.mode().replication();
     if (replication == null) {
       return new Flushing(journal, journal, new UnflushedBytes(settings.unflushedBytes()));

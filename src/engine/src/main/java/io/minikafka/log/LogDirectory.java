@@ -6,7 +6,6 @@ import io.minikafka.Timers;
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.EpochStore;
 import io.minikafka.directory.FormatGate;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.ResumeOffsets;
@@ -187,7 +186,7 @@ public final class LogDirectory implements PartitionStores {
       int metaFormat = LocalMeta.storedFormat(disk, LogFiles.meta(data));
       CheckpointFile file = new CheckpointFile(disk, data);
       CheckpointFile.Loaded loaded = file.load();
-      if (bucket.isEmpty() && Math.max(metaFormat, file.formatVersion()) >= FormatVersion.BUCKET) {
+      if (bucket.isEmpty()) {
         RemoteManifests.requireNone(disk, data);
       }
 
@@ -346,7 +345,7 @@ public final class LogDirectory implements PartitionStores {
             resumeOffsets,
             bucket);
     bucket.ifPresent(access -> context.freeSpace().reclaimFrom(access.store()::releaseSpace));
-    this.offloader = bucket.map(_ -> new Offloader(context, meta));
+    this.offloader = bucket.map(_ -> new Offloader(context));
     this.firstSegments = new FirstSegmentRounds(context);
     this.housekeeper = new Housekeeper(context, logs::values);
     this.retention = new RetentionMonitor(context, meta, logs.values(), housekeeper::soon);
@@ -357,7 +356,6 @@ public final class LogDirectory implements PartitionStores {
                 id,
                 "journal replay failed (%s); fix the cause and restart the broker, which runs without the journal until then"
                     .formatted(cause)));
-    checkpointFile.setJournalInUse(!unreplayed.isEmpty());
     this.flushing =
         Flushing.of(context, dependencies.forcers(), checkpointer, unreplayed.isEmpty());
     this.activeLimit = ActiveSegmentLimit.ifNeeded(context, logs::values);
@@ -439,7 +437,6 @@ public final class LogDirectory implements PartitionStores {
       PartitionLog log =
           new PartitionLog(
               open,
-              meta,
               cleaner,
               firstSegments,
               flushing.scheduler(),
@@ -537,9 +534,6 @@ public final class LogDirectory implements PartitionStores {
    * restore.
    */
   public TopicFiles restoreTopic(UUID topicId) throws IOException {
-    // The restored topic has a new ID, but its batches carry a hash of the original ID. An older
-    // build would mistake them for another topic's batches.
-    meta.requireFormat(FormatVersion.HISTORY);
     return new TopicFiles(
         context,
         topicId,
@@ -758,12 +752,11 @@ public final class LogDirectory implements PartitionStores {
       }
       if (transactionsRecovered.getAsBoolean()) {
         restore.clearRestoredFlag();
-      } else if (!cleanShutdown.wasClean() && meta.formatVersion() >= FormatVersion.KAFKA) {
+      } else if (!cleanShutdown.wasClean()) {
         cleanShutdown.markUnclean();
       }
       if (allClosed && unreplayed.isEmpty()) {
         Journal.delete(disk, data);
-        checkpointer.releaseJournal();
       }
       if (allClosed) {
         new RollbackDetector(meta, context.epochs())

@@ -1,7 +1,6 @@
 package io.minikafka.log;
 
 import io.minikafka.Pressure;
-import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.kafkabatch.TransactionFlags;
@@ -99,7 +98,6 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
    */
   PartitionLog(
       OpenLog log,
-      MetaStore meta,
       LogCleaner cleaner,
       FirstSegmentRounds firstSegments,
       FlushScheduler flushes,
@@ -107,7 +105,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
       Runnable onClosed) {
     this.cleaner = cleaner;
     this.log = log;
-    this.kafkaBatches = new KafkaBatchFlag(log, meta);
+    this.kafkaBatches = new KafkaBatchFlag(log);
     this.writer = new LogWriter(log, kafkaBatches, firstSegments);
     this.flusher = new LogFlusher(log, flushes, unflushed, this::onSealedFlushed);
     this.compactor = new LogCompactor(log);

@@ -1,7 +1,5 @@
 package io.minikafka.topic;
 
-import io.minikafka.Names;
-import io.minikafka.directory.FormatVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -19,8 +17,6 @@ import java.util.UUID;
  */
 record CatalogContent(
     Map<String, TopicEntry> topics, Set<UUID> deleting, DynamicDefaults defaults) {
-  private static final int INITIAL_MAX_NAME_LENGTH = 200;
-
   static final CatalogContent EMPTY = new CatalogContent(Map.of(), Set.of(), DynamicDefaults.NONE);
 
   CatalogContent {
@@ -70,24 +66,5 @@ record CatalogContent(
 
   CatalogContent withDefaults(DynamicDefaults changed) {
     return new CatalogContent(topics, deleting, changed);
-  }
-
-  /**
-   * Returns the {@link FormatVersion} that the data directory needs, so that older builds cannot
-   * open it and misread this content. The result is at most {@link FormatVersion#KAFKA}. Settings
-   * newer than that raise the catalog's own version instead; see {@link CatalogFormat}.
-   */
-  int requiredFormat() {
-    return defaults.isEmpty()
-            && topics.values().stream().allMatch(CatalogContent::fitsInitialFormat)
-        ? FormatVersion.INITIAL
-        : FormatVersion.KAFKA;
-  }
-
-  private static boolean fitsInitialFormat(TopicEntry topic) {
-    // Older builds treat every name with the prefix "__" as internal, and would compact the topic.
-    return topic.name().length() <= INITIAL_MAX_NAME_LENGTH
-        && (topic.isInternal() || !topic.name().startsWith(Names.INTERNAL_PREFIX))
-        && topic.own().formatVersion() == FormatVersion.INITIAL;
   }
 }

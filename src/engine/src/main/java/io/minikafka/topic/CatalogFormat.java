@@ -9,13 +9,10 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
-import io.minikafka.directory.FormatVersion;
-import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.record.Crc32c;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -93,15 +90,6 @@ public final class CatalogFormat {
 
   private CatalogFormat() {}
 
-  /** The version of the stored catalog. Blocks. */
-  public static int storedVersion(MetaStore meta) throws IOException {
-    return meta.read(NAME)
-        .map(
-            stored ->
-                (int) stored.value().slice().order(ByteOrder.LITTLE_ENDIAN).getShort(VERSION_AT))
-        .orElse(1);
-  }
-
   static ByteBuffer encode(CatalogContent content) {
     Rows rows =
         new Rows(
@@ -134,10 +122,7 @@ public final class CatalogFormat {
             .mapToInt(TopicSettings::formatVersion)
             .max()
             .orElseThrow();
-    // Older builds must refuse settings that they do not know. For settings up to
-    // FormatVersion.KAFKA, the data directory's own version ensures that. A newer setting raises
-    // the catalog's version instead.
-    if (needed > FormatVersion.KAFKA) {
+    if (needed > 2) {
       return needed;
     }
     return defaults.isEmpty() ? 1 : 2;

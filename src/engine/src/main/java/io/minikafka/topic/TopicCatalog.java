@@ -1,7 +1,6 @@
 package io.minikafka.topic;
 
 import io.minikafka.codec.MalformedException;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.disk.DiskFullException;
@@ -105,9 +104,7 @@ final class TopicCatalog {
       int format = CatalogFormat.version(next);
       if (format > 1 && format > CatalogFormat.version(content)) {
         meta.checkRaise(StoredFormat.CATALOG, format);
-        logRaise(format);
       }
-      meta.requireFormat(next.requiredFormat());
       if (!operation.replace(VALUE, CatalogFormat.encode(next), version)) {
         return fail("it was modified concurrently");
       }
@@ -117,17 +114,6 @@ final class TopicCatalog {
     content = next;
     version++;
     return Optional.empty();
-  }
-
-  private void logRaise(int format) {
-    if (format > Math.max(meta.formatVersion(), FormatVersion.BASELINE)) {
-      System.getLogger(TopicCatalog.class.getName())
-          .log(
-              System.Logger.Level.INFO,
-              "A topic config needs catalog version {0}; releases before {1} cannot open the data until it is removed",
-              format,
-              FormatVersion.firstRelease(format));
-    }
   }
 
   private boolean oldIsInPlace() {

@@ -40,7 +40,6 @@ class AuditTrailTest implements EventLog {
   private final AuditTrail trail =
       new AuditTrail(
           this,
-          () -> true,
           ALLOWANCE_BYTES,
           new AuditTrail.Dependencies(
               () -> Instant.EPOCH.plusNanos(timers.nanoTime()), timers, writes::add));

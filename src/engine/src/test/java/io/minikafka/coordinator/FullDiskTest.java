@@ -4,23 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.PartitionId;
 import io.minikafka.coordinator.Rig.Reply;
-import io.minikafka.directory.FormatGate;
-import io.minikafka.group.GroupEvent;
-import io.minikafka.group.KafkaCommit;
-import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.group.result.GroupDescription;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.partition.StorageExhaustedException;
 import io.minikafka.result.BrokerError;
-import io.minikafka.transaction.PartitionOffset;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /** A disk without room refuses what must be written, and nothing else. */
@@ -216,24 +208,5 @@ class FullDiskTest {
     rig.worker.runAll();
     assertFalse(join.isThere());
     assertEquals(0, members(rig, "g"));
-  }
-
-  @Test
-  void kafkaRecordsAreNotWrittenUntilTheFormatIsUpgraded() {
-    Rig rig = Rig.serving();
-    rig.commit("g", 0, 5);
-    rig.meta.gate =
-        (_, _) -> {
-          throw new IOException("full");
-        };
-    var offset = new PartitionOffset(new PartitionId(Rig.ORDERS, 0), 6, 0, "");
-    var commit = new KafkaCommit(new MemberIdentity("", ""), -1, List.of(offset));
-    LongFunction<GroupEvent> event = ticket -> new GroupEvent.Kafka(ticket, "g", commit);
-    assertEquals(BrokerError.DISK_FULL, rig.ask(1, event).failed().error());
-    assertEquals(5, rig.committed("g", 0));
-    rig.meta.gate = FormatGate.OPEN;
-    rig.advanceMs(Runner.RETRY_MS);
-    rig.ask(1, event);
-    assertEquals(6, rig.committed("g", 0));
   }
 }

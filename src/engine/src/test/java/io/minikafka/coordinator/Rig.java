@@ -10,7 +10,6 @@ import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.partition.FakeStore;
-import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
@@ -153,7 +152,6 @@ final class Rig {
     }
   }
 
-  final FakeStores.FakeMeta meta = new FakeStores().meta;
   Instant wallTime = TestLog.CLOCK.instant();
   Instant expiryTime = wallTime;
 
@@ -175,8 +173,7 @@ final class Rig {
     this.coordinator =
         new Coordinator(
             settings,
-            new Dependencies(
-                () -> wallTime, () -> expiryTime, timers, worker, topics, observed, meta));
+            new Dependencies(() -> wallTime, () -> expiryTime, timers, worker, topics, observed));
   }
 
   /** A coordinator that serves, over a log that is durable at once. */

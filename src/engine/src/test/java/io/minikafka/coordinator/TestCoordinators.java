@@ -3,7 +3,6 @@ package io.minikafka.coordinator;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.group.TestLimits;
-import io.minikafka.partition.FakeStores;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 
@@ -23,7 +22,6 @@ public final class TestCoordinators {
       Dependencies.Topics topics,
       EngineObserver observer) {
     return new Coordinator(
-        settings(600_000),
-        new Dependencies(clock, clock, timers, worker, topics, observer, new FakeStores().meta()));
+        settings(600_000), new Dependencies(clock, clock, timers, worker, topics, observer));
   }
 }

@@ -210,7 +210,6 @@ class ClassicGroupTest {
     assertEquals(
         hex.replace(" ", ""),
         HexFormat.of().formatHex(Bytes.of(GroupRecordCodec.value(record).orElseThrow()).toArray()));
-    assertEquals(GroupRecord.Format.KAFKA, record.format());
   }
 
   private void heartbeatUntilRebalanceTimeout(Client client, CoordinatorError meanwhile) {

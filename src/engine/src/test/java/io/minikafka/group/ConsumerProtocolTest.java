@@ -194,8 +194,6 @@ class ConsumerProtocolTest {
   void nativeAndOpaqueMembersNeedAnEmptyGroup() {
     var client = new Client("");
     client.heartbeat();
-    assertTrue(
-        driver.log.stream().skip(1).allMatch(one -> one.format() == GroupRecord.Format.KAFKA));
     assertEquals(BrokerError.INVALID_REQUEST, driver.joinNative());
     assertEquals(
         CoordinatorError.INCONSISTENT_GROUP_PROTOCOL, driver.client("").join().resultNow());

@@ -14,7 +14,6 @@ import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerResponse;
-import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.time.Duration;
@@ -38,7 +37,6 @@ class GroupConfigTest {
   @Test
   void configsAreReplayedUntilTheyAreReset() {
     set("g", SHARE_AUTO_OFFSET_RESET, "by_duration:PT1H");
-    assertEquals(GroupRecord.Format.KAFKA_4_GROUPS, driver.log.getLast().format());
     driver.restart();
     assertEquals(
         new GroupConfig.OffsetReset.ByDuration(Duration.ofHours(1)),

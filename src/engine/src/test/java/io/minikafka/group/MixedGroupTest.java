@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.MixedMember.Kind;
+import io.minikafka.group.consumer.ConsumerRecords;
 import io.minikafka.group.consumer.ConsumerResponse;
-import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.CoordinatorError;
@@ -132,7 +132,7 @@ class MixedGroupTest {
       member.loseResponse();
     } else {
       if (trouble == Trouble.CLASSIC_MEMBERS_ARE_NOT_STORED) {
-        driver.log.removeIf(record -> record.format() == GroupRecord.Format.KAFKA_4_GROUPS);
+        driver.log.removeIf(ConsumerRecords::isClassicMember);
       }
       driver.restart();
     }

@@ -43,13 +43,10 @@ class NegativeCommitTest {
   }
 
   @Test
-  void minusOneNeedsNoNewerFormat() {
+  void minusOneDeletesTheCommit() {
     commit(40);
     commit(-1);
     assertEquals(List.of(), stored());
-    assertEquals(GroupRecord.Format.INITIAL, driver.log.getLast().format());
-    commit(-2);
-    assertEquals(GroupRecord.Format.NEGATIVE_OFFSETS, driver.log.getLast().format());
   }
 
   @Test
@@ -86,22 +83,23 @@ class NegativeCommitTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "-2, '', true, 7, minikafka-offset:7:-2:",
-    "-1, a:b, true, 7, minikafka-offset:7:-1:a:b",
-    "-2, a, false, -2, a",
-    "9, minikafka-offset:7:-2:, true, 9, minikafka-offset:7:-2:",
-    "7, minikafka-offset:7:-2:, false, 7, minikafka-offset:7:7:minikafka-offset:7:-2:"
-  })
-  void aSubstituteHasTheLogStartAndReadsBackUnchanged(
-      long offset, String metadata, boolean substitute, long storedOffset, String storedMetadata) {
-    List<GroupRecord> stored = commitAndReset(storedOffset, storedMetadata);
-    List<GroupRecord> records = commitAndReset(offset, metadata);
+  @CsvSource({"-2, '', minikafka-offset:7:-2:", "-1, a:b, minikafka-offset:7:-1:a:b"})
+  void theSubstituteOfAnOldFormatIsRead(long offset, String metadata, String storedMetadata) {
     assertEquals(
-        stored,
-        records.stream()
-            .map(one -> NegativeCommits.toStored(one, substitute, _ -> OptionalLong.of(7)))
-            .toList());
+        commitAndReset(offset, metadata),
+        commitAndReset(7, storedMetadata).stream().map(NegativeCommits::fromStored).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-2, a, a",
+    "9, minikafka-offset:7:-2:, minikafka-offset:7:-2:",
+    "7, minikafka-offset:7:-2:, minikafka-offset:7:7:minikafka-offset:7:-2:"
+  })
+  void aCommitReadsBackUnchanged(long offset, String metadata, String storedMetadata) {
+    List<GroupRecord> stored = commitAndReset(offset, storedMetadata);
+    List<GroupRecord> records = commitAndReset(offset, metadata);
+    assertEquals(stored, records.stream().map(NegativeCommits::toStored).toList());
     assertEquals(records, stored.stream().map(NegativeCommits::fromStored).toList());
   }
 

@@ -143,8 +143,12 @@ class ShareFailuresTest {
             new DeliveredRange(0, 1, 1, Failure.REJECTED, 0),
             new DeliveredRange(2, 4, 0, Failure.DELETED, 0)),
         dropped);
-    assertTrue(
-        driver.log.stream().noneMatch(one -> one.format() == GroupRecord.Format.DEAD_LETTERS));
+    assertTrue(driver.log.stream().noneMatch(ShareFailuresTest::storesWaitingRecords));
+  }
+
+  private static boolean storesWaitingRecords(GroupRecord record) {
+    return record instanceof GroupRecord.Commit commit
+        && commit.value().count(DeliveredRange::isWaiting) > 0;
   }
 
   @Test
@@ -154,7 +158,7 @@ class ShareFailuresTest {
     fetch();
     acknowledge(0, 1, Action.REJECT);
     acknowledge(1, 2, Action.RELEASE);
-    assertEquals(GroupRecord.Format.DEAD_LETTERS, driver.log.getLast().format());
+    assertTrue(storesWaitingRecords(driver.log.getLast()));
     driver.logStart = 2;
     fetch();
     driver.restart();

@@ -224,7 +224,9 @@ class ShareGroupTest {
     Worker a = driver.join("a");
     assertEquals(List.of(range(7, 10, 1)), fetch(a, 10));
     assertTrue(
-        driver.log.stream().anyMatch(one -> one.format() == GroupRecord.Format.KAFKA_4_GROUPS));
+        driver.log.stream()
+            .anyMatch(
+                one -> one instanceof GroupRecord.Group g && g.kind() == GroupRecord.Group.SHARE));
     driver.heartbeat("a", -1);
     assertTrue(acknowledge(a, new Acknowledgement(7, 10, RELEASE)));
     assertEquals(List.of(), fetch(a, 10));

@@ -2,11 +2,8 @@ package io.minikafka.partition;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Blob;
-import io.minikafka.directory.FormatGate;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
-import io.minikafka.directory.StoredFormat;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
@@ -135,11 +132,10 @@ public final class FakeStores implements PartitionStores {
   }
 
   public final class FakeMeta implements MetaStore {
-    private volatile int format = FormatVersion.INITIAL;
+    private volatile int format = FormatVersion.BASELINE;
     private final Map<String, Versioned> values = new HashMap<>();
 
     public int replacements;
-    public FormatGate gate = FormatGate.OPEN;
 
     /** How the next replacement fails. */
     public Optional<Fault> fault = Optional.empty();
@@ -193,14 +189,8 @@ public final class FakeStores implements PartitionStores {
     }
 
     @Override
-    public void raiseFormat(FormatRaise cause) throws IOException {
-      requireFormat(cause.version());
-    }
-
-    @Override
-    public synchronized void requireFormat(int version) throws IOException {
-      gate.checkRaise(StoredFormat.DIRECTORY, version);
-      format = Math.max(format, version);
+    public void raiseToLatestFormat() {
+      format = FormatVersion.LATEST;
     }
 
     public synchronized void put(String name, ByteBuffer value, long version) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Bytes;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.kafkabatch.Compression;
 import io.minikafka.kafkabatch.KafkaBatches;
 import io.minikafka.log.LogBench;
@@ -139,7 +138,6 @@ final class FirstWrites {
           () -> partition.id() + " has lost records\n" + disk.trace());
       if (end > 0 && isKafka(partition)) {
         assertTrue(partition.hasKafkaBatches(), partition.id() + " has lost its flag");
-        assertTrue(stores.meta().formatVersion() >= FormatVersion.KAFKA);
       }
     }
   }

@@ -153,8 +153,7 @@ final class TransactionWorld {
                 clock,
                 process.worker,
                 new GroupTopics(topics, List.of()),
-                EngineObserver.NONE,
-                stores.meta()));
+                EngineObserver.NONE));
     await(coordinator.start());
   }
 

@@ -228,26 +228,24 @@ class TopicsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "t, 200, retention.ms, -1, 1",
-    "t, 1, max.message.bytes, 1024, 1",
-    "t, 201, retention.ms, 1, 2",
-    "_, 3, retention.ms, 1, 2",
-    "t, 1, retention.ms, 0, 2",
-    "t, 1, max.message.bytes, 1000, 2",
-    "t, 1, max.compaction.lag.ms, 1, 2",
-    "t, 1, preallocate, true, 2",
-    "t, 1, segment.bytes, 1073741825, 2",
-    "t, 1, cleanup.policy, '', 2",
-    "t, 1, min.cleanable.dirty.ratio, 0.0001, 2"
+    "t, 200, retention.ms, -1",
+    "t, 1, max.message.bytes, 1024",
+    "t, 201, retention.ms, 1",
+    "_, 3, retention.ms, 1",
+    "t, 1, retention.ms, 0",
+    "t, 1, max.message.bytes, 1000",
+    "t, 1, max.compaction.lag.ms, 1",
+    "t, 1, preallocate, true",
+    "t, 1, segment.bytes, 1073741825",
+    "t, 1, cleanup.policy, ''",
+    "t, 1, min.cleanable.dirty.ratio, 0.0001"
   })
-  void raisesTheFormatOnlyForWhatOlderBuildsCannotRead(
-      String character, int length, String key, String value, int format) {
+  void unusualNamesAndValuesSurviveARestart(
+      String character, int length, String key, String value) {
     String name = character.repeat(length);
     done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
     done(topics.create(name, 1, List.of(SettingChange.set(key, value)), true));
-    assertEquals(1, stores.meta().formatVersion());
     TopicEntry entry = create(name, 1, SettingChange.set(key, value));
-    assertEquals(format, stores.meta().formatVersion());
     restart();
     assertEquals(entry, topics.topic(name).orElseThrow().entry());
   }
@@ -263,7 +261,6 @@ class TopicsTest {
             List.of(SettingChange.set("max.message.bytes", "2000")),
             false));
     create("later", 1);
-    assertEquals(2, stores.meta().formatVersion());
     for (int start = 0; start < 2; start++) {
       assertEquals(
           List.of(32 << 20, 2000, 2000, 5000),

@@ -326,8 +326,7 @@ final class Assembly {
             threads.timers(),
             threads.groups(),
             new GroupTopics(topics, EngineSettings.offsetsLog(settings)),
-            new GroupMeters(dependencies.registry),
-            logs.meta()));
+            new GroupMeters(dependencies.registry)));
   }
 
   /** Call after {@link #startRetention}. A jump of the clock before that does not delay jobs. */

@@ -130,11 +130,7 @@ final class ControlAssembly {
         broker,
         bucketAdministration,
         new UpgradeAdministration(
-            logs.meta(),
-            storage.formats(),
-            bucketAdministration.isPresent(),
-            threads.worker(),
-            security.audit()),
+            logs.meta(), storage.formats(), threads.worker(), security.audit()),
         () -> new EngineHealth(resources, storage, logs, topics, server, bucketAdministration),
         security,
         () -> new AuditReader(topics, security.audit(), threads.search()),

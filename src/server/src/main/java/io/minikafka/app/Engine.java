@@ -183,7 +183,7 @@ final class Engine {
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
     openedLogs.gateFormats(storage.formats());
-    StartupFormat.raise(openedLogs, settings);
+    StartupFormat.raise(openedLogs);
     warnOfDroppedBucket(openedLogs);
     var losses = new LossRecovery(openedLogs, bucket);
     losses.beforeLogsOpen();

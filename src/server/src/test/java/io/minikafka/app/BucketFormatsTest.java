@@ -3,8 +3,6 @@ package io.minikafka.app;
 import static io.minikafka.app.EngineBench.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.BucketStatus;
@@ -12,10 +10,10 @@ import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.BucketFixture;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.log.recoverypoint.store.Prefix;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +100,7 @@ class BucketFormatsTest {
     try (var broker = start(dir, bucket, false)) {
       assertWholeAndWritable(broker);
     }
+    assertRaised(dir);
   }
 
   @ParameterizedTest
@@ -113,42 +112,38 @@ class BucketFormatsTest {
     try (var broker = start(dir.resolve("restored"), bucket, true)) {
       assertWholeAndWritable(broker, gap);
     }
+    assertRaised(dir.resolve("restored"));
   }
 
   @Test
-  void format4IsBackedUpAndRestoredWithoutARaise() throws Exception {
+  void format4IsRaisedBackedUpAndRestored() throws Exception {
     BucketFixture.read(FIXTURES.resolve("v4-bucket.zip"), dir.resolve("lost"), bucket);
     try (var broker = start(dir.resolve("lost"), bucket, false)) {
       assertWholeAndWritable(broker);
     }
-    assertFormat4(dir.resolve("lost"));
+    assertRaised(dir.resolve("lost"));
     try (var broker = start(dir.resolve("restored"), bucket, true)) {
       assertHolds(broker, ORDERS.topic(), RECORDS + 1);
-      var upgrade = EmbeddedBroker.value(broker.controls().upgrade().status().join());
-      assertEquals("0.4.0", upgrade.oldestRelease());
-      assertTrue(upgrade.warnings().toString().contains("deletions cannot be undone"));
-      var refused =
-          assertThrows(
-              AssertionError.class,
-              () -> restore(broker, ORDERS.topic(), OptionalLong.empty(), "copy"));
-      assertTrue(refused.getMessage().contains("upgrade finalize"), refused::getMessage);
+      await(() -> status(broker).problems().isEmpty());
+      try (var admin = broker.admin()) {
+        admin.deleteTopics(List.of(ORDERS.topic())).all().get();
+      }
+      restore(broker, ORDERS.topic(), OptionalLong.empty(), "copy");
+      assertHolds(broker, "copy", RECORDS + 1);
     }
-    assertFormat4(dir.resolve("restored"));
+    assertRaised(dir.resolve("restored"));
   }
 
-  private void assertFormat4(Path data) throws IOException {
-    assertEquals(4, LocalMeta.storedFormat(new LocalDisk(), LogFiles.meta(data)));
-    assertFalse(new Prefix(bucket).currentHead().orElseThrow().getValue().hasHistory());
+  private static void assertRaised(Path data) throws IOException {
+    assertEquals(
+        FormatVersion.BASELINE, LocalMeta.storedFormat(new LocalDisk(), LogFiles.meta(data)));
   }
 
   @Test
-  void thePointOfFormat4BeginsTheHistoryOnceFinalized() throws Exception {
+  void thePointOfFormat4BeginsTheHistory() throws Exception {
     BucketFixture.read(FIXTURES.resolve("v4-bucket.zip"), dir, bucket);
     try (var broker = start(dir, bucket, false)) {
       await(() -> status(broker).problems().isEmpty());
-      EmbeddedBroker.value(
-          broker.controls().upgrade().finalizeUpgrade(Caller.BROKER, false).join());
-      assertEquals(List.of(), broker.controls().upgrade().bucketWarnings());
       broker.restart();
       await(() -> status(broker).history().points() > 0);
       restore(broker, ORDERS.topic(), status(broker).history().oldestMs(), "copy");
@@ -167,7 +162,7 @@ class BucketFormatsTest {
     }
   }
 
-  private static void restore(EmbeddedBroker broker, String topic, OptionalLong atMs, String as) {
+  static void restore(EmbeddedBroker broker, String topic, OptionalLong atMs, String as) {
     var request = new TopicHistory.Request(topic, atMs, as, false, false, false);
     var feed = EmbeddedBroker.value(broker.controls().topics().restore(Caller.BROKER, request));
     while (EmbeddedBroker.value(feed.next().join()).orElseThrow().outcome().isEmpty()) {}

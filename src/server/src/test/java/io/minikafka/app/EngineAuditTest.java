@@ -542,27 +542,20 @@ class EngineAuditTest {
   }
 
   @Test
-  void upgradedDataHasNoTrailUntilOlderReleasesCannotOpenIt() throws Exception {
+  void theTrailOfOldDataBeginsAtTheStartAndRecordsTheFinalization() throws Exception {
     EmbeddedBroker.unpackFixture("v1/clean.tar.gz", dir);
     broker = EmbeddedBroker.start(dir, "audit.enabled", "true");
-    broker.createTopic("unrecorded", 1);
-    var audit = controls().security().audit();
-    audit.access(ALICE, AuditAction.CONSOLE_LOGIN, "", _ -> {}).join();
-    audit.count(ALICE, AuditAction.AUTH_DENIAL, "x", "", BrokerError.FORBIDDEN);
-    value(controls().upgrade().finalizeUpgrade(ALICE, true).join());
-    broker.restart();
-    assertInstanceOf(Result.Refused.class, controls().topics().describe(AUDIT));
-    assertEquals(List.of(Finding.Severity.RISKY), findings());
-
-    var before = value(controls().upgrade().finalizeUpgrade(ALICE, false).join());
-    assertEquals("0.3.0", before.oldestRelease());
-    assertTrue(before.warnings().toString().contains("audit"), before::toString);
     broker.createTopic("recorded", 1);
+    value(controls().upgrade().finalizeUpgrade(ALICE, true).join());
     assertEquals(List.of(), findings());
+
+    value(controls().upgrade().finalizeUpgrade(ALICE, false).join());
     broker.restart();
     assertEquals(
-        List.of("broker.finalize-upgrade", "topic.create", "audit.stop", "audit.start"), actions());
-    assertEquals(Map.of("format", "" + before.format()), events("broker").getFirst().before());
+        List.of(
+            "audit.start", "topic.create", "broker.finalize-upgrade", "audit.stop", "audit.start"),
+        actions());
+    assertEquals(Map.of("format", "6"), events("broker").getFirst().before());
   }
 
   /** Has no I/O of its own, so that only its event can delay or fail it. */

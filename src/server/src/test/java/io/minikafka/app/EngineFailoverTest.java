@@ -43,11 +43,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.logging.Level;
@@ -243,15 +241,12 @@ class EngineFailoverTest {
   }
 
   @Test
-  void nothingIsOffloadedUntilEveryBrokerCanReadTheNewFormat() throws Exception {
+  void segmentsAreOffloadedBeforeEveryBrokerCanReadTheLatestFormat() throws Exception {
     bucket = Optional.of(new MemoryBucket()::newClient);
-    var upgraded = new AtomicBoolean();
     Node leader = new Node();
     leader.formats =
-        (format, version) -> {
-          if (format == StoredFormat.DIRECTORY
-              && version >= FormatVersion.BUCKET
-              && !upgraded.get()) {
+        (_, version) -> {
+          if (version > FormatVersion.BASELINE) {
             throw new IOException("upgrade the broker b:8080");
           }
         };
@@ -263,10 +258,6 @@ class EngineFailoverTest {
       send(producer, Collections.nCopies(10, "x".repeat(10_000))).get();
     }
 
-    EngineBench.await(() -> leader.bucketStatus().problems().toString().contains("b:8080"));
-    assertEquals(0, leader.bucketStatus().offload().remoteBytes());
-
-    upgraded.set(true);
     EngineBench.await(() -> leader.bucketStatus().offload().remoteBytes() > 0);
   }
 
@@ -347,9 +338,9 @@ class EngineFailoverTest {
   }
 
   @Test
-  void aFeatureIsRefusedUntilEveryBrokerCanReadItsFormat() throws Exception {
+  void finalizingIsRefusedUntilEveryBrokerCanReadTheLatestFormat() throws Exception {
     Map<StoredFormat, Integer> readable =
-        new ConcurrentHashMap<>(Map.of(StoredFormat.DIRECTORY, 1, StoredFormat.CATALOG, 2));
+        new ConcurrentHashMap<>(Map.of(StoredFormat.DIRECTORY, 6, StoredFormat.CATALOG, 6));
     Node leader = new Node();
     leader.formats =
         (format, version) -> {
@@ -363,13 +354,6 @@ class EngineFailoverTest {
             new NewTopic("t", 1, (short) 1)
                 .configs(Map.of("cleanup.policy", "", "message.timestamp.type", "LogAppendTime")));
     try (Admin admin = Admin.create(config("retries", "0"))) {
-      for (String reason : List.of("no catalog 3", "no directory 2")) {
-        var refused = assertThrows(ExecutionException.class, admin.createTopics(topic).all()::get);
-        assertTrue(refused.getMessage().contains(reason), refused::getMessage);
-        assertEquals(0, leader.replica.peek("meta/format", 8).remaining());
-        readable.put(StoredFormat.CATALOG, 3);
-      }
-      readable.put(StoredFormat.DIRECTORY, 2);
       admin.createTopics(topic).all().get();
     }
 
@@ -381,7 +365,7 @@ class EngineFailoverTest {
     }
     readable.put(StoredFormat.DIRECTORY, FormatVersion.LATEST);
     assertEquals(
-        2, EmbeddedBroker.value(upgrade.finalizeUpgrade(Caller.BROKER, false).join()).format());
+        6, EmbeddedBroker.value(upgrade.finalizeUpgrade(Caller.BROKER, false).join()).format());
     assertTrue(EmbeddedBroker.value(upgrade.status().join()).isFinalized());
     assertEquals(List.of(), leader.fatal);
   }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Data at a low format, as every release up to 0.5.0 may have left it. */
+/** Data of the first format, which a start raises to format 6 and no further. */
 @Timeout(120)
 class UnfinalizedDataTest {
   private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
@@ -40,10 +41,10 @@ class UnfinalizedDataTest {
   }
 
   @Test
-  void clientsWorkAndLeaveTheOldestReleaseAlone() throws Exception {
+  void clientsWorkWithoutARaise() throws Exception {
     try (var broker =
         EmbeddedBroker.start(data, "group.defaults", "share.auto.offset.reset=earliest")) {
-      assertStatus(broker, 1, "0.3.0");
+      assertUnfinalized(broker);
       broker.createTopic(JOBS.topic(), 1);
       try (var producer = broker.producer("transactional.id", "t");
           var worker =
@@ -58,7 +59,7 @@ class UnfinalizedDataTest {
         worker.subscribe(List.of(JOBS.topic()));
         while (worker.poll(Duration.ofMillis(100)).isEmpty()) {}
       }
-      assertStatus(broker, 3, "0.3.0");
+      assertUnfinalized(broker);
     }
   }
 
@@ -80,7 +81,7 @@ class UnfinalizedDataTest {
         var stored = fetched.topics().getFirst().partitions().getFirst();
         assertEquals("-2 a:b", stored.committedOffset() + " " + stored.metadata());
       }
-      assertStatus(broker, 2, "0.3.0");
+      assertUnfinalized(broker);
     }
   }
 
@@ -92,36 +93,37 @@ class UnfinalizedDataTest {
   }
 
   @Test
-  void aTopicConfigCountsUntilItIsRemovedAndARetryDelayForGood() throws Exception {
+  void deletionProtectionAndRetryDelaysNeedNoRaise() throws Exception {
     try (var broker = EmbeddedBroker.start(data);
         var admin = broker.admin()) {
       broker.createTopic(JOBS.topic(), 1, "deletion.protection.enable", "false");
-      assertStatus(broker, 2, "0.5.0");
-      admin.deleteTopics(List.of(JOBS.topic())).all().get();
-      assertStatus(broker, 2, "0.3.0");
 
       var group = new ConfigResource(ConfigResource.Type.GROUP, "workers");
       var delay =
           new AlterConfigOp(
               new ConfigEntry("share.retry.backoff.ms", "1000"), AlterConfigOp.OpType.SET);
       admin.incrementalAlterConfigs(Map.of(group, List.of(delay))).all().get();
-      assertStatus(broker, 5, "0.5.0");
+      assertUnfinalized(broker);
     }
   }
 
   @Test
-  void aDefaultRetryDelayRaisesAtTheStartAndNotAtTheFirstRetry() {
+  void aDefaultRetryDelayNeedsNoRaise() {
     try (var broker = EmbeddedBroker.start(data, "group.defaults", "share.retry.backoff.ms=1000")) {
-      assertStatus(broker, 5, "0.5.0");
+      assertUnfinalized(broker);
     }
   }
 
   @Test
   void aFirstBucketHasAHistory() throws Exception {
-    try (var broker = EmbeddedBroker.start(data, new MemoryBucket()::newClient)) {
+    try (var broker = EmbeddedBroker.start(data, new MemoryBucket()::newClient);
+        var admin = broker.admin()) {
       EngineBench.await(
           () -> broker.controls().bucket().orElseThrow().status().problems().isEmpty());
-      assertStatus(broker, 5, "0.5.0");
+      admin.deleteTopics(List.of("orders")).all().get();
+      BucketFormatsTest.restore(broker, "orders", OptionalLong.empty(), "orders");
+      assertTrue(admin.listTopics().names().get().contains("orders"));
+      assertUnfinalized(broker);
     }
   }
 
@@ -129,8 +131,8 @@ class UnfinalizedDataTest {
     return EmbeddedBroker.value(broker.controls().upgrade().status().join());
   }
 
-  private static void assertStatus(EmbeddedBroker broker, int format, String oldestRelease) {
-    assertEquals(format, status(broker).format());
-    assertEquals(oldestRelease, status(broker).oldestRelease());
+  private static void assertUnfinalized(EmbeddedBroker broker) {
+    assertEquals(6, status(broker).format());
+    assertEquals("0.6.0", status(broker).oldestRelease());
   }
 }

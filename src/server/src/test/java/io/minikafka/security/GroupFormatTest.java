@@ -3,19 +3,16 @@ package io.minikafka.security;
 import static io.minikafka.security.TestAcls.done;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.frontend.kafka.KafkaWire;
-import io.minikafka.result.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -29,7 +26,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Groups in stored data, which release 0.5.0 must not open. */
+/** Groups in the data of earlier releases. */
 class GroupFormatTest {
   @TempDir Path data;
 
@@ -38,37 +35,25 @@ class GroupFormatTest {
     return EmbeddedBroker.start(data, "security.enabled", "true", "security.super-users", "ops");
   }
 
-  private static void assertNeedsFinalize(CompletableFuture<? extends Result<?>> change) {
-    String error = assertInstanceOf(Result.Refused.class, change.join()).refusal().message();
-    assertTrue(error.contains("upgrade finalize"), error);
-  }
-
   @Test
-  void nothingNamesAGroupUntilTheUpgradeIsFinalized() throws Exception {
+  void format5TakesGroupsBeforeTheUpgradeIsFinalized() throws Exception {
     try (var broker = start("v5/clean.tar.gz")) {
       Security security = broker.controls().security();
       Authorizer acls = done(security.authorizer());
       List<Acl> both =
           List.of(
               done(TestAcls.parse("allow * read topic *")),
-              done(TestAcls.parse("deny Group:a read topic orders")));
-      for (boolean trial : List.of(true, false)) {
-        assertNeedsFinalize(acls.create(Caller.BROKER, both, trial));
-        assertNeedsFinalize(security.users().setGroups(Caller.BROKER, "alice", Set.of("a"), trial));
-        assertNeedsFinalize(security.users().create(Caller.BROKER, "bob", "p", Set.of("a"), trial));
-      }
-      assertEquals(List.of(), acls.list());
-      Access token = security.access(new Caller(1, "t", "", "", UserGroups.ofToken(List.of("a"))));
-      assertEquals(UserGroups.LOCAL, token.storableCaller().groups());
-
-      done(broker.controls().upgrade().finalizeUpgrade(Caller.BROKER, false).join());
+              done(TestAcls.parse("deny Group:a describe topic orders")));
       assertEquals(both, done(acls.create(Caller.BROKER, both, false).join()));
+      done(security.users().create(Caller.BROKER, "bob", "p", Set.of("a"), false).join());
+      assertFalse(security.access(new Caller(1, "bob", "", "")).seesTopic("orders"));
+      Access token = security.access(new Caller(1, "t", "", "", UserGroups.ofToken(List.of("a"))));
       assertEquals(UserGroups.UNKNOWN, token.storableCaller().groups());
     }
   }
 
   @Test
-  void createAclsRefusesOnlyTheEntryForAGroup(@TempDir Path dir) throws Exception {
+  void createAclsTakesAGroupOnFormat5(@TempDir Path dir) throws Exception {
     EmbeddedBroker.unpackFixture("v5/clean.tar.gz", data);
     String password = Files.writeString(dir.resolve("password"), TestAcls.PASSWORD).toString();
     try (var broker =
@@ -87,11 +72,13 @@ class GroupFormatTest {
                             principal, "*", AclOperation.READ, AclPermissionType.ALLOW))));
       }
       CreateAclsResponseData response = admin.call(request, 3);
-      assertTrue(response.results().get(0).errorMessage().contains("upgrade finalize"));
+      assertEquals(0, response.results().get(0).errorCode());
       assertEquals(0, response.results().get(1).errorCode());
       assertEquals(
-          List.of(done(TestAcls.parse("allow a read topic t"))),
-          done(broker.controls().security().authorizer()).list());
+          Set.of(
+              done(TestAcls.parse("allow a read topic t")),
+              done(TestAcls.parse("allow Group:a read topic t"))),
+          Set.copyOf(done(broker.controls().security().authorizer()).list()));
     }
   }
 

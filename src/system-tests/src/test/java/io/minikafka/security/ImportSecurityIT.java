@@ -126,7 +126,7 @@ class ImportSecurityIT {
   }
 
   @Test
-  void aclsOfGroupsAreCopiedAndNoAllowWithoutTheirDenies() throws Exception {
+  void aclsOfGroupsAreCopiedAlsoToDataOfAnOldFormat() throws Exception {
     Path old = Files.createDirectory(dir.resolve("target"));
     EmbeddedBroker.unpackFixture("v5/clean.tar.gz", old);
     try (EmbeddedBroker source = secured("source", TestAcls.PASSWORD);
@@ -146,10 +146,6 @@ class ImportSecurityIT {
           "deny Group:temps read topic t");
       Authorizer copy = TestAcls.done(target.controls().security().authorizer());
 
-      run("admin", source, target, "--copy", "acls").expect(1, "upgrade finalize");
-      assertEquals(List.of(), copy.list());
-
-      TestAcls.done(target.controls().upgrade().finalizeUpgrade(Caller.BROKER, false).join());
       run("admin", source, target, "--copy", "acls")
           .expect(0, "members cannot be copied", "Group:pay; Group:temps");
       assertEquals(TestAcls.done(security.authorizer()).list(), copy.list());

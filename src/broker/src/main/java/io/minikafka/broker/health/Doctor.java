@@ -86,7 +86,7 @@ public final class Doctor {
       add(Check.ACLS, ifAllowed(DESCRIBE, security), SecurityChecks::acls);
     }
     Audit audit = controls.security().audit();
-    if (audit.isEnabled() || audit.awaitsFinalize()) {
+    if (audit.isEnabled()) {
       add(Check.AUDIT, security, SecurityChecks::audit);
     }
     return run.report(sources.timers(), probe ? PROBE_TIMEOUT : TIMEOUT);

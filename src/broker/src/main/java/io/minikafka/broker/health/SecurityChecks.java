@@ -91,20 +91,15 @@ record SecurityChecks(Security security, HealthSources sources) {
   }
 
   List<Finding> audit() {
-    return security.audit().awaitsFinalize()
-        ? List.of(
-            Check.AUDIT.risky(
-                "The audit is turned on, but records nothing until the upgrade is finalized.",
-                "Run 'minikafka upgrade finalize' once you will not go back to the old release."))
-        : security.audit().writeError().stream()
-            .map(
-                error ->
-                    Check.AUDIT
-                        .broken(
-                            "Audit events cannot be written (%s).".formatted(error),
-                            "The broker's log has the cause.")
-                        .see("operate/audit.md#when-events-cannot-be-written"))
-            .toList();
+    return security.audit().writeError().stream()
+        .map(
+            error ->
+                Check.AUDIT
+                    .broken(
+                        "Audit events cannot be written (%s).".formatted(error),
+                        "The broker's log has the cause.")
+                    .see("operate/audit.md#when-events-cannot-be-written"))
+        .toList();
   }
 
   List<Finding> tls() {

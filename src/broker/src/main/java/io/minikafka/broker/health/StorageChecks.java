@@ -165,11 +165,7 @@ final class StorageChecks {
     if (controls.bucket().isPresent()) {
       BucketStatus bucket = controls.bucket().get().status();
       if (bucket.hasRecentRecoveryPoint()) {
-        return controls.upgrade().bucketWarnings().stream()
-            .map(
-                text ->
-                    Check.BACKUP.risky("Bucket: " + text, "").see("operate/upgrade.md#finalize"))
-            .toList();
+        return List.of();
       }
       return List.of(
           Check.BACKUP

@@ -1,7 +1,6 @@
 package io.minikafka.broker.schedule;
 
 import io.minikafka.EngineObserver;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FlushPolicy;
@@ -66,7 +65,7 @@ final class SimulatedBroker {
                 .build(),
             new LogDirectory.Dependencies(
                 disk, clock, clock, worker, forcer, EngineObserver.NONE, _ -> disk.turnOff()));
-    logs.meta().raiseFormat(FormatRaise.NEW_DATA);
+    logs.meta().raiseToLatestFormat();
     topics =
         new Topics(
             stores.apply(logs),

@@ -37,8 +37,6 @@ import picocli.CommandLine.Parameters;
         "Restore an archive or bucket into an empty data directory or cluster. Needs no broker.",
     footer = {
       "",
-      "--at and an accepted loss raise older data to format 5, which release 0.4.0 cannot open.",
-      "",
       "Examples:",
       "  minikafka backup restore monday.backup --data-dir restored",
       "  minikafka backup restore --bucket s3://logs/eu --data-dir restored",

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "The group need not exist. Members get the change with their next heartbeat.",
-      "Retry and dead-letter configs raise older data to format 5; see 'minikafka upgrade status'.",
       "",
       "Examples:",
       "  minikafka group alter jobs --config consumer.session.timeout.ms=10s",

@@ -139,10 +139,6 @@ record AccessControl(Cluster source, Cluster target, Scope scope, Report report)
     requireCopy(Part.ACLS, "ACL", missing.stream().map(AccessControl::describe).toList(), mode);
     List<AclBinding> valid = validate(missing);
     if (mode == Mode.COPY && !valid.isEmpty()) {
-      // A target that is not finalized refuses only these, and would keep the allows.
-      List<AclBinding> groupDenies =
-          valid.stream().filter(acl -> isDeny(acl) && isForGroup(acl)).toList();
-      target.get("cannot copy the denies of groups", target.admin().createAcls(groupDenies).all());
       // In one request, so that no allow is in force without the denies.
       var results = target.admin().createAcls(valid).values();
       for (AclBinding acl : valid) {

@@ -8,8 +8,7 @@ import java.util.TreeSet;
 
 /** How the command and the console word an audit event. The caller escapes the text. */
 public final class AuditText {
-  public static final String OFF =
-      "The audit is off. It needs minikafka.audit.enabled=true and, after an upgrade, 'minikafka upgrade finalize'.";
+  public static final String OFF = "The audit is off. It needs minikafka.audit.enabled=true.";
 
   private AuditText() {}
 

@@ -23,7 +23,7 @@ import java.util.List;
  *
  * <pre>
  * list(u64 first, u64 end, u8 count), not empty
- * list(u32 index of a range, u8 failure, i64 releaseTime), left out if empty; format 5
+ * list(u32 index of a range, u8 failure, i64 releaseTime), left out if empty
  * </pre>
  */
 final class DeliveriesCodec {

@@ -1,52 +1,37 @@
 package io.minikafka.group.codec;
 
-import io.minikafka.PartitionId;
-import io.minikafka.group.GroupEvent;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.record.ResetOffset;
-import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /**
- * Stores negative commits without raising the format, although release 0.4.0 rejects them.
+ * Reads the substitutes that formats below 5 stored for negative commits.
  *
- * <p>The substitute is a commit of the log start, from which a consumer of an older release skips
- * nothing. Its metadata starts with {@code minikafka-offset:STORED:ACTUAL:}. That applies only
- * while the commit has the offset STORED, because an older release may move it and keep the
- * metadata.
+ * <p>A substitute is a commit of the log start, whose metadata starts with {@code
+ * minikafka-offset:STORED:ACTUAL:}. That applies only while the commit has the offset STORED,
+ * because an older release may have moved it and kept the metadata.
  */
 public final class NegativeCommits {
   private static final String PREFIX = "minikafka-offset:";
 
   private NegativeCommits() {}
 
-  /**
-   * @param substitute whether the directory's format lacks negative offsets
-   */
-  public static GroupRecord toStored(
-      GroupRecord record, boolean substitute, GroupEvent.LogStarts starts) {
-    return map(
-        record,
-        (partition, commit) -> {
-          if (substitute && !commit.isPosition()) {
-            return wrap(commit, starts.start(partition).orElse(0));
-          }
-          // A client's own metadata must not be taken for a substitute.
-          return isWrapped(commit) ? wrap(commit, commit.offset()) : commit;
-        });
+  /** Escapes a client's own metadata that would otherwise be read as a substitute. */
+  public static GroupRecord toStored(GroupRecord record) {
+    return map(record, commit -> isWrapped(commit) ? escape(commit) : commit);
   }
 
   public static GroupRecord fromStored(GroupRecord record) {
-    return map(record, (_, commit) -> isWrapped(commit) ? unwrap(commit) : commit);
+    return map(record, commit -> isWrapped(commit) ? unwrap(commit) : commit);
   }
 
-  private static GroupRecord map(
-      GroupRecord record, BiFunction<PartitionId, CommittedOffset, CommittedOffset> change) {
+  private static GroupRecord map(GroupRecord record, UnaryOperator<CommittedOffset> change) {
     if (record instanceof GroupRecord.Commit(var key, var commit)) {
-      return new GroupRecord.Commit(key, change.apply(key.partition(), commit));
+      return new GroupRecord.Commit(key, change.apply(commit));
     }
     if (record instanceof GroupRecord.Reset(var key, var reset)) {
-      var previous = reset.previous().map(commit -> change.apply(key.partition(), commit));
+      var previous = reset.previous().map(change);
       return new GroupRecord.Reset(
           key, new ResetOffset(reset.resetAtMs(), reset.offset(), previous));
     }
@@ -58,8 +43,9 @@ public final class NegativeCommits {
         && commit.metadata().startsWith(commit.offset() + ":", PREFIX.length());
   }
 
-  private static CommittedOffset wrap(CommittedOffset commit, long stored) {
-    return with(commit, stored, PREFIX + stored + ":" + commit.offset() + ":" + commit.metadata());
+  private static CommittedOffset escape(CommittedOffset commit) {
+    long offset = commit.offset();
+    return with(commit, offset, PREFIX + offset + ":" + offset + ":" + commit.metadata());
   }
 
   private static CommittedOffset unwrap(CommittedOffset commit) {

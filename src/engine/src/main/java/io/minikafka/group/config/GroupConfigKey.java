@@ -92,7 +92,6 @@ public enum GroupConfigKey {
   SHARE_ASSIGNOR_OFFLOAD_ENABLE(
       "share.assignor.offload.enable", "true", Values.BOOLEAN, "No effect."),
 
-  // The rest need format version 5.
   SHARE_RETRY_BACKOFF_MS(
       "share.retry.backoff.ms",
       "0",
@@ -170,10 +169,6 @@ public enum GroupConfigKey {
   /** The configs that clients can see and set. */
   public static List<GroupConfigKey> settable() {
     return Arrays.stream(values()).filter(key -> key != DEAD_LETTER_USER).toList();
-  }
-
-  public boolean needsFormat5() {
-    return compareTo(SHARE_RETRY_BACKOFF_MS) >= 0;
   }
 
   /** Whether it decides which topics the broker reads and writes for dead letters. */

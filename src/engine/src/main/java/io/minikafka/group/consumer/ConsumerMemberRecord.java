@@ -10,9 +10,4 @@ record ConsumerMemberRecord(GroupRecord.MemberKey key, ConsumerMember value)
   public ByteBuffer encode() {
     return ConsumerMemberCodec.encode(value);
   }
-
-  @Override
-  public GroupRecord.Format format() {
-    return value.isClassic() ? GroupRecord.Format.KAFKA_4_GROUPS : GroupRecord.Format.KAFKA;
-  }
 }

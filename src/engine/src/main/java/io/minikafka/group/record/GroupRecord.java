@@ -17,34 +17,6 @@ public sealed interface GroupRecord {
   /** Of which key it is the newest state. */
   Key key();
 
-  /** The data format versions, oldest first. The coordinator maps them to their numbers. */
-  enum Format {
-    INITIAL,
-    KAFKA,
-    KAFKA_4_GROUPS,
-    NEGATIVE_OFFSETS,
-    DEAD_LETTERS
-  }
-
-  /** The oldest format that has this record. The directory must have it before the append. */
-  default Format format() {
-    if (this instanceof Commit commit && commit.value.count(DeliveredRange::isWaiting) > 0) {
-      return Format.DEAD_LETTERS;
-    }
-    // Other deliveries need no check: only a share group has them, and its record comes first.
-    if (this instanceof Group group && group.kind == Group.SHARE) {
-      return Format.KAFKA_4_GROUPS;
-    }
-    if (this instanceof Commit commit && !commit.value.isPosition()) {
-      return Format.NEGATIVE_OFFSETS;
-    }
-    boolean isKafka =
-        (this instanceof Group group && group.kind != Group.NATIVE)
-            || (key() instanceof MemberKey key && key.type != MemberKey.NATIVE)
-            || (this instanceof Commit commit && commit.value.leaderEpoch() >= 0);
-    return isKafka ? Format.KAFKA : Format.INITIAL;
-  }
-
   /** What a record is about. */
   sealed interface Key {
     String group();
@@ -154,11 +126,6 @@ public sealed interface GroupRecord {
     public Key key() {
       return new TransactionKey(value.id());
     }
-
-    @Override
-    public Format format() {
-      return Format.KAFKA;
-    }
   }
 
   /** Key type 20. The group need not exist. */
@@ -169,25 +136,13 @@ public sealed interface GroupRecord {
     public Config {
       values = Map.copyOf(values);
     }
-
-    @Override
-    public Format format() {
-      return values.keySet().stream().anyMatch(GroupConfigKey::needsFormat5)
-          ? Format.DEAD_LETTERS
-          : Format.KAFKA_4_GROUPS;
-    }
   }
 
   /** Key type 21. The partition belongs to a dead-letter topic. */
   record RedrivenKey(String group, PartitionId partition) implements Key {}
 
   /** The offsets that hold no dead letter left to send back are finished in {@code value}. */
-  record Redriven(RedrivenKey key, CommittedOffset value) implements GroupRecord {
-    @Override
-    public Format format() {
-      return Format.DEAD_LETTERS;
-    }
-  }
+  record Redriven(RedrivenKey key, CommittedOffset value) implements GroupRecord {}
 
   /** The key has no state any more: a null value in the log. */
   record Tombstone(Key key) implements GroupRecord {}

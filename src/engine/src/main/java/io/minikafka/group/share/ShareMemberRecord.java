@@ -26,9 +26,4 @@ record ShareMemberRecord(GroupRecord.MemberKey key, ShareMember value)
   public ByteBuffer encode() {
     return BufferSink.encode(CODEC, value);
   }
-
-  @Override
-  public GroupRecord.Format format() {
-    return GroupRecord.Format.KAFKA_4_GROUPS;
-  }
 }

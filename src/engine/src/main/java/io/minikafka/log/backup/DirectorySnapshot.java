@@ -2,7 +2,6 @@ package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
 import io.minikafka.directory.Backup;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.Utf8Paths;
 import io.minikafka.log.backup.FileOrigin.Kind;
@@ -150,10 +149,8 @@ public final class DirectorySnapshot {
     // After the cut, so that the format version and the producer ids cover every batch in it.
     addMetadata(meta, files);
     int format = meta.formatVersion();
-    if (format >= FormatVersion.KAFKA) {
-      // A transaction that is open in the cut may write more, so the restored broker must abort it.
-      files.addGenerated(LogFiles.restored(context.data()), ByteBuffer.allocate(0));
-    }
+    // A transaction that is open in the cut may write more, so the restored broker must abort it.
+    files.addGenerated(LogFiles.restored(context.data()), ByteBuffer.allocate(0));
     files.addGenerated(
         LogFiles.checkpoint(context.data()), new Checkpoint(format, 1, false, checkpoint).encode());
     return new Backup.Manifest(format, createdMs, topics.size(), logs.size(), files.bytes());

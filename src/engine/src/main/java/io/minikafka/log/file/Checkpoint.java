@@ -21,7 +21,7 @@ import java.util.List;
  * The offsets and epochs of all logs at one moment, saved so that startup need not scan whole logs.
  *
  * <pre>
- * u32 magic "MKC1" · u16 version · u16 flags (1 clean, 2 journal) · u64 number · u32 n · n × entry · u32 crc32c
+ * u32 magic "MKC1" · u16 version · u16 flags (1 clean, 2 ignored) · u64 number · u32 n · n × entry · u32 crc32c
  * entry: id topic · u32 partition · u32 logEpoch · u64 start · u64 durable · u64 openOffset
  *        u64 end · u32 endPosition · u32 lastMarkerCrc
  * </pre>
@@ -30,19 +30,11 @@ import java.util.List;
  * @param number the checkpoint's sequence number, from 1
  * @param clean whether it marks a clean shutdown: every log was fsynced and closed
  * @param entries one per log, in any order
- * @param raisedForJournal whether a directory of version 1 is marked as version 2, so that older
- *     builds refuse it while it has a journal
  */
-public record Checkpoint(
-    int version,
-    long number,
-    boolean clean,
-    List<CheckpointEntry> entries,
-    boolean raisedForJournal) {
+public record Checkpoint(int version, long number, boolean clean, List<CheckpointEntry> entries) {
   private static final MetadataEnvelope ENVELOPE =
       new MetadataEnvelope("MKC1", FormatVersion.LATEST);
   private static final int FLAG_CLEAN = 1;
-  private static final int FLAG_RAISED_FOR_JOURNAL = 2;
 
   private static final Codec<CheckpointEntry> ENTRY =
       Messages.of(
@@ -66,26 +58,17 @@ public record Checkpoint(
           field("endPosition", U32, CheckpointEntry::endPosition),
           field("lastMarkerCrc", U32, CheckpointEntry::lastMarkerCrc));
 
-  public Checkpoint(int version, long number, boolean clean, List<CheckpointEntry> entries) {
-    this(version, number, clean, entries, false);
-  }
-
   private static Codec<Checkpoint> body(int version, int flags) {
     boolean clean = (flags & FLAG_CLEAN) != 0;
-    boolean raised = (flags & FLAG_RAISED_FOR_JOURNAL) != 0;
     return Messages.of(
-        (number, entries) ->
-            new Checkpoint(
-                raised ? FormatVersion.INITIAL : version, number, clean, entries, raised),
+        (number, entries) -> new Checkpoint(version, number, clean, entries),
         field("number", I64, Checkpoint::number),
         field("entries", list(ENTRY), Checkpoint::entries));
   }
 
   public ByteBuffer encode() {
-    int flags = (clean ? FLAG_CLEAN : 0) | (raisedForJournal ? FLAG_RAISED_FOR_JOURNAL : 0);
-    return ENVELOPE
-        .withVersion(raisedForJournal ? FormatVersion.KAFKA : version)
-        .encode(flags, body(version, flags), this);
+    int flags = clean ? FLAG_CLEAN : 0;
+    return ENVELOPE.withVersion(version).encode(flags, body(version, flags), this);
   }
 
   /** Throws {@link MalformedException} if the bytes are corrupt. */

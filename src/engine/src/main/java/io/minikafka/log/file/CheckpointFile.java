@@ -37,9 +37,6 @@ public final class CheckpointFile {
   private final Path temporary;
 
   private long lastNumber;
-  private boolean journalInUse;
-  private boolean currentIsRaised;
-  private boolean previousIsRaised;
   private int formatVersion = FormatVersion.INITIAL;
 
   /** Whether {@code checkpoint} is valid, and so may replace {@code checkpoint.previous}. */
@@ -89,7 +86,6 @@ public final class CheckpointFile {
     currentIsValid = current.isPresent();
     Optional<Checkpoint> best = newer(newer(unfinished, before), current);
     lastNumber = best.map(Checkpoint::number).orElse(0L);
-    currentIsRaised = best.map(Checkpoint::raisedForJournal).orElse(false);
     best.ifPresent(found -> raiseFormat(found.version()));
     settle(best.isPresent() && best.equals(unfinished) ? unfinished : Optional.empty());
     boolean newest =
@@ -133,8 +129,8 @@ public final class CheckpointFile {
    * @param clean whether every log is fsynced and closed, and no write will follow
    */
   public void write(Collection<CheckpointEntry> entries, boolean clean) throws IOException {
-    Checkpoint next =
-        new Checkpoint(formatVersion, lastNumber + 1, clean, List.copyOf(entries), mustRaise());
+    int version = Math.max(formatVersion, FormatVersion.BASELINE);
+    Checkpoint next = new Checkpoint(version, lastNumber + 1, clean, List.copyOf(entries));
     disk.delete(temporary);
     try (DiskFile out = disk.open(temporary, Disk.Mode.CREATE)) {
       out.write(next.encode(), 0);
@@ -147,8 +143,6 @@ public final class CheckpointFile {
     if (!defersFsync()) {
       force();
     }
-    previousIsRaised = currentIsRaised;
-    currentIsRaised = next.raisedForJournal();
   }
 
   /**
@@ -162,26 +156,6 @@ public final class CheckpointFile {
   /** Fsyncs the data directory. Thread-safe. */
   public void force() throws IOException {
     Disk.forceNames(disk, data);
-  }
-
-  /**
-   * Sets whether the journal is in use. While it is, checkpoints carry a format version that makes
-   * brokers without journal support refuse the directory.
-   */
-  public void setJournalInUse(boolean inUse) {
-    journalInUse = inUse;
-  }
-
-  /**
-   * Whether the version in {@code checkpoint} or {@code checkpoint.previous} does not yet reflect
-   * {@link #setJournalInUse}.
-   */
-  public boolean hasStaleVersion() {
-    return currentIsRaised != mustRaise() || previousIsRaised != mustRaise();
-  }
-
-  private boolean mustRaise() {
-    return journalInUse && formatVersion == FormatVersion.INITIAL;
   }
 
   /** The data directory's format version, as loaded or since raised. */

@@ -7,12 +7,12 @@ import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.directory.FormatGate;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.FsyncFailedException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -60,8 +60,11 @@ public final class LocalMeta implements MetaStore {
   private final Reserve reserve;
   private final BiConsumer<String, Throwable> onForceFailure;
   private final CheckpointFormat checkpoints;
-  private volatile int formatVersion = FormatVersion.INITIAL;
+  private volatile int formatVersion = FormatVersion.BASELINE;
   private volatile FormatGate gate = FormatGate.OPEN;
+
+  /** Whether some files still have a version below {@link #formatVersion}. Guarded by this. */
+  private boolean raisePending;
 
   private final Map<String, Stamp> stamps = new ConcurrentHashMap<>();
 
@@ -165,6 +168,7 @@ public final class LocalMeta implements MetaStore {
     if (version != expectedVersion) {
       return false;
     }
+    completeRaise();
     write(name, new Versioned(value, version + 1), formatVersion, way);
     return true;
   }
@@ -203,12 +207,37 @@ public final class LocalMeta implements MetaStore {
   }
 
   /**
-   * Completes an interrupted format upgrade at startup, or restores a lost format version. If the
-   * {@code format} file and the checkpoint disagree, the higher version is written to all files.
+   * Raises the directory at startup to {@link FormatVersion#BASELINE}, or to the version of the
+   * {@code format} file or the checkpoint if that is higher. This also completes an interrupted
+   * raise, and restores a lost version.
+   *
+   * <p>A full disk postpones the raise, so that the broker still serves reads. Older builds refuse
+   * the directory before it holds anything new all the same. A replacement here completes the raise
+   * first, and so does a write to the bucket, whose owner's keys are a value. A log's first append
+   * waits for a checkpoint, which has the new version.
    */
-  public void adoptFormat(int ofMeta, int ofCheckpoint) throws IOException {
-    formatVersion = Math.min(ofMeta, ofCheckpoint);
-    var _ = storeFormat(Math.max(ofMeta, ofCheckpoint));
+  public synchronized void adoptFormat(int ofMeta, int ofCheckpoint) throws IOException {
+    int stored = Math.min(ofMeta, ofCheckpoint);
+    formatVersion = Math.max(FormatVersion.BASELINE, Math.max(ofMeta, ofCheckpoint));
+    raisePending = stored < formatVersion;
+    // New data is about to get the latest version, so this raise would only slow down its start.
+    if (!raisePending || disk.list(directory).isEmpty()) {
+      return;
+    }
+    try {
+      completeRaise();
+    } catch (DiskFullException e) {
+      LOG.log(
+          Level.WARNING,
+          "The disk is full, so the data gets format version {0} with its next write",
+          formatVersion);
+      return;
+    }
+    LOG.log(
+        Level.INFO,
+        "The data now has format version {0}, which releases before {1} cannot open",
+        formatVersion,
+        FormatVersion.firstRelease(formatVersion));
   }
 
   @Override
@@ -217,26 +246,10 @@ public final class LocalMeta implements MetaStore {
   }
 
   @Override
-  public void requireFormat(int version) throws IOException {
-    if (formatVersion < version) {
-      checkRaise(StoredFormat.DIRECTORY, version);
-      if (storeFormat(version)) {
-        LOG.log(
-            Level.INFO,
-            "The data directory now has format version {0}, which releases before {1} cannot open",
-            version,
-            FormatVersion.firstRelease(version));
-      }
-    }
-  }
-
-  @Override
-  public void raiseFormat(FormatRaise cause) throws IOException {
-    if (formatVersion < cause.version()) {
-      gate.checkRaise(StoredFormat.DIRECTORY, cause.version());
-      if (storeFormat(cause.version()) && cause != FormatRaise.NEW_DATA) {
-        LOG.log(Level.INFO, cause.notice());
-      }
+  public void raiseToLatestFormat() throws IOException {
+    if (formatVersion < FormatVersion.LATEST) {
+      gate.checkRaise(StoredFormat.DIRECTORY, FormatVersion.LATEST);
+      storeFormat(FormatVersion.LATEST);
     }
   }
 
@@ -247,7 +260,7 @@ public final class LocalMeta implements MetaStore {
 
   @Override
   public void checkRaise(StoredFormat format, int version) throws IOException {
-    if (version > format.baseline() && version > formatVersion) {
+    if (version > formatVersion) {
       throw new IOException(
           "this needs %s format %d; run 'minikafka upgrade finalize' first"
               .formatted(format.text(), version));
@@ -255,11 +268,13 @@ public final class LocalMeta implements MetaStore {
     gate.checkRaise(format, version);
   }
 
-  /** Raises the stored format version. Returns false if it was already high enough. */
-  private synchronized boolean storeFormat(int version) throws IOException {
-    if (formatVersion >= version) {
-      return false;
+  private synchronized void completeRaise() throws IOException {
+    if (raisePending) {
+      storeFormat(formatVersion);
     }
+  }
+
+  private synchronized void storeFormat(int version) throws IOException {
     checkpoints.raise(version);
     for (String name : disk.list(directory)) {
       if (name.matches(NAME_PATTERN) && !name.equals(FORMAT) && disk.isRegularFile(file(name))) {
@@ -268,7 +283,7 @@ public final class LocalMeta implements MetaStore {
     }
     write(FORMAT, new Versioned(ByteBuffer.allocate(0), 1), version, reserve::runMakingRoom);
     formatVersion = version;
-    return true;
+    raisePending = false;
   }
 
   private void rewrite(String name, int format) throws IOException {

@@ -2,7 +2,6 @@ package io.minikafka.log.flush;
 
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
-import io.minikafka.log.file.Reserve;
 import io.minikafka.log.flush.LogFlusher.Staged;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.journal.JournalFrame;
@@ -49,7 +48,6 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
   private static final long CREATE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final LogContext context;
-  private final Reserve.Task beforeCreate;
   private final long maxBytes;
   private final int maxEntryBytes;
   private final GroupCommitter committer;
@@ -76,15 +74,12 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
 
   /**
    * @param limitBytes of the journal; 0 disables it
-   * @param beforeCreate makes older builds refuse the directory
    */
-  public JournalCommitter(
-      LogContext context, GroupCommitter committer, long limitBytes, Reserve.Task beforeCreate)
+  public JournalCommitter(LogContext context, GroupCommitter committer, long limitBytes)
       throws IOException {
     this.context = context;
     this.committer = committer;
     this.writeBack = new SegmentWriteBack(context);
-    this.beforeCreate = beforeCreate;
     long bytes = Math.min(limitBytes, context.disk().totalBytes(context.data()) / VOLUME_FRACTION);
     this.maxBytes = bytes < 4096 ? 0 : bytes;
     this.maxEntryBytes = (int) Math.min(MAX_ENTRY_BYTES, maxBytes / 4);
@@ -198,7 +193,6 @@ public final class JournalCommitter extends FlushTarget implements FlushSchedule
       journal = target;
     }
     try {
-      beforeCreate.run();
       target.create();
       trimmer = new JournalTrimmer(context, target, commitLock, maxBytes / 2);
     } catch (DiskFullException | OpenFileLimitException e) {

@@ -79,7 +79,6 @@ public final class LocalizedFiles {
     }
     CheckpointFile.Loaded checkpoint = loaded;
     if (outdated) {
-      file.setJournalInUse(disk.exists(LogFiles.journalManifest(data)));
       file.write(entries.values(), /* clean= */ false);
       checkpoint = new CheckpointFile.Loaded(entries, false, loaded.newest(), loaded.problems());
     }

@@ -3,10 +3,7 @@ package io.minikafka.log.recoverypoint;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.bucket.BucketException;
-import io.minikafka.directory.FormatRaise;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.MetaStore;
-import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.log.file.Hold;
 import io.minikafka.log.recoverypoint.BucketBackup.Claim;
 import io.minikafka.log.recoverypoint.BucketBackup.State;
@@ -64,11 +61,6 @@ final class BackupRounds {
 
   /** When the last round confirmed the ownership; empty unless it then wrote its head. */
   private OptionalLong ownerNanos = OptionalLong.empty();
-
-  /** Whether the prefix has a history, which release 0.4.0 cannot read. */
-  private boolean keepsHistory;
-
-  private boolean warnedOfNoHistory;
 
   /** The time in the last head that is known to be stored. */
   private OptionalLong pointMs = OptionalLong.empty();
@@ -152,9 +144,6 @@ final class BackupRounds {
   /** Runs a round at once, and fails unless the history then has its point. */
   void capture() throws IOException {
     request(() -> points.store());
-    if (!keepsHistory) {
-      throw new IOException(FormatVersion.NO_HISTORY);
-    }
   }
 
   /** Writes a point that shares no object with deleted data, and drops all others. */
@@ -233,7 +222,6 @@ final class BackupRounds {
       return waitMs;
     }
     requireRunning();
-    chooseFormat(heads.isEmpty());
     storePoint.run();
     Head head = nextHead(last);
     if (NANOSECONDS.toMillis(dependencies.timers().nanoTime() - checkedNanos) > RECHECK_MS) {
@@ -317,7 +305,6 @@ final class BackupRounds {
   private void resume(Head head, boolean isCurrent) throws IOException {
     points.resume(head);
     holdIfLonger(head.history());
-    keepsHistory |= head.hasHistory();
     if (!isCurrent) {
       points.uploadAgain(_ -> true);
       return;
@@ -333,44 +320,12 @@ final class BackupRounds {
     published = points.history();
   }
 
-  /**
-   * A prefix of release 0.4.0 gets no history until the operator raises the directory's format. A
-   * directory's first prefix has one from the start, unless a cluster still has an older broker.
-   */
-  private void chooseFormat(boolean prefixIsEmpty) {
-    try {
-      if (keepsHistory || (prefixIsEmpty && meta.read(DirectorySnapshot.OWNER_KEYS).isEmpty())) {
-        meta.raiseFormat(FormatRaise.NEW_BUCKET);
-      }
-    } catch (IOException e) {
-      LOG.log(Level.WARNING, "Cannot raise the format for the bucket: {0}", e.getMessage());
-    }
-    keepsHistory |= meta.formatVersion() >= FormatVersion.HISTORY;
-    if (!keepsHistory && !warnedOfNoHistory) {
-      warnedOfNoHistory = true;
-      LOG.log(Level.WARNING, "Deletions cannot be undone: {0}", FormatVersion.NO_HISTORY);
-    }
-  }
-
   private Head nextHead(boolean released) throws IOException {
     HistoryEntry latest = points.history().latest();
-    if (keepsHistory) {
-      points.setHistory(points.eventLimit.apply(HistoryRules.thin(points.history(), historyMs())));
-    } else if (latest.isSound() || points.history().newestSound().isEmpty()) {
-      points.setHistory(points.history().withEntries(List.of(latest)));
-    } else {
-      points.setHistory(HistoryRules.thin(points.history(), 0));
-      throw new IOException(
-          "it has problems and would replace the last sound point, because "
-              + FormatVersion.NO_HISTORY);
-    }
+    points.setHistory(points.eventLimit.apply(HistoryRules.thin(points.history(), historyMs())));
     dependencies.hold().onPointsHeld(heldPoints());
     return new Head(
-        latest.point(),
-        points.timeMs(),
-        released,
-        settings.deleteDelayMs(),
-        keepsHistory ? points.history() : PointHistory.of(latest.point(), points.timeMs()));
+        latest.point(), points.timeMs(), released, settings.deleteDelayMs(), points.history());
   }
 
   private long historyMs() {
@@ -434,12 +389,10 @@ final class BackupRounds {
   void claim() throws IOException {
     forgetBucket();
     requireRunning();
-    chooseFormat(false);
     points.store();
     Optional<OwnerKey> current = current(prefix.heads());
     if (current.isPresent()) {
       Head replaced = prefix.readHead(current.get());
-      keepsHistory |= replaced.hasHistory();
       holdIfLonger(replaced.history());
       HistoryEntry own = points.history().latest();
       points.setHistory(

@@ -1,7 +1,5 @@
 package io.minikafka.log.write;
 
-import io.minikafka.directory.FormatVersion;
-import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.log.file.LogFiles;
@@ -18,19 +16,16 @@ import java.util.List;
  */
 public final class KafkaBatchFlag {
   private final OpenLog log;
-  private final MetaStore meta;
   private volatile boolean set;
 
-  public KafkaBatchFlag(OpenLog log, MetaStore meta) {
+  public KafkaBatchFlag(OpenLog log) {
     this.log = log;
-    this.meta = meta;
     try {
       // Transaction files also count as the flag, because only Kafka clients have transactions. If
       // the flag file were lost, native fetches would otherwise return aborted records.
       set =
-          meta.formatVersion() >= FormatVersion.KAFKA
-              && (log.disk().exists(LogFiles.kafkaBatches(log.directory()))
-                  || log.transactions().files().exist());
+          log.disk().exists(LogFiles.kafkaBatches(log.directory()))
+              || log.transactions().files().exist();
     } catch (IOException e) {
       log.goOffline("cannot read the partition directory: " + e.getMessage());
     }
@@ -40,7 +35,7 @@ public final class KafkaBatchFlag {
     return set;
   }
 
-  /** Makes the format version and the flag durable before the first Kafka batch is written. */
+  /** Makes the flag durable before the first Kafka batch is written. */
   void prepare(List<StampedBatch> batches) throws IOException {
     if (isMissingFor(batches)) {
       create();
@@ -61,7 +56,6 @@ public final class KafkaBatchFlag {
 
   /** The caller fsyncs the log's directory, and then calls {@link #onDurable}. */
   void create() throws IOException {
-    meta.requireFormat(FormatVersion.KAFKA);
     Path file = LogFiles.kafkaBatches(log.directory());
     if (!log.disk().exists(file)) {
       log.disk().open(file, Disk.Mode.CREATE).close();

@@ -41,12 +41,6 @@ class JournalTest {
         .count();
   }
 
-  private List<Integer> checkpointVersions() throws IOException {
-    return List.of(
-        (int) f.disk.bytes(LogFiles.checkpoint(DATA))[4],
-        (int) f.disk.bytes(LogFiles.previousCheckpoint(DATA))[4]);
-  }
-
   /** A power failure that leaves only the first batch of log 0. */
   private void loseUnsyncedBatches() throws IOException {
     byte[] all = f.disk.bytes(segment(0));
@@ -278,17 +272,14 @@ class JournalTest {
   }
 
   @Test
-  void olderBuildsAreLockedOutOnlyUntilACleanShutdown() throws IOException {
-    assertEquals(List.of(2, 2), checkpointVersions());
+  void aCleanShutdownDeletesTheJournal() throws IOException {
     f.disk.processKill();
     f.open();
     f.close();
-    assertEquals(List.of(1, 1), checkpointVersions());
     f.open();
     f.rounds(1);
-    assertEquals(List.of(2, 2), checkpointVersions());
+    assertTrue(f.disk.list(DATA).contains("journal"));
     f.close();
-    assertEquals(List.of(1, 1), checkpointVersions());
     assertFalse(f.disk.list(DATA).toString().contains("journal"));
   }
 
@@ -336,7 +327,7 @@ class JournalTest {
     assertTrue(f.logs.getFirst().snapshot().offline().contains("journal replay failed"));
     f.append(1, "value 2");
     f.close();
-    assertEquals(List.of(2, 2), checkpointVersions());
+    assertTrue(f.disk.list(DATA).contains("journal"));
     f.disk.replace(segment(0), lacking);
     f.open();
     f.assertHolds(0, 0, 2);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.MemoryBucket;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.retention.RetentionMonitor;
 import java.io.IOException;
@@ -25,7 +24,7 @@ class HistoryHoldTest {
   private UUID writeHistory(boolean upgraded) throws IOException {
     rig.holds = !upgraded;
     rig.start();
-    rig.bench.directory.meta().raiseFormat(FormatRaise.FINALIZE);
+    rig.bench.directory.meta().raiseToLatestFormat();
     rig.configure("orders", LogBench.storeSettings());
     rig.append("orders", "a");
     pass(1);

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.directory.Backup;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogBench;
@@ -20,7 +19,6 @@ import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.TopicPoints;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
-import io.minikafka.log.recoverypoint.store.ObjectFormat;
 import io.minikafka.log.recoverypoint.store.Pack;
 import io.minikafka.log.recoverypoint.store.PointHistory;
 import io.minikafka.log.recoverypoint.store.Prefix;
@@ -321,7 +319,7 @@ class HistoryTest {
   }
 
   @Test
-  void aClusterWritesHeadsWithoutAHistoryUntilTheUpgradeIsFinalized() throws IOException {
+  void aClusterKeepsAHistoryBeforeTheUpgradeIsFinalized() throws IOException {
     BackupRig cluster = new BackupRig(2, new MemoryBucket());
     cluster.start();
     cluster.bench.directory.gateFormats(
@@ -329,26 +327,15 @@ class HistoryTest {
           throw new IOException("an older broker runs");
         });
     cluster.configure("t", LogBench.storeSettings());
-    for (int i = 0; i < 5; i++) {
-      cluster.append("t", "x");
-      cluster.passHours(1);
-      assertTrue(
-          new ObjectFormat("MKO1")
-              .matches(cluster.bucket.objects().lowerEntry("owner0").getValue()));
-    }
-    assertThrows(IOException.class, cluster.rounds::capture);
-
-    cluster.disk.processKill();
-    cluster.start();
-    cluster.passHours(4);
-    assertEquals(FormatVersion.INITIAL, cluster.bench.directory.meta().formatVersion());
-
-    cluster.bench.directory.meta().raiseFormat(FormatRaise.FINALIZE);
     cluster.append("t", "x");
     cluster.passHours(4);
-    assertEquals(FormatVersion.LATEST, cluster.bench.directory.meta().formatVersion());
+    cluster.append("t", "x");
+    cluster.passHours(4);
+
+    assertEquals(FormatVersion.BASELINE, cluster.bench.directory.meta().formatVersion());
     assertEquals(
-        List.of(5L, 6L), list(cluster.bucket, "t").stream().map(PointSummary::offsets).toList());
+        List.of(1L, 2L),
+        list(cluster.bucket, "t").stream().map(PointSummary::offsets).distinct().toList());
     assertEquals(Optional.of(false), list(cluster.bucket, "t").getFirst().deleted());
   }
 

@@ -111,7 +111,6 @@ public class BrokerGrpcService implements BrokerService {
                 .setFormatVersion(status.format())
                 .setLatestFormatVersion(FormatVersion.LATEST)
                 .setOldestRelease(status.oldestRelease())
-                .addAllWarnings(status.warnings())
                 .setBlocker(status.blocker())
                 .build());
   }

@@ -54,11 +54,6 @@ public class BucketGrpcService implements BucketService {
     return calls.ask(
         (controls, caller) ->
             describe(controls.bucket(), request.getProbe(), controls.security().access(caller))
-                .thenApply(
-                    status ->
-                        status.toBuilder()
-                            .addAllWarnings(controls.upgrade().bucketWarnings())
-                            .build())
                 .thenApply(Result::done),
         response -> response);
   }

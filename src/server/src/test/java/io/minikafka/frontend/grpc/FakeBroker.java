@@ -282,7 +282,7 @@ public class FakeBroker implements BrokerAccess {
                         timers,
                         Audit.OFF)),
                 Optional.empty(),
-                new UpgradeAdministration(stores.meta(), FormatGate.OPEN, false, worker, Audit.OFF),
+                new UpgradeAdministration(stores.meta(), FormatGate.OPEN, worker, Audit.OFF),
                 () -> new FakeHealth(topics.topics(), worker, timers, now),
                 TestSecurity.disabled(timers),
                 () -> new AuditReader(topics, Audit.OFF, Runnable::run),

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.minikafka.directory.FormatVersion;
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.WarmCommands;
+import io.minikafka.log.file.LocalMeta;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -52,6 +55,8 @@ public class StoredFormatsIT {
     try (CommandLineRig rig = new CommandLineRig(dir)) {
       String expected = Files.readString(fixture.resolveSibling("expected.txt"));
       assertTranscript(rig, expected);
+      int format = fixture.getParent().endsWith("v7") ? 7 : FormatVersion.BASELINE;
+      assertEquals(format, LocalMeta.storedFormat(new LocalDisk(), dir.resolve("data/meta")));
       rig.ok("group", "undo", "audit", "--yes");
       rig.ok("log", "append", "orders", "0", "--value", "after upgrade");
 
@@ -96,11 +101,11 @@ public class StoredFormatsIT {
         rig,
         """
         $ upgrade finalize --dry-run
-        {"previousFormatVersion":2,"formatVersion":7,"oldestRelease":"0.11.0","dryRun":true}
+        {"previousFormatVersion":6,"formatVersion":7,"oldestRelease":"0.11.0","dryRun":true}
         $ upgrade status
-        {"finalized":false,"formatVersion":2,"latestFormatVersion":7,"oldestRelease":"0.3.0"}
+        {"finalized":false,"formatVersion":6,"latestFormatVersion":7,"oldestRelease":"0.6.0"}
         $ upgrade finalize --yes
-        {"previousFormatVersion":2,"formatVersion":7,"dryRun":false}
+        {"previousFormatVersion":6,"formatVersion":7,"dryRun":false}
         $ upgrade status
         {"finalized":true,"formatVersion":7,"oldestRelease":"0.11.0"}
         $ upgrade finalize

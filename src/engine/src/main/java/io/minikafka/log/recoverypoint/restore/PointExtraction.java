@@ -2,7 +2,6 @@ package io.minikafka.log.recoverypoint.restore;
 
 import io.minikafka.PartitionId;
 import io.minikafka.directory.Backup;
-import io.minikafka.directory.FormatRaise;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.ExtractedFiles;
 import io.minikafka.log.file.LogFiles;
@@ -175,10 +174,6 @@ final class PointExtraction {
   /** The problems that {@link #skipLosses} leaves in the point. */
   int problemsInFiles() {
     return point.problems().size() + lostFiles.size();
-  }
-
-  void warnOfRaisedFormat() {
-    out.onWarning(FormatRaise.PARTIAL_RESTORE.notice() + ".");
   }
 
   /** Whether the point has passed {@link #verify} without any problem. */

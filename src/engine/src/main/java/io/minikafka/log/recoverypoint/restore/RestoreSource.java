@@ -194,9 +194,6 @@ public final class RestoreSource implements Restore.Source {
     if (options.gap().isPresent()) {
       files.resumeOffsets().setRestoreGap(epoch, options.gap().getAsInt());
     }
-    if (restored.raisesFormat()) {
-      extracted.warnOfRaisedFormat();
-    }
     if (!options.claim()) {
       return true;
     }

@@ -2,7 +2,7 @@ package io.minikafka.log.recoverypoint.restore;
 
 import io.minikafka.PartitionId;
 import io.minikafka.directory.Backup;
-import io.minikafka.directory.FormatRaise;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.ResumeOffsets;
 import io.minikafka.log.backup.ExtractedFiles;
@@ -177,13 +177,9 @@ final class RestoredPoint {
     return epoch;
   }
 
-  /** Release 0.4.0 would ignore the pause of retention. */
+  /** A build for an older format would ignore the pause of retention. */
   private int amendedFormat() {
-    return Math.max(format, FormatRaise.PARTIAL_RESTORE.version());
-  }
-
-  boolean raisesFormat() {
-    return isAmended() && amendedFormat() > format;
+    return Math.max(format, FormatVersion.BASELINE);
   }
 
   /** Whether a plain restore of the original point would give another result. */

@@ -31,15 +31,7 @@ public record Head(
           field("released", Codecs.BOOL, Head::released),
           field("deleteDelayMs", Codecs.U64, Head::deleteDelayMs));
 
-  /** False if release 0.4.0 can read this head. */
-  public boolean hasHistory() {
-    return history.entries().size() > 1 || !history.latest().index().equals(HistoryEntry.NO_INDEX);
-  }
-
   byte[] encode() throws IOException {
-    if (!hasHistory()) {
-      return WITHOUT_HISTORY.encode(out -> out.write(CODEC, this));
-    }
     return WITH_HISTORY.encode(
         out -> {
           out.write(CODEC, this);

@@ -2,8 +2,6 @@ package io.minikafka.log.remote.offload;
 
 import io.minikafka.PartitionId;
 import io.minikafka.bucket.BucketException;
-import io.minikafka.directory.FormatRaise;
-import io.minikafka.directory.MetaStore;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.BucketAccess;
@@ -42,7 +40,6 @@ public final class Offloader {
 
   private final LogContext context;
   private final BucketAccess bucket;
-  private final MetaStore meta;
   private final PeriodicTask checks;
   private final Map<PartitionId, LogOffload> logs = new ConcurrentHashMap<>();
   private final OffloadLimit limit = new OffloadLimit();
@@ -57,10 +54,9 @@ public final class Offloader {
 
   private record Status(long lagBytes, long lagMs, String error) {}
 
-  public Offloader(LogContext context, MetaStore meta) {
+  public Offloader(LogContext context) {
     this.context = context;
     this.bucket = context.bucket().orElseThrow();
-    this.meta = meta;
     this.checks =
         PeriodicTask.blocking(context.timers(), CHECK_INTERVAL_MS, context.worker(), this::check);
   }
@@ -208,7 +204,6 @@ public final class Offloader {
     if (plan.extended() == null) {
       claimSegment();
     }
-    meta.raiseFormat(FormatRaise.OFFLOAD);
     long bytes = offload.run(state, plan);
     offloadedBytes.addAndGet(bytes);
     outage.reset();

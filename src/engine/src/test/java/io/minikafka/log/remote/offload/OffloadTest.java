@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.bucket.MemoryBucket.Fault;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.log.KeyedLog;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.RepairRig;
@@ -106,7 +105,7 @@ class OffloadTest {
   }
 
   @Test
-  void theFormatIsRaisedOnlyByTheOwnersFirstOffload() throws IOException {
+  void onlyTheOwnerOffloads() throws IOException {
     start(SETTINGS.withTiering(Tiering.OFF));
     rig.fill(3);
     rig.waitSeconds(2);
@@ -114,12 +113,10 @@ class OffloadTest {
     rig.configure(SETTINGS);
     rig.waitSeconds(2);
     assertEquals(0, rig.requests);
-    assertEquals(FormatVersion.INITIAL, rig.bench.directory.meta().formatVersion());
 
     rig.owned = true;
     rig.waitSeconds(1);
     assertEquals("0-20", rig.ranges());
-    assertEquals(FormatVersion.BUCKET, rig.bench.directory.meta().formatVersion());
   }
 
   @Test

@@ -34,7 +34,7 @@ class RemoteFormatTest {
     rig.bench.bucket = Optional.of(OffloadRig.setup(rig.bucket, rig.uploads, 100, 2));
     rig.start();
 
-    assertEquals(FormatVersion.BUCKET, rig.bench.directory.meta().formatVersion());
+    assertEquals(FormatVersion.BASELINE, rig.bench.directory.meta().formatVersion());
     assertEquals("0-20 20-50", rig.ranges());
     assertEquals(RepairRig.offsets(3, 60), RepairRig.served(rig.store));
     assertEquals(List.of(), RepairRig.verified(rig.store));

@@ -57,9 +57,7 @@ public final class AclHandler {
 
   private void create(CreateAclsRequestData request, KafkaCall call) {
     List<Result<Acl>> parsed =
-        request.creations().stream()
-            .map(one -> authorizer.flatMap(acls -> parse(one).flatMap(acls::checkFormat)))
-            .toList();
+        request.creations().stream().map(one -> authorizer.flatMap(_ -> parse(one))).toList();
     call.respond(
         authorizer
             .compose(acls -> acls.create(call.caller(), valid(parsed), false))

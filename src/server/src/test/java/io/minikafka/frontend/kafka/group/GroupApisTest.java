@@ -2,14 +2,12 @@ package io.minikafka.frontend.kafka.group;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaWire;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -177,18 +175,6 @@ class GroupApisTest {
     assertEquals(
         Collections.nCopies(3, Errors.INVALID_COMMIT_OFFSET_SIZE),
         commit("y".repeat(Short.MAX_VALUE), -1, 9, offset(0), offset(1), offset(2)));
-  }
-
-  @Test
-  void firstClassicGroupRaisesTheDataFormat(@TempDir Path fresh) throws Exception {
-    EmbeddedBroker.unpackFixture("v1/clean.tar.gz", fresh);
-    try (var other = EmbeddedBroker.start(fresh);
-        var client = new KafkaWire(other.port())) {
-      client.call(new ListGroupsRequestData(), 5);
-      assertFalse(Files.exists(fresh.resolve("meta/format")));
-      client.call(join("g", OPAQUE), 9);
-      assertTrue(Files.exists(fresh.resolve("meta/format")));
-    }
   }
 
   private static JoinGroupRequestData join(String group, byte[] metadata) {
