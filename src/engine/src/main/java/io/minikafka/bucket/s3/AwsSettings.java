@@ -20,6 +20,7 @@ import software.amazon.awssdk.profiles.ProfileFile;
  */
 final class AwsSettings extends Environment {
   private static final System.Logger LOG = System.getLogger(AwsSettings.class.getName());
+  private static final String ENDPOINT = "AWS_ENDPOINT_URL";
 
   /** A process opens several clients with the same settings. */
   private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
@@ -76,27 +77,42 @@ final class AwsSettings extends Environment {
     return region;
   }
 
-  /** The configured endpoint of {@code S3} or {@code STS}, without a trailing slash. */
-  Optional<URI> endpoint(String service) {
-    String specific = "AWS_ENDPOINT_URL_" + service;
-    String name = variable(specific).isPresent() ? specific : "AWS_ENDPOINT_URL";
-    if (variable(name).isEmpty()) {
-      String nested = service.toLowerCase(Locale.ROOT) + ".endpoint_url";
-      String advice = "to use that endpoint, set " + specific;
-      if (services.containsKey(nested)) {
-        warnIgnored("%s in [services %s]".formatted(nested, profile.get("services")), advice);
-      } else if (property(nested).isPresent()) {
-        warnIgnored(nested, advice);
-      }
-    }
-    return url(name);
+  boolean ignoresEndpoints() {
+    return isTrue("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS");
   }
 
-  /** For a part of the profile that AWS's own tools would apply. */
-  void warnIgnored(String setting, String advice) {
+  /**
+   * The configured endpoint of {@code S3} or {@code STS}, without a trailing slash. As in AWS's
+   * tools, variables come before the profile, and one service's endpoint before that of all.
+   */
+  Optional<URI> endpoint(String service) {
+    if (ignoresEndpoints()) {
+      return Optional.empty();
+    }
+    String specific = ENDPOINT + "_" + service;
+    if (variable(specific).isPresent()) {
+      return url(specific);
+    }
+    if (variable(ENDPOINT).isPresent()) {
+      return url(ENDPOINT);
+    }
+    String nested = service.toLowerCase(Locale.ROOT) + ".endpoint_url";
+    Optional<String> inServices = nonBlank(services.get(nested));
+    if (inServices.isPresent()) {
+      return inServices.map(value -> parseEndpoint(nested + " in the profile's services", value));
+    }
+    if (property(nested).isPresent()) {
+      warnIgnored(nested, specific);
+    }
+    return url(ENDPOINT);
+  }
+
+  /** For an endpoint directly under a profile's {@code s3}, which AWS's own tools ignore too. */
+  private void warnIgnored(String setting, String variable) {
     String warning =
         Printable.of(
-            "Ignoring %s of the AWS profile '%s'; %s".formatted(setting, profileName(), advice));
+            "Ignoring %s of the AWS profile '%s'; to use that endpoint, set %s"
+                .formatted(setting, profileName(), variable));
     if (WARNED.add(warning)) {
       LOG.log(Level.WARNING, warning);
     }

@@ -4,6 +4,7 @@ import io.minikafka.bucket.http.Credential;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
@@ -19,6 +20,20 @@ record Keys(String id, String secret, @Nullable String token, String origin, Dur
   private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
   private static final String TOKEN = "AWS_SESSION_TOKEN";
 
+  /**
+   * Not {@code credential_source}: without {@code role_arn}, it names a source that is supported.
+   */
+  private static final List<String> UNSUPPORTED_SOURCES =
+      List.of(
+          "role_arn",
+          "source_profile",
+          "sso_session",
+          "sso_start_url",
+          "sso_account_id",
+          "sso_role_name",
+          "login_session",
+          "credential_process");
+
   Keys {
     // The HTTP client would reject other characters with a message that quotes the header.
     if (!(id + secret + token).matches("[!-~]+")) {
@@ -33,26 +48,19 @@ record Keys(String id, String secret, @Nullable String token, String origin, Dur
   }
 
   /**
-   * A profile that names an unsupported source must not fall through to another identity. Beside
-   * keys, such a source causes only a warning, because brokers have been running with those keys.
+   * Refuses a profile that names an unsupported source. Skipping that source would sign requests as
+   * another identity than AWS's own tools do: with the machine's role, or with keys beside it.
    */
   static boolean inProfile(AwsSettings settings) {
-    boolean hasKeys =
-        settings.property("aws_access_key_id").isPresent()
-            || settings.property("aws_secret_access_key").isPresent();
-    for (String source :
-        List.of("role_arn", "sso_session", "sso_start_url", "credential_process")) {
-      if (settings.property(source).isEmpty()) {
-        continue;
-      }
-      if (!hasKeys) {
+    for (String source : UNSUPPORTED_SOURCES) {
+      if (settings.property(source).isPresent()) {
         throw new IllegalArgumentException(
-            "the AWS profile '%s' uses %s, which is not supported; set %s and %s"
+            "the AWS profile '%s' uses %s, which is not supported; set %s and %s, or set AWS_PROFILE to a profile without it"
                 .formatted(settings.profileName(), source, ID, SECRET));
       }
-      settings.warnIgnored(source, "requests use the profile's own keys");
     }
-    return hasKeys;
+    return Stream.of("aws_access_key_id", "aws_secret_access_key", "aws_session_token")
+        .anyMatch(name -> settings.property(name).isPresent());
   }
 
   static boolean inEnvironment(AwsSettings settings) {

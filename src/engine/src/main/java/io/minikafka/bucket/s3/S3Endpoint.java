@@ -22,7 +22,11 @@ record S3Endpoint(URI base, String region) {
     Optional<URI> configured = settings.endpoint("S3");
     if (configured.isEmpty() && settings.region().isEmpty()) {
       throw new IllegalArgumentException(
-          "set AWS_REGION to the bucket's region, or AWS_ENDPOINT_URL for a server other than AWS");
+          "set AWS_REGION to the bucket's region, or AWS_ENDPOINT_URL%s for a server other than AWS"
+              .formatted(
+                  settings.ignoresEndpoints()
+                      ? " and AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false"
+                      : ""));
     }
     String region = settings.region().orElse("us-east-1");
     URI server =

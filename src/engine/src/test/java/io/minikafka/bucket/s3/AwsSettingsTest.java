@@ -1,6 +1,7 @@
 package io.minikafka.bucket.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,15 +16,22 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings only: none of these tests sends a request. */
 class AwsSettingsTest {
+  /** A role that would sign if the profile were skipped. */
+  private static final String TASK_ROLE =
+      "AWS_ENDPOINT_URL=http://127.0.0.1:1 AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:1";
+
   @ParameterizedTest
   @CsvSource({
     "s3://logs,'',s3://logs",
@@ -87,6 +95,8 @@ class AwsSettingsTest {
     "AWS_SERVER_SIDE_ENCRYPTION=AES256 AWS_SSE_KMS_KEY_ID=key,needs AWS_SERVER_SIDE_ENCRYPTION",
     "no_proxy= HTTP_PROXY=socks5://me:hunter2@127.0.0.1,HTTP_PROXY must be",
     "AWS_CA_BUNDLE=/absent,AWS_CA_BUNDLE",
+    "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=yes,true or false",
+    "AWS_REGION= AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true,AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
     "AWS_PROFILE=prod,AWS_PROFILE is 'prod'"
   })
   void namesABadVariable(String changes, String expected) {
@@ -119,6 +129,68 @@ class AwsSettingsTest {
         "https://logs.s3.example.com eu-west-1", endpoint.base() + " " + endpoint.region());
     Keys keys = Keys.fromProfile(settings);
     assertEquals("id a/b+c=", keys.id() + " " + keys.secret());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "endpoint_url=http://profile,X=,http://profile,http://profile",
+    "endpoint_url=http://profile|services=local,X=,http://services,http://profile",
+    "services=local,AWS_ENDPOINT_URL=http://all,http://all,http://all",
+    "services=local,AWS_ENDPOINT_URL_STS=http://sts,http://services,http://sts",
+    "endpoint_url=http://profile|services=local,AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true,,",
+    "'',AWS_ENDPOINT_URL=http://all AWS_ENDPOINT_URL_S3=http://s3 AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true,,",
+    "ignore_configured_endpoint_urls=true,AWS_ENDPOINT_URL=http://all,,",
+    "ignore_configured_endpoint_urls=true|services=local,AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false,http://services,"
+  })
+  void choosesEndpointsInTheOrderOfAwsTools(
+      String profile, String variables, URI s3, URI sts, @TempDir Path dir) throws IOException {
+    String services = "|[services local]|s3 =|  endpoint_url = http://services/";
+    var settings = new AwsSettings(withProfile(profile + services, variables, dir));
+    assertEquals(Optional.ofNullable(s3), settings.endpoint("S3"));
+    assertEquals(Optional.ofNullable(sts), settings.endpoint("STS"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "login_session",
+        "sso_session",
+        "sso_start_url",
+        "sso_account_id",
+        "sso_role_name",
+        "credential_process",
+        "role_arn",
+        "source_profile"
+      })
+  void refusesAProfileWithAnUnsupportedSourceUnlessVariablesGiveKeys(
+      String source, @TempDir Path dir) throws IOException {
+    for (String keys : List.of("", "|aws_access_key_id=id|aws_secret_access_key=hunter2")) {
+      var environment = withProfile(source + "=hunter2" + keys, TASK_ROLE, dir);
+      assertRejected("uses " + source, () -> Buckets.open("s3://logs", environment));
+      environment.putAll(parse("AWS_ACCESS_KEY_ID=id AWS_SECRET_ACCESS_KEY=secret"));
+      Buckets.open("s3://logs", environment).close();
+    }
+  }
+
+  @Test
+  void refusesAProfileWithOnlyASessionToken(@TempDir Path dir) throws IOException {
+    var environment = withProfile("aws_session_token=hunter2", TASK_ROLE, dir);
+    assertRejected("needs both", () -> Buckets.open("s3://logs", environment));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "output=json",
+        "credential_source=EcsContainer",
+        "[profile other]|login_session=arn",
+        "role_arn=arn|web_identity_token_file=TOKEN"
+      })
+  void acceptsAProfileWithoutAnUnsupportedSource(String profile, @TempDir Path dir)
+      throws IOException {
+    String token = Files.writeString(dir.resolve("token"), "jwt").toString();
+    var environment = withProfile(profile.replace("TOKEN", token), TASK_ROLE, dir);
+    assertDoesNotThrow(() -> Buckets.open("s3://logs", environment)).close();
   }
 
   @Test
@@ -198,6 +270,16 @@ class AwsSettingsTest {
   void appliesNoProxy(String exceptions, String host, boolean proxied) {
     var proxies = new Proxies(settings("HTTPS_PROXY=proxy.example:3128 NO_PROXY=" + exceptions));
     assertEquals(proxied, proxies.select(URI.create("https://" + host)).address() != null);
+  }
+
+  /** The default profile has these lines, which are separated by a bar. */
+  private static Map<String, String> withProfile(String lines, String assignments, Path dir)
+      throws IOException {
+    Path config =
+        Files.writeString(dir.resolve("config"), "[default]\n" + lines.replace('|', '\n'));
+    Map<String, String> environment = parse(assignments);
+    environment.put("AWS_CONFIG_FILE", config.toString());
+    return environment;
   }
 
   private static AwsSettings settings(String assignments) {

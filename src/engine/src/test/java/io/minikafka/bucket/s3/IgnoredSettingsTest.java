@@ -36,20 +36,18 @@ class IgnoredSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "services=local,,s3.endpoint_url in [services local]",
-    "services=local|endpoint_url=http://127.0.0.1:2,,s3.endpoint_url in [services local]",
+    "services=local,,",
+    "services=local|s3=|  endpoint_url=http://127.0.0.1:2,,",
     "services=local,AWS_ENDPOINT_URL=http://127.0.0.1:2,",
     "services=local,AWS_ENDPOINT_URL_S3=http://127.0.0.1:2,",
     "services=other,,",
     "services=absent,,",
     "services=tokens,,",
-    "services=tokens,AWS_ROLE_ARN=arn AWS_WEB_IDENTITY_TOKEN_FILE=TOKEN,sts.endpoint_url in [services tokens]",
+    "services=tokens,AWS_ROLE_ARN=arn AWS_WEB_IDENTITY_TOKEN_FILE=TOKEN,",
     "s3=|  endpoint_url=http://127.0.0.1:1,,s3.endpoint_url",
-    "role_arn=arn,,role_arn",
+    "s3=|  endpoint_url=http://127.0.0.1:1,AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true,",
     "role_arn=arn,AWS_WEB_IDENTITY_TOKEN_FILE=TOKEN,",
     "role_arn=arn,AWS_ACCESS_KEY_ID=id AWS_SECRET_ACCESS_KEY=secret,",
-    "credential_process=print hunter2,,credential_process",
-    "sso_session=company,,sso_session",
     "output=json,,"
   })
   void aClientOpensAndOneWarningNamesWhatIsIgnored(
