@@ -1,4 +1,4 @@
-# One broker, its storage and the ways to it: kubectl apply -k deploy/k8s/base
+# One broker with its volume and Services, without TLS or authentication. overlays/production adds both.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:
@@ -24,5 +24,3 @@ configMapGenerator:
       # A second StatefulSet in the same namespace needs another name.
       - MINIKAFKA_DEPLOYMENT_NAME=${POD_NAMESPACE}/minikafka
       - MINIKAFKA_DEPLOYMENT_FINGERPRINT_FILE=/etc/minikafka/kubernetes/ca.crt
-      # A lower default retention deletes nothing for an hour.
-      - MINIKAFKA_STORAGE_HOLD_LOWERED_RETENTION=true

@@ -105,8 +105,9 @@ tls:
   serverName: ""
 
 auth:
-  # Also turns the audit trail on.
-  enabled: false
+  # Required. true demands a login, and turns the audit trail on. With false, anyone who reaches the
+  # broker can read and delete all data.
+  # enabled: true
   # A Secret with the key "password" for the superuser admin. By default Helm generates NAME-admin.
   existingSecret: ""
   # Single sign-on for the console; see docs/operate/single-sign-on.md.
@@ -120,12 +121,14 @@ auth:
 # A second Service and listener, for clients outside Kubernetes.
 external:
   enabled: false
-  # LoadBalancer, NodePort, or ClusterIP behind your own TCP proxy.
+  # A LoadBalancer needs auth and tls, or loadBalancerSourceRanges. A NodePort needs auth.
+  # ClusterIP is for your own TCP proxy.
   type: LoadBalancer
   # The address that those clients use. With NodePort, the port is the node port.
   host: ""
   port: 9094
   # Whether the Service also has port 8080: gRPC, the console, and metrics, which need no password.
+  # A LoadBalancer then always needs loadBalancerSourceRanges.
   http: false
   annotations: {}
   loadBalancerSourceRanges: []

@@ -61,7 +61,6 @@ AWS_WEB_IDENTITY_TOKEN_FILE: /etc/minikafka/bucket/token
 MINIKAFKA_ADVERTISED_HOST: {{ $name }}.${POD_NAMESPACE}.svc
 MINIKAFKA_SHUTDOWN_DELAY_MS: 5000
 MINIKAFKA_STATEFULSET_POD: ${POD_NAME:}
-MINIKAFKA_STORAGE_HOLD_LOWERED_RETENTION: true
 MINIKAFKA_DEPLOYMENT_NAME: ${POD_NAMESPACE}/{{ $name }}
 MINIKAFKA_DEPLOYMENT_FINGERPRINT_FILE: /etc/minikafka/kubernetes/ca.crt
 {{- with (.Values.deployment).takeOver }}
@@ -73,8 +72,9 @@ MINIKAFKA_DEPLOYMENT_TAKE_OVER: {{ quote . }}
 MINIKAFKA_TLS_KEY_FILE: /etc/minikafka/tls/tls.key
 {{- end }}
 
+{{- /* Data that has had security starts without it only if the setting is explicit. */}}
+MINIKAFKA_SECURITY_ENABLED: {{ .Values.auth.enabled }}
 {{- if .Values.auth.enabled }}
-MINIKAFKA_SECURITY_ENABLED: true
 MINIKAFKA_AUDIT_ENABLED: true
 MINIKAFKA_SECURITY_ADMIN_PASSWORD_FILE: /etc/minikafka/admin/password
 {{- end }}
@@ -94,9 +94,8 @@ MINIKAFKA_CONSOLE_ALLOWED_HOSTS: {{ quote .Values.external.host }}
 {{- end }}
 
 {{- $bucket := .Values.bucket }}
-{{- with include "minikafka.bucketUrl" . }}
-MINIKAFKA_BUCKET_URL: {{ quote . }}
-{{- end }}
+{{- /* Empty lets an archive from a bucket's broker start. data-location.yaml guards this release's own bucket. */}}
+MINIKAFKA_BUCKET_URL: {{ include "minikafka.bucketUrl" . | quote }}
 {{- if $bucket.url }}
 {{- include "minikafka.bucketAccess" . }}
 {{- if $bucket.restore }}

@@ -3,7 +3,7 @@ The Job of docs/recover/restore-archive.md. Its pod is a broker's pod with anoth
 the same image, keys, identity, settings and NetworkPolicies.
 */}}
 {{- define "minikafka.restoreScript" -}}
-{{- if ne .Values.restore.from "bucket" }}
+{{- if and (ne .Values.restore.from "bucket") (not (has "--accept-loss" (.Values.restore.flags | default list))) }}
 minikafka backup verify "$1"
 {{- end }}
 {{- if .Values.cluster.enabled }}

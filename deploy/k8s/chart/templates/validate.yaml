@@ -4,6 +4,12 @@
 {{- fail (printf "choose another release name: %s must start with a letter, and have no dot and at most 40 characters" $name) }}
 {{- end }}
 
+{{- /* Without a default, an upgrade that has lost its values cannot open the broker. */}}
+{{- if not (kindIs "bool" .Values.auth.enabled) }}
+{{- $hint := .Release.IsUpgrade | ternary "Pass all of this release's values, which 'helm get values' shows. If they lack it, the release is open. " "" }}
+{{- fail (printf "auth.enabled is required. %sSet auth.enabled=true to require a login, or auth.enabled=false to let anyone who reaches the broker read and delete all data" $hint) }}
+{{- end }}
+
 {{- range $key, $tag := dict "image.tag" .Values.image.tag "cluster.storage.image.tag" .Values.cluster.storage.image.tag }}
 {{- if include "minikafka.isAmbiguous" (list $tag 99) }}
 {{- $set := eq $key "image.tag" | ternary $name (print $name "-storage") }}
@@ -83,8 +89,16 @@
 {{- end }}
 
 {{- with .Values.external }}
-{{- if and .enabled (not .host) }}
+{{- $admitsAll := and (eq .type "LoadBalancer") (not .loadBalancerSourceRanges) }}
+{{- if not .enabled }}
+{{- else if not .host }}
 {{- fail "external.enabled needs external.host, the address to which Kafka clients reconnect" }}
+{{- else if and $admitsAll .http }}
+{{- fail "a LoadBalancer with external.http needs external.loadBalancerSourceRanges, such as [203.0.113.0/24], because metrics have no login. Or set external.http=false" }}
+{{- else if and $admitsAll (not (and $.Values.auth.enabled $.Values.tls.enabled)) }}
+{{- fail "a LoadBalancer may be reachable from the internet, so it needs auth.enabled=true and tls.enabled=true, or external.loadBalancerSourceRanges, such as [203.0.113.0/24]" }}
+{{- else if and (eq .type "NodePort") (not $.Values.auth.enabled) }}
+{{- fail "a NodePort needs auth.enabled=true, because anyone who reaches a node can connect. Or use external.type=LoadBalancer with external.loadBalancerSourceRanges" }}
 {{- end }}
 {{- end }}
 

@@ -1,5 +1,5 @@
 # Three storage nodes and two brokers, with mutual TLS between them; see docs/operate/kustomize.md#cluster.
-# To secure clients too, use the same component with overlays/production.
+# Clients need no login. For production, use the same component with overlays/production.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

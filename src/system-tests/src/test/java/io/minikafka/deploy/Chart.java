@@ -15,15 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Renders the Helm chart. Resources are keyed by {@code Kind/name}. */
-record Chart(Path directory, Path scratch) {
+/**
+ * Renders the Helm chart. Resources are keyed by {@code Kind/name}.
+ *
+ * @param baseValues YAML that a call's own values override
+ */
+record Chart(Path directory, Path scratch, String baseValues) {
   static final Path DIRECTORY = Path.of("deploy/k8s/chart");
 
   private static final YAMLMapper YAML = new YAMLMapper();
+  private static final String OPEN = "auth: {enabled: false}";
 
   /** The chart as {@code helm template} and Argo CD see it: every lookup is empty. */
   static Chart offline(Path scratch) {
-    return new Chart(DIRECTORY, scratch);
+    return new Chart(DIRECTORY, scratch, OPEN);
   }
 
   /** A copy of the chart whose lookups find the given resources. */
@@ -44,7 +49,12 @@ record Chart(Path directory, Path scratch) {
         {{ (first .).Files.Get "live.json" | fromJson | dig (slice . 2 | join "/") dict | toJson }}
         {{- end }}
         """);
-    return new Chart(copy, scratch);
+    return new Chart(copy, scratch, OPEN);
+  }
+
+  /** Leaves it to each call to state {@code auth.enabled}. */
+  Chart withoutBaseValues() {
+    return new Chart(directory, scratch, "");
   }
 
   /** Takes the values in the form of {@code --set}, and checks every field of the result. */
@@ -80,6 +90,7 @@ record Chart(Path directory, Path scratch) {
   }
 
   private Tools.Result template(String values, String... flags) throws Exception {
+    Path base = Files.writeString(scratch.resolve("base-values.yaml"), baseValues);
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -88,6 +99,7 @@ record Chart(Path directory, Path scratch) {
                 directory.toString(),
                 "--namespace=events",
                 "--name-template=minikafka",
+                "--values=" + base.toAbsolutePath(),
                 "--set=" + values));
     command.addAll(List.of(flags));
     return Tools.capture(scratch, command);

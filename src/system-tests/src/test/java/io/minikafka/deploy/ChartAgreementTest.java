@@ -41,7 +41,13 @@ class ChartAgreementTest {
 
   @Test
   void aPlainBroker() throws Exception {
-    assertAgree("resources.requests.memory=512Mi", "base", List.of());
+    assertAgree(
+        "resources.requests.memory=512Mi",
+        "base",
+        List.of(),
+        // Kustomize cannot require a value. Unset, this keeps a forgotten overlay from opening
+        // data.
+        " env MINIKAFKA_SECURITY_ENABLED ");
   }
 
   @Test

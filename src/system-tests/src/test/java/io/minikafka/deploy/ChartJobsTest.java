@@ -56,6 +56,21 @@ class ChartJobsTest {
   }
 
   @Test
+  void theRestoreJobTakesAnIncompleteArchiveOnlyWithAcceptLoss() throws Exception {
+    String values = "cluster.enabled=true,restore.from=a";
+    String incomplete = "echo \"$@\"; [ $2 != verify ]";
+    JsonNode job = Chart.offline(dir).render(values).get("Job/minikafka-restore");
+    assertEquals(
+        new Tools.Result(1, "backup verify /backups/a\n", ""),
+        Workload.of(job, Map.of()).run(dir, incomplete));
+
+    values += ",restore.flags={--accept-loss}";
+    job = Chart.offline(dir).render(values).get("Job/minikafka-restore");
+    String out = Workload.of(job, Map.of()).run(dir, incomplete).out();
+    assertTrue(out.startsWith("backup restore /backups/a --accept-loss --cluster "), out);
+  }
+
+  @Test
   void aRetryingJobNeverUsesItsFlagsOnAnotherFile() throws Exception {
     var first = Chart.offline(dir).render(TEXT_FILE + ",apply.flags={--allow-data-loss}");
     Workload current = Workload.of(job(first), first);

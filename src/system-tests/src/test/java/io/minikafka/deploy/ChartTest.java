@@ -30,7 +30,7 @@ class ChartTest {
 
   @Test
   void passesLint() throws Exception {
-    Tools.run(Chart.DIRECTORY, "helm", "lint", ".", "--strict");
+    Tools.run(Chart.DIRECTORY, "helm", "lint", ".", "--strict", "--set=auth.enabled=true");
   }
 
   @Test
@@ -39,7 +39,8 @@ class ChartTest {
     assertFalse(examples.isEmpty());
     String all = valuesFile(String.join("", examples));
     Tools.run(Chart.DIRECTORY, "helm", "lint", ".", "--strict", all);
-    var resources = Chart.seeing(Map.of(), dir).render("", all, "--name-template=shop");
+    var resources =
+        Chart.seeing(Map.of(), dir).withoutBaseValues().render("", all, "--name-template=shop");
     resources.keySet().forEach(name -> assertTrue(name.contains("/shop-minikafka"), name));
     assertEquals(
         "shop-minikafka:8080",
@@ -95,7 +96,7 @@ class ChartTest {
   void aClusterOnABucketHasOnlyBrokersAndStartsEmptyOnlyOnce() throws Exception {
     String values = valuesFile(ManualPage.block("operate/bucket-cluster", "With Helm", "yaml"));
     var live = Chart.seeing(Map.of(), dir).render("", values);
-    assertEquals(List.of(), secrets(live));
+    assertEquals(List.of(live.get("Secret/minikafka-admin")), secrets(live));
     live.keySet().forEach(name -> assertFalse(name.contains("storage"), name));
     assertEquals("s3://my-bucket/prod", variable(live.get(BROKERS), "MINIKAFKA_CLUSTER_PEERS"));
     assertEquals(
@@ -219,7 +220,7 @@ class ChartTest {
         Chart.offline(dir)
             .render(
                 "external.enabled=true,external.type=NodePort,external.host=192.0.2.1,external.port=30094,"
-                    + "tls.enabled=true,tls.issuerRef.name=ca");
+                    + "auth.enabled=true,tls.enabled=true,tls.issuerRef.name=ca");
     assertEquals(
         "EXTERNAL://192.0.2.1:30094",
         variable(resources.get(BROKERS), "MINIKAFKA_ADVERTISED_LISTENERS"));
@@ -299,12 +300,11 @@ class ChartTest {
   }
 
   @Test
-  void aChangedSettingNeedsNoVersionAndHoldsALowerRetention() throws Exception {
+  void aChangedSettingNeedsNoVersion() throws Exception {
     String values = CLUSTER + ",settings.MINIKAFKA_LOG_RETENTION_MS=30d";
     JsonNode brokers = Chart.seeing(install(CLUSTER), dir).render(values, UPGRADE).get(BROKERS);
     assertEquals(install(values).get(BROKERS), brokers);
     assertEquals("0", variable(brokers, "MINIKAFKA_CLUSTER_SETTINGS_VERSION"));
-    assertEquals("true", variable(brokers, "MINIKAFKA_STORAGE_HOLD_LOWERED_RETENTION"));
   }
 
   @Test
