@@ -33,7 +33,7 @@ expect() { printf '$ %s\n' "$*" && "$m" "$@" --output json; }
 echo secret-password >password
 start -Dminikafka.security.enabled=true -Dminikafka.security.admin-password-file=password
 "$m" acl create Group:payments --operation read --topic '*' --user admin --password-file password
-"$m" acl create Group:temps --deny --operation all --topic users --user admin --password-file password
+"$m" acl create Group:temps --yes --deny --operation all --topic users --user admin --password-file password
 kill "$broker"
 wait "$broker" || :
 
@@ -41,7 +41,7 @@ start
 create orders --partitions 2
 seq 12 | sed 's/.*/key&:order &/' | "$m" produce orders --key-separator :
 "$m" log append orders 0 --key gone --null-value --header reason=test
-"$m" topic delete-records orders 1 --before 2
+"$m" topic delete-records orders 1 --before 2 --yes
 
 create users --config cleanup.policy=compact --config min.cleanable.dirty.ratio=0.01
 for n in 1 2 3; do
@@ -117,7 +117,7 @@ done
 printf 'roll:%01024d\n' 0 | send -t kafka-compacted
 until [ "$("$m" consume kafka-compacted | wc -l)" -le 8 ]; do sleep 1; done
 "$m" topic alter kafka-compacted --config min.compaction.lag.ms=36500d
-"$m" topic delete-records kafka 0 --before 1
+"$m" topic delete-records kafka 0 --before 1 --yes
 # The member is killed, so that its record stays in the offsets log.
 kcat -b "$MINIKAFKA_BROKER" -X auto.offset.reset=earliest -X auto.commit.interval.ms=100 -G classic kafka &
 member=$!

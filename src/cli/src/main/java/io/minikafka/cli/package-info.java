@@ -6,8 +6,8 @@
  * thread; nothing here boots the service. Data goes to standard output, all else to standard error.
  *
  * <p>To add a command, extend a class from {@code cli.command}. List it in its parent or {@code
- * Commands}, and in {@code CommandLineContractTest}. Its help needs an example. Run {@code ./mvnw
- * test -Dtest=CommandReferenceTest -Dcommands=write}.
+ * Commands}, in {@code CommandLineContractTest} and in {@code ConsentRuleTest}. Its help needs an
+ * example. Run {@code ./mvnw test -Dtest=CommandReferenceTest -Dcommands=write}.
  */
 @org.jspecify.annotations.NullMarked
 package io.minikafka.cli;

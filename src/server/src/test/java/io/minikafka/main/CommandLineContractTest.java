@@ -241,7 +241,7 @@ class CommandLineContractTest {
         words, new PrintWriter(out, true), new PrintWriter(err, true), Ansi.OFF);
   }
 
-  private static Stream<String> commands() {
+  static Stream<String> commands() {
     List<CommandSpec> leaves = new ArrayList<>();
     CommandSpec root =
         CommandTree.whole(new PrintWriter(System.out), new PrintWriter(System.err), Ansi.OFF)

@@ -66,7 +66,7 @@ class KeycloakIT {
         """
         minikafka acl create '*' --operation read --topic news --topic staff
         minikafka acl create Group:/contractors/platform --operation read --topic tickets
-        minikafka acl create Group:/contractors/platform --deny --operation all --topic staff
+        minikafka acl create Group:/contractors/platform --yes --deny --operation all --topic staff
         """);
   }
 
@@ -247,7 +247,8 @@ class KeycloakIT {
     }
     assertEquals(0, produce("legacy"));
     String created =
-        run("minikafka acl create Group:/contractors --deny --operation write --topic payments-in");
+        run(
+            "minikafka acl create Group:/contractors --yes --deny --operation write --topic payments-in");
 
     assertEquals(1, produce("billing"));
     assertInstanceOf(

@@ -308,7 +308,7 @@ class SingleSignOnIT {
   void theSettingForTokensWithoutGroupsDoesNotLiftADeny() throws Exception {
     runAsAdmin("topic create staff");
     runAsAdmin("acl create * --operation read --topic staff");
-    runAsAdmin("acl create Group:contractors --deny --operation all --topic staff");
+    runAsAdmin("acl create Group:contractors --yes --deny --operation all --topic staff");
     try (Visitor visitor = visitor(origin)) {
       visitor.get(callback(visitor, "alice"));
       assertEquals(200, visitor.get("/ui/topics/staff").statusCode());

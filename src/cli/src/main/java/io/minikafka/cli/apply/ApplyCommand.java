@@ -4,8 +4,8 @@ import io.grpc.Status;
 import io.minikafka.Counted;
 import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.option.DurationConverter;
-import io.minikafka.cli.option.PromptOption;
 import io.minikafka.cli.topic.RecordLoss;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "On a terminal, it shows the plan and asks before it deletes anything.",
+      "In a script, the prune options and --allow-data-loss take the place of --yes.",
       "With --dry-run, the exit code is 3 if the broker differs from the file.",
       "`minikafka export` writes such a file. A small one:",
       "  topics:",
@@ -64,7 +65,7 @@ public final class ApplyCommand extends ChangeCommand {
       description = "Keep trying for this long (5m) while the broker is unavailable.")
   Duration wait = Duration.ZERO;
 
-  @Mixin PromptOption prompt;
+  @Mixin ConsentOption consent;
 
   /** Over all attempts. */
   private int changeCount;
@@ -164,7 +165,7 @@ public final class ApplyCommand extends ChangeCommand {
   private int apply(List<Step> steps) throws IOException {
     int total = changeCount + steps.size();
     if (!dryRun
-        && prompt.asks()
+        && consent.asks()
         && steps.stream().anyMatch(Step::isDestructive)
         && !confirm(steps)) {
       return 1;
@@ -196,8 +197,7 @@ public final class ApplyCommand extends ChangeCommand {
       // One recovery point covers every topic.
       losses.getFirst().checkUndo(out());
     }
-    return prompt.confirm(
-        spec, List.of(), "Make %s?".formatted(Counted.of(steps.size(), "change")));
+    return consent.isGiven(spec, "make " + Counted.of(steps.size(), "change"));
   }
 
   /** Returns the losses that can affect existing records. */

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
     })
 final class BrokerResumeRetentionCommand extends ConfirmedCommand {
   BrokerResumeRetentionCommand() {
-    super("Resume retention now?");
+    super("resume retention now, and delete what is on hold");
   }
 
   @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
     })
 final class BucketAcceptLossCommand extends ConfirmedCommand {
   BucketAcceptLossCommand() {
-    super("Accept the loss?");
+    super("accept the loss");
   }
 
   @Override

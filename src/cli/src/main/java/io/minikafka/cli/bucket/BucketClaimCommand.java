@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
     })
 final class BucketClaimCommand extends ConfirmedCommand {
   BucketClaimCommand() {
-    super("Claim the prefix?");
+    super("claim the prefix");
   }
 
   @Override

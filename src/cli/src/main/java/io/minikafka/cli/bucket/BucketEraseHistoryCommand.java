@@ -29,7 +29,7 @@ final class BucketEraseHistoryCommand extends ConfirmedCommand {
       "if the bucket has versioning, soft delete or replication, its provider keeps copies until you remove them or they expire; on Azure and Google Cloud, soft delete is usually on";
 
   BucketEraseHistoryCommand() {
-    super("Erase the history?");
+    super("erase the history");
   }
 
   @Override

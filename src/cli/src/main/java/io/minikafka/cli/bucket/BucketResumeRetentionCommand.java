@@ -2,10 +2,9 @@ package io.minikafka.cli.bucket;
 
 import io.minikafka.admin.v1.BucketServiceResumeRetentionRequest;
 import io.minikafka.cli.command.ChangeCommand;
-import io.minikafka.cli.option.PromptOption;
+import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.output.JsonObject;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -17,16 +16,18 @@ import picocli.CommandLine.Mixin;
       "First check the broker's clock and each topic's retention. Records beyond it are deleted.",
       "",
       "Examples:",
-      "  minikafka bucket resume-retention"
+      "  minikafka bucket resume-retention",
+      "  minikafka bucket resume-retention --yes"
     })
 final class BucketResumeRetentionCommand extends ChangeCommand {
-  @Mixin PromptOption prompt;
+  @Mixin ConsentOption consent;
 
   @Override
   public Integer call() throws IOException {
-    if (!dryRun && prompt.asks()) {
+    if (!dryRun && !consent.yes) {
       String warning = BucketStatusCommand.retentionWarning(admin);
-      if (!warning.isEmpty() && !prompt.confirm(spec, List.of(warning), "Resume retention now?")) {
+      if (!warning.isEmpty()
+          && !consent.isGiven(spec, "resume retention now (%s)".formatted(warning))) {
         return 1;
       }
     }

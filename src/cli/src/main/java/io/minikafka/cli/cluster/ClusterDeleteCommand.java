@@ -38,7 +38,7 @@ final class ClusterDeleteCommand extends ChangeCommand {
       output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + inWords(found)));
     }
     if (!dryRun) {
-      if (!consent.isGiven(spec, "Delete cluster %s and all its topics?".formatted(clusterId))) {
+      if (!consent.isGiven(spec, "delete cluster %s and all its topics".formatted(clusterId))) {
         return 1;
       }
       boolean deleted = false;

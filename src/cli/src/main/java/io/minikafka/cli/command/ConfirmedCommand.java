@@ -10,15 +10,18 @@ import picocli.CommandLine.Mixin;
 public abstract class ConfirmedCommand extends ChangeCommand {
   @Mixin ConsentOption consent;
 
-  private final String question;
+  private final String action;
 
   /**
    * @param changes false if there is nothing to do
    */
   public record Outcome(boolean changes, JsonObject json, List<String> lines) {}
 
-  protected ConfirmedCommand(String question) {
-    this.question = question;
+  /**
+   * @param action see {@link ConsentOption#isGiven}
+   */
+  protected ConfirmedCommand(String action) {
+    this.action = action;
   }
 
   protected abstract Outcome send(boolean validateOnly) throws IOException;
@@ -32,7 +35,7 @@ public abstract class ConfirmedCommand extends ChangeCommand {
     if (!consent.yes) {
       output.forPeople(spec, true).ifPresent(to -> plan.lines.forEach(to::println));
     }
-    return consent.isGiven(spec, question) ? print(send(false)) : 1;
+    return consent.isGiven(spec, action) ? print(send(false)) : 1;
   }
 
   private int print(Outcome outcome) {

@@ -30,8 +30,8 @@ final class GroupDeleteCommand extends GroupDeletion {
   }
 
   @Override
-  String question() {
-    return "Delete group %s and its committed offsets?".formatted(group);
+  String action() {
+    return "delete group %s and its committed offsets".formatted(group);
   }
 
   @Override

@@ -44,8 +44,8 @@ final class GroupDeleteOffsetsCommand extends GroupDeletion {
   }
 
   @Override
-  String question() {
-    return "Delete these offsets of group %s?".formatted(group);
+  String action() {
+    return "delete these offsets of group %s".formatted(group);
   }
 
   @Override

@@ -27,7 +27,7 @@ abstract class GroupDeletion extends ChangeCommand {
    */
   abstract List<CommittedPartition> delete(boolean validateOnly) throws IOException;
 
-  abstract String question();
+  abstract String action();
 
   /** What follows "deleted". */
   abstract String inWords(List<CommittedPartition> deleted);
@@ -42,7 +42,7 @@ abstract class GroupDeletion extends ChangeCommand {
       tell(offsets);
       return 0;
     }
-    if (!consent.isGiven(spec, question())) {
+    if (!consent.isGiven(spec, action())) {
       return 1;
     }
     tellForSure(deleteIdle(false));

@@ -60,7 +60,7 @@ final class GroupRedriveCommand extends ChangeCommand {
     boolean previews = dryRun || !consent.yes;
     Counts counts = redrive(ranges, previews);
     if (previews && !dryRun && counts.sent() > 0) {
-      if (!consent.isGiven(spec, "Send " + inWords(counts) + "?")) {
+      if (!consent.isGiven(spec, "send " + inWords(counts))) {
         return 1;
       }
       counts = redrive(ranges, false);

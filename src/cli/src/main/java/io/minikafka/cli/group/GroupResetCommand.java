@@ -90,7 +90,7 @@ final class GroupResetCommand extends ChangeCommand {
     if (isInUse(plan)) {
       throw CallFailedException.groupInUse(inUse(plan.getMembersList()));
     }
-    if (!consent.isGiven(spec, "Reset group %s?".formatted(group))) {
+    if (!consent.isGiven(spec, "reset group %s".formatted(group))) {
       return 1;
     }
     var apply =

@@ -55,7 +55,7 @@ final class GroupUndoCommand extends ChangeCommand {
       printResult(json(trial), "no changes made");
       return 0;
     }
-    if (!consent.isGiven(spec, "Undo that reset of group %s?".formatted(group))) {
+    if (!consent.isGiven(spec, "undo that reset of group %s".formatted(group))) {
       return 1;
     }
     GroupServiceUndoOffsetResetResponse done = undo(false);

@@ -69,7 +69,7 @@ final class LogRepairCommand extends ChangeCommand {
       List<String> plan = describe(ask(true), true);
       output.forPeople(spec, true).ifPresent(to -> plan.forEach(to::println));
     }
-    if (!consent.isGiven(spec, "Apply this repair?")) {
+    if (!consent.isGiven(spec, "apply this repair")) {
       return 1;
     }
     LogServiceRepairPartitionResponse repair = ask(false);

@@ -37,8 +37,7 @@ final class SchemaDeleteCommand extends ChangeCommand {
       String found = inWords(delete(true));
       output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + found));
       if (!consent.isGiven(
-          spec,
-          (permanent ? "Its records may become unreadable. " : "") + "Delete " + found + "?")) {
+          spec, "delete " + found + (permanent ? ", whose records may become unreadable" : ""))) {
         return 1;
       }
     }

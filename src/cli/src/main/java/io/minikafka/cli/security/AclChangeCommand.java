@@ -3,8 +3,11 @@ package io.minikafka.cli.security;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.Acl;
 import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.ConsentOption;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -55,6 +58,8 @@ abstract class AclChangeCommand extends ChangeCommand {
 
   @Option(names = "--deny", description = "Deny instead of allow. A deny overrides every allow.")
   boolean deny;
+
+  @Mixin ConsentOption consent;
 
   boolean describesAcls() {
     return hasResource()
@@ -116,6 +121,15 @@ abstract class AclChangeCommand extends ChangeCommand {
                 .build());
       }
     }
+  }
+
+  /** Shows the ACLs that the action concerns, and requests consent. */
+  boolean confirm(List<Acl> acls, List<String> warnings, String action) throws IOException {
+    if (consent.asks() || !output.isJson()) {
+      AclText.table(acls).print(out());
+      warnings.forEach(out()::println);
+    }
+    return consent.isGiven(spec, action + " of " + AclText.principal(principal));
   }
 
   void print(List<Acl> changed, String verb) {

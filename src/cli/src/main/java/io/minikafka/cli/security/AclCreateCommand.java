@@ -11,6 +11,8 @@ import picocli.CommandLine.Command;
     description = "Allow or deny operations to a principal.",
     footer = {
       "",
+      "A deny removes access, so it asks for confirmation.",
+      "",
       "Examples:",
       "  minikafka acl create alice --producer --topic orders",
       "  minikafka acl create bob --consumer --topic orders --group billing",
@@ -20,11 +22,23 @@ import picocli.CommandLine.Command;
 final class AclCreateCommand extends AclChangeCommand {
   @Override
   public Integer call() throws IOException {
-    var request =
-        AclServiceCreateRequest.newBuilder().addAllAcls(acls()).setValidateOnly(dryRun).build();
-    List<Acl> created = admin.acls(stub -> stub.create(request)).getAclsList();
+    if (deny && !dryRun && !consent.yes) {
+      List<Acl> denies = create(true);
+      boolean removesAccess = !denies.stream().allMatch(Acl::getNeverMatches);
+      if (removesAccess && !confirm(denies, AclText.warnings(denies), "restrict the access")) {
+        return 1;
+      }
+    }
+    List<Acl> created = create(dryRun);
     print(created, dryRun ? "would create" : "created");
     AclText.warnings(created).forEach(err()::println);
     return 0;
+  }
+
+  /** Returns the ACLs that did not exist yet. */
+  private List<Acl> create(boolean validateOnly) throws IOException {
+    var request =
+        AclServiceCreateRequest.newBuilder().addAllAcls(acls()).setValidateOnly(validateOnly);
+    return admin.acls(stub -> stub.create(request.build())).getAclsList();
   }
 }

@@ -3,11 +3,9 @@ package io.minikafka.cli.security;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.AclServiceDeleteRequest;
-import io.minikafka.cli.option.PromptOption;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -17,13 +15,11 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  minikafka acl delete alice --producer --topic orders",
-      "  minikafka acl delete bob --all"
+      "  minikafka acl delete bob --all --yes"
     })
 final class AclDeleteCommand extends AclChangeCommand {
   @Option(names = "--all", description = "Delete every ACL of the principal, including denies.")
   boolean all;
-
-  @Mixin PromptOption prompt;
 
   @Override
   public Integer call() throws IOException {
@@ -31,18 +27,16 @@ final class AclDeleteCommand extends AclChangeCommand {
       throw usageError("--all cannot be combined with options that select ACLs");
     }
     List<Acl> chosen = all ? AclListCommand.list(admin, principal) : acls();
-    boolean asks = !dryRun && prompt.asks();
-    if (asks) {
+    boolean previews = !dryRun && !consent.yes;
+    if (previews) {
       List<Acl> found = delete(chosen, true);
-      AclText.table(found).print(out());
-      if (!prompt.confirm(
-          spec, warnings(found), "Delete %s?".formatted(Counted.of(found.size(), "ACL")))) {
+      if (!confirm(found, warnings(found), "delete " + Counted.of(found.size(), "ACL"))) {
         return 1;
       }
     }
     List<Acl> deleted = delete(chosen, dryRun);
     print(deleted, dryRun ? "would delete" : "deleted");
-    if (!asks && !output.isJson()) {
+    if (!previews && !output.isJson()) {
       warnings(deleted).forEach(err()::println);
     }
     return 0;

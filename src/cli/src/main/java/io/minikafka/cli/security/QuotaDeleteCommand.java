@@ -2,7 +2,7 @@ package io.minikafka.cli.security;
 
 import io.minikafka.admin.v1.QuotaServiceListRequest;
 import io.minikafka.admin.v1.QuotaServiceSetRequest;
-import io.minikafka.cli.option.PromptOption;
+import io.minikafka.cli.option.ConsentOption;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -18,13 +18,17 @@ import picocli.CommandLine.Mixin;
       "  minikafka quota delete --default"
     })
 final class QuotaDeleteCommand extends QuotaChangeCommand {
-  @Mixin PromptOption prompt;
+  @Mixin ConsentOption consent;
 
+  /** Lifting a limit deletes no records and removes no access, so a script needs no consent. */
   @Override
   boolean isConfirmed() throws IOException {
-    String question =
-        isDefault ? "Delete the default quota?" : "Delete the quota of %s?".formatted(user);
-    return !prompt.asks() || prompt.confirm(spec, currentRates(), question);
+    if (!consent.asks()) {
+      return true;
+    }
+    currentRates().forEach(out()::println);
+    return consent.isGiven(
+        spec, isDefault ? "delete the default quota" : "delete the quota of " + user);
   }
 
   private List<String> currentRates() throws IOException {

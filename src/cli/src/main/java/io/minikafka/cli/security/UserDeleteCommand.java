@@ -4,7 +4,6 @@ import io.minikafka.admin.v1.UserServiceDeleteRequest;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.output.JsonObject;
-import io.minikafka.cli.output.StandardOutput;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,14 +27,14 @@ final class UserDeleteCommand extends ChangeCommand {
   @Override
   public Integer call() throws IOException {
     var request = UserServiceDeleteRequest.newBuilder().setName(name);
-    if (!dryRun && !consent.yes && StandardOutput.isTerminal()) {
+    if (!dryRun && consent.asks()) {
       admin.users(stub -> stub.delete(request.setValidateOnly(true).build()));
       out()
           .println(
               "would delete user %s and close the user's connections; ACLs are kept"
                   .formatted(name));
     }
-    if (!dryRun && !consent.isGiven(spec, "Delete user %s?".formatted(name))) {
+    if (!dryRun && !consent.isGiven(spec, "delete user %s".formatted(name))) {
       return 1;
     }
     admin.users(stub -> stub.delete(request.setValidateOnly(dryRun).build()));

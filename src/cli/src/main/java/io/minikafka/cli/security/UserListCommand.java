@@ -3,6 +3,7 @@ package io.minikafka.cli.security;
 import io.minikafka.admin.v1.User;
 import io.minikafka.admin.v1.UserServiceListRequest;
 import io.minikafka.cli.command.AdminCommand;
+import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
 import java.io.IOException;
@@ -16,10 +17,14 @@ import picocli.CommandLine.Command;
 final class UserListCommand extends AdminCommand {
   @Override
   public Integer call() throws IOException {
-    List<User> users =
-        admin.users(stub -> stub.list(UserServiceListRequest.getDefaultInstance())).getUsersList();
-    printList(users, UserListCommand::json, UserListCommand::table, "there are no users yet");
+    printList(list(admin), UserListCommand::json, UserListCommand::table, "there are no users yet");
     return 0;
+  }
+
+  static List<User> list(AdminOption admin) throws IOException {
+    return admin
+        .users(stub -> stub.list(UserServiceListRequest.getDefaultInstance()))
+        .getUsersList();
   }
 
   private static JsonObject json(User user) {

@@ -1,12 +1,15 @@
 package io.minikafka.cli.security;
 
+import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.UserServiceSetGroupsRequest;
 import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.output.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -15,9 +18,11 @@ import picocli.CommandLine.Parameters;
     description = "Replace a user's groups, which ACLs for Group:NAME match.",
     footer = {
       "",
+      "Asks for confirmation if the user leaves a group, or joins one that has a deny ACL.",
+      "",
       "Examples:",
       "  minikafka user set-groups alice --member-of payments,oncall",
-      "  minikafka user set-groups alice --none"
+      "  minikafka user set-groups alice --none --yes"
     })
 final class UserSetGroupsCommand extends ChangeCommand {
   @Parameters(paramLabel = "NAME", description = "User name.")
@@ -33,6 +38,8 @@ final class UserSetGroupsCommand extends ChangeCommand {
   @Option(names = "--none", description = "Remove the user from every group.")
   boolean none;
 
+  @Mixin ConsentOption consent;
+
   @Override
   public Integer call() throws IOException {
     if (groups.isEmpty() != none) {
@@ -40,6 +47,9 @@ final class UserSetGroupsCommand extends ChangeCommand {
     }
     List<String> sorted = groups.stream().distinct().sorted().toList();
     var request = UserServiceSetGroupsRequest.newBuilder().setName(name).addAllGroups(sorted);
+    if (!dryRun && !consent.yes && !confirm(request)) {
+      return 1;
+    }
     admin.users(stub -> stub.setGroups(request.setValidateOnly(dryRun).build()));
     printResult(
         new JsonObject().put("user", name).put("groups", sorted).put("dryRun", dryRun),
@@ -47,5 +57,32 @@ final class UserSetGroupsCommand extends ChangeCommand {
             .formatted(
                 dryRun ? "would set" : "set", name, none ? "none" : String.join(", ", sorted)));
     return 0;
+  }
+
+  /** A user loses access by leaving a group, or by joining one that has a deny ACL. */
+  private boolean confirm(UserServiceSetGroupsRequest.Builder change) throws IOException {
+    admin.users(stub -> stub.setGroups(change.setValidateOnly(true).build()));
+    List<String> current =
+        UserListCommand.list(admin).stream()
+            .filter(user -> user.getName().equals(name))
+            .flatMap(user -> user.getGroupsList().stream())
+            .toList();
+    List<String> denied =
+        AclListCommand.list(admin, null).stream()
+            .filter(Acl::getDeny)
+            .map(Acl::getPrincipal)
+            .toList();
+    List<String> losses = new ArrayList<>();
+    for (String group : current) {
+      if (!groups.contains(group)) {
+        losses.add("remove user %s from group %s".formatted(name, group));
+      }
+    }
+    for (String group : change.getGroupsList()) {
+      if (!current.contains(group) && denied.contains("Group:" + group)) {
+        losses.add("apply the deny ACLs of group %s to user %s".formatted(group, name));
+      }
+    }
+    return losses.isEmpty() || consent.isGiven(spec, String.join(", and ", losses));
   }
 }

@@ -2,6 +2,7 @@ package io.minikafka.cli.security;
 
 import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.output.JsonObject;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -15,13 +16,14 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  minikafka user set-password alice",
-      "  minikafka user set-password alice --new-password-file alice.txt"
+      "  minikafka user set-password alice --new-password-file alice.txt --yes"
     })
 final class UserSetPasswordCommand extends ChangeCommand {
   @Parameters(paramLabel = "NAME", description = "User name.")
   String name = "";
 
   @Mixin NewPasswordOption password;
+  @Mixin ConsentOption consent;
 
   @Override
   public Integer call() throws IOException {
@@ -29,10 +31,20 @@ final class UserSetPasswordCommand extends ChangeCommand {
         UserServiceSetPasswordRequest.newBuilder()
             .setName(name)
             .setPassword(password.read(spec.commandLine()));
+    if (!dryRun && !consent.yes && !confirm(request)) {
+      return 1;
+    }
     admin.users(stub -> stub.setPassword(request.setValidateOnly(dryRun).build()));
     printResult(
         new JsonObject().put("user", name).put("dryRun", dryRun),
         (dryRun ? "would change the password of user " : "changed the password of user ") + name);
     return 0;
+  }
+
+  private boolean confirm(UserServiceSetPasswordRequest.Builder change) throws IOException {
+    var validation = change.setValidateOnly(true).build();
+    return admin.users(stub -> stub.setPassword(validation)).getUnchanged()
+        || consent.isGiven(
+            spec, "lock out the clients that use the current password of user " + name);
   }
 }

@@ -111,13 +111,20 @@ public final class RecordLoss {
     }
   }
 
+  /** For example, "up to 1,000 records". */
+  String amount() {
+    return amount(preview.orElseGet(DeletionPreview::getDefaultInstance));
+  }
+
+  private static String amount(DeletionPreview preview) {
+    return preview.hasRecordCount()
+        ? (preview.getExact() ? "" : "up to ") + Counted.grouped(preview.getRecordCount(), "record")
+        : "an unknown number of records";
+  }
+
   /** Also for the console. */
   public static String text(DeletionPreview preview) {
-    String records =
-        preview.hasRecordCount()
-            ? (preview.getExact() ? "" : "up to ")
-                + Counted.grouped(preview.getRecordCount(), "record")
-            : "an unknown number of records";
+    String records = amount(preview);
     return preview.getLoweredSettingsCount() == 0
         ? "this deletes " + records
         : "under the new %s, the broker can delete %s now, and more later"

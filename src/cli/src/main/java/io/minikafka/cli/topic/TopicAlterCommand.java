@@ -6,8 +6,8 @@ import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
 import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.option.KeyValues;
-import io.minikafka.cli.option.PromptOption;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.text.Units;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Adding partitions changes which partition a key maps to. Partitions cannot be removed.",
-      "On a terminal, a change that can delete records shows how many, and asks.",
+      "A change that can delete records shows how many, and asks for confirmation.",
       "",
       "Examples:",
       "  minikafka topic alter access --config retention.ms=7d",
@@ -57,7 +57,7 @@ final class TopicAlterCommand extends ChangeCommand {
       description = "New partition count. At least the current count.")
   @Nullable Integer partitions;
 
-  @Mixin PromptOption prompt;
+  @Mixin ConsentOption consent;
 
   @Override
   public Integer call() throws IOException {
@@ -82,7 +82,7 @@ final class TopicAlterCommand extends ChangeCommand {
             .addAllReset(reset)
             .setValidateOnly(dryRun)
             .build();
-    if (!dryRun && prompt.asks() && !confirm(request)) {
+    if (!dryRun && !consent.yes && !confirm(request)) {
       return 1;
     }
     TopicServiceUpdateConfigResponse answer = admin.call(stub -> stub.updateConfig(request));
@@ -103,14 +103,16 @@ final class TopicAlterCommand extends ChangeCommand {
 
   private boolean confirm(TopicServiceUpdateConfigRequest change) throws IOException {
     RecordLoss loss = RecordLoss.of(admin, change);
-    if (!loss.isPossible()) {
-      return true;
+    if (consent.asks() && loss.isPossible()) {
+      var validation = change.toBuilder().setValidateOnly(true).build();
+      printSettings(validation, admin.call(stub -> stub.updateConfig(validation)));
+      loss.print(out());
+      loss.checkUndo(out());
+      return consent.isGiven(spec, "change " + topic);
     }
-    var validation = change.toBuilder().setValidateOnly(true).build();
-    printSettings(validation, admin.call(stub -> stub.updateConfig(validation)));
-    loss.print(out());
-    loss.checkUndo(out());
-    return prompt.confirm(spec, List.of(), "Change %s?".formatted(topic));
+    // A script may lower a limit that no record has reached yet, as it does for a new topic.
+    return loss.isZero()
+        || consent.isGiven(spec, "change %s, which can delete %s".formatted(topic, loss.amount()));
   }
 
   private void printSettings(

@@ -5,7 +5,6 @@ import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
-import io.minikafka.cli.output.StandardOutput;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,13 +33,13 @@ final class TopicDeleteCommand extends ChangeCommand {
     if (!dryRun && !consent.yes) {
       Topic found = delete(true);
       output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + inWords(found)));
-      if (StandardOutput.isTerminal()) {
+      if (consent.asks()) {
         RecordLoss loss = RecordLoss.of(admin, request(true));
         loss.print(out());
         loss.checkUndo(out());
       }
     }
-    if (!dryRun && !consent.isGiven(spec, "Delete %s and all its records?".formatted(topic))) {
+    if (!dryRun && !consent.isGiven(spec, "delete %s and all its records".formatted(topic))) {
       return 1;
     }
     Topic deleted = delete(dryRun);

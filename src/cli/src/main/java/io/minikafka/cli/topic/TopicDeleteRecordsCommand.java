@@ -5,12 +5,11 @@ import io.minikafka.admin.v1.DeleteRecordsTarget;
 import io.minikafka.admin.v1.TopicServiceDeleteRecordsRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRecordsResponse;
 import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.option.PartitionParameters;
-import io.minikafka.cli.option.PromptOption;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.JsonObject;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,10 +19,10 @@ import picocli.CommandLine.Option;
     description = "Delete the oldest records of a partition.",
     footer = {
       "",
-      "On a terminal, shows how many records will be deleted and asks for confirmation.",
+      "Shows how many records will be deleted and asks for confirmation.",
       "",
       "Examples:",
-      "  minikafka topic delete-records access 0 --before 5000",
+      "  minikafka topic delete-records access 0 --before 5000 --yes",
       "  minikafka topic delete-records access 0 --before -1 --dry-run"
     })
 final class TopicDeleteRecordsCommand extends ChangeCommand {
@@ -37,11 +36,11 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
       description = "Delete records before this offset; -1 means the high watermark.")
   long before;
 
-  @Mixin PromptOption prompt;
+  @Mixin ConsentOption consent;
 
   @Override
   public Integer call() throws IOException {
-    if (!dryRun && prompt.asks() && !confirm()) {
+    if (!dryRun && !consent.yes && !confirm()) {
       return 1;
     }
     TopicServiceDeleteRecordsResponse answer =
@@ -70,10 +69,15 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
     before =
         admin.call(stub -> stub.deleteRecords(request(true))).getResults(0).getLogStartOffset();
     RecordLoss loss = RecordLoss.of(admin, request(true));
-    out().println("%s-%d would begin at offset %d".formatted(of.topic, of.partition, before));
-    loss.print(out());
-    loss.checkUndo(out());
-    return prompt.confirm(spec, List.of(), "Delete these records?");
+    if (consent.asks()) {
+      out().println("%s-%d would begin at offset %d".formatted(of.topic, of.partition, before));
+      loss.print(out());
+      loss.checkUndo(out());
+    } else if (loss.isZero()) {
+      return true;
+    }
+    return consent.isGiven(
+        spec, "delete %s of %s-%d".formatted(loss.amount(), of.topic, of.partition));
   }
 
   private TopicServiceDeleteRecordsRequest request(boolean validateOnly) {

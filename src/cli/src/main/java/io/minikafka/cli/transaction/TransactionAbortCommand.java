@@ -40,7 +40,7 @@ final class TransactionAbortCommand extends ChangeCommand {
         "transaction %s, open for %s s"
             .formatted(Printable.of(id), Formats.seconds(open.getDuration()));
     if (!dryRun) {
-      if (!consent.isGiven(spec, "Abort " + what + "?")) {
+      if (!consent.isGiven(spec, "abort " + what)) {
         return 1;
       }
       // The producer may have begun another transaction during the prompt.

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
     })
 final class UpgradeFinalizeCommand extends ConfirmedCommand {
   UpgradeFinalizeCommand() {
-    super("Finalize the upgrade? This cannot be undone.");
+    super("finalize the upgrade, which cannot be undone");
   }
 
   @Override

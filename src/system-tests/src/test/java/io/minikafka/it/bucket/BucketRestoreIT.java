@@ -131,7 +131,7 @@ class BucketRestoreIT {
       try (BrokerProcess leader = start("leader", flags)) {
         assertEquals(RECORDS, ask(leader, "consume t"));
         assertTrue(ask(leader, "bucket status").contains("has paused retention"));
-        assertEquals("resumed retention\n", ask(leader, "bucket resume-retention"));
+        assertEquals("resumed retention\n", ask(leader, "bucket resume-retention --yes"));
         Node.await("a healthy bucket", () -> status(leader).path("healthy").asBoolean());
       }
     }

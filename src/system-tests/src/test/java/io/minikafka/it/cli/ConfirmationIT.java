@@ -49,12 +49,67 @@ class ConfirmationIT {
   }
 
   @Test
-  void lowerRetentionAsksOnlyOnATerminal() throws Exception {
+  void lowerRetentionAsksOnATerminalAndNeedsYesInAScript() throws Exception {
     create("a");
     declined("topic alter a --config retention.ms=7", "can delete 100 records", "cannot be undone");
+    refused("topic alter a --config retention.ms=7", "change a, which can delete 100 records");
     assertEquals(100, records("a"));
     assertEquals(
-        "is now: retention.ms = 7ms (topic)\n", script("topic alter a --config retention.ms=7"));
+        "is now: retention.ms = 7ms (topic)\n",
+        script("topic alter a --config retention.ms=7 --yes"));
+  }
+
+  @Test
+  void aScriptNeedsYesOnlyIfRecordsWouldBeDeleted() throws Exception {
+    create("g");
+    refused("topic alter g --reset retention.ms", "can delete 100 records");
+    refused("topic alter g --config retention.bytes=1", "can delete up to 100 records");
+    refused("topic alter g --config cleanup.policy=compact", "can delete up to 100 records");
+    refused("topic delete-records g 0 --before 10", "delete 10 records of g-0");
+    refused("topic delete-records g 0 --before -1 --output json", "delete 100 records of g-0");
+    refused("topic delete g", "delete g and all its records");
+
+    script("topic alter g --config retention.ms=7 --dry-run");
+    script("topic alter g --config retention.ms=12h --config retention.bytes=1GiB");
+    script("topic alter g --config retention.ms=30d --config segment.ms=1h");
+    script("topic alter g --partitions 2");
+    script("topic delete-records g 0 --before 0");
+    script("topic delete-records g 1 --before -1");
+    script("bucket resume-retention");
+    assertEquals(100, records("g"));
+
+    script("topic delete-records g 0 --before 10 --yes");
+    assertEquals(90, records("g"));
+    script("topic delete g --yes");
+  }
+
+  @Test
+  void aScriptNeedsYesOnlyIfAccessWouldBeRemoved() throws Exception {
+    String samePassword = " --new-password-file " + dir.resolve("password");
+    String newPassword = " --new-password-file " + Files.writeString(dir.resolve("new"), "other-1");
+    String deny = "acl create Group:temps --deny --topic h --operation read";
+    script("user create eve --member-of staff" + samePassword);
+    script("acl create eve --topic h --operation read");
+
+    refused(deny, "restrict the access of Group:temps");
+    script(deny + " --yes");
+    refused("acl delete eve --all", "delete 1 ACL of User:eve");
+    refused("user set-groups eve --none", "remove user eve from group staff");
+    refused("user set-groups eve --member-of staff,temps", "apply the deny ACLs of group temps");
+    refused("user set-password eve" + newPassword, "the current password of user eve");
+    refused("user delete eve", "delete user eve");
+    run(as("eve", "topic list"));
+
+    script(deny);
+    script("user set-groups eve --member-of staff,oncall");
+    script("user set-password eve" + samePassword);
+    script("quota set eve --produce 1MiB");
+    script("quota delete eve");
+
+    script("acl delete eve --all --yes");
+    script("user set-groups eve --none --yes");
+    script("user set-password eve --yes" + newPassword);
+    assertEquals(1, WarmCommands.run(as("eve", "topic list").split(" ", -1)).exitCode());
   }
 
   @Test
@@ -98,7 +153,7 @@ class ConfirmationIT {
     script("user create ops --new-password-file " + dir.resolve("password"));
     script("acl create ops --topic d --operation alter-configs");
     script("quota set ops --produce 1MiB");
-    declined("acl delete ops --all", "alter-configs", "Delete 1 ACL?");
+    declined("acl delete ops --all", "alter-configs", "Delete 1 ACL of User:ops?");
     declined("quota delete ops", "would remove: produce 1");
     declined("user delete ops", "would delete user ops");
     assertShows(
@@ -146,9 +201,10 @@ class ConfirmationIT {
   void deletingADenyWarnsThatAccessCanWiden() throws Exception {
     script("acl create bob --topic e --operation read");
     assertEquals("", run(as("admin", "acl delete bob --all --dry-run")).err());
-    script("acl create bob --topic f --operation read --deny");
+    script("acl create bob --topic f --operation read --deny --yes");
     declined("acl delete bob --all", "can widen access");
-    assertShows(run(as("admin", "acl delete bob --all")).err(), "1 deny ACL can widen access");
+    assertShows(
+        run(as("admin", "acl delete bob --all --yes")).err(), "1 deny ACL can widen access");
   }
 
   @Test
@@ -197,6 +253,15 @@ class ConfirmationIT {
     String screen = terminal(1, as("admin", line), () -> "n");
     assertShows(screen, PROMPT, "no changes made");
     assertShows(screen.substring(0, screen.indexOf(PROMPT)), expected);
+    assertEquals(before, script("export"));
+  }
+
+  /** Runs the line without a terminal, and expects a refusal that names the loss. */
+  private static void refused(String line, String loss) throws Exception {
+    String before = script("export");
+    Launcher.Result result = WarmCommands.run(as("admin", line).split(" ", -1));
+    assertEquals(2, result.exitCode(), result::toString);
+    assertShows(result.err(), "no changes made", "add --yes to ", loss);
     assertEquals(before, script("export"));
   }
 

@@ -234,7 +234,7 @@ public class GroupCommandLineIT {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 10);
     rig.ok("consume", "t", "--group", "g", "--max", "1");
-    rig.ok("topic", "delete-records", "t", "0", "--before", "5");
+    rig.ok("topic", "delete-records", "t", "0", "--before", "5", "--yes");
 
     Launcher.Result result = rig.run("consume", "t", "--group", "g");
 

@@ -136,8 +136,7 @@ public class GroupResetIT {
     assertEquals(2, nobody.exitCode());
     assertEquals(table, nobody.out(), "the plan is shown all the same");
     assertTrue(
-        nobody.err().contains("cannot prompt without a terminal; pass --yes to confirm"),
-        nobody::err);
+        nobody.err().contains("without a terminal, add --yes to reset group g"), nobody::err);
     Launcher.Result program =
         rig.run("group", "reset", "g", "--to-offset", "500", "--output", "json");
     assertEquals(2, program.exitCode());

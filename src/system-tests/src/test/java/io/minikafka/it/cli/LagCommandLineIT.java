@@ -160,7 +160,7 @@ public class LagCommandLineIT {
   @Test
   void deletedUnreadRecordsAreNotLagInTheOffsetsCommand() throws Exception {
     rig.ok("consume", "t", "--group", "g", "--max", "5");
-    rig.ok("topic", "delete-records", "t", "0", "--before", "95");
+    rig.ok("topic", "delete-records", "t", "0", "--before", "95", "--yes");
 
     assertEquals(
         "PARTITION  START  HIGH-WATERMARK  OFFSETS  COMMITTED  LAG  DELETED\n"

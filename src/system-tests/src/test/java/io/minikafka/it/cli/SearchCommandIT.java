@@ -72,7 +72,7 @@ class SearchCommandIT {
       Launcher.Result result =
           rig.shell(
               "MINIKAFKA search t --format '%o %v\\n' | { dd bs=1 count=1 status=none;"
-                  + " MINIKAFKA topic delete-records t 0 --before 2 >&2; cat; } | cut -c -3");
+                  + " MINIKAFKA topic delete-records t 0 --before 2 --yes >&2; cat; } | cut -c -3");
       assertEquals(0, result.exitCode(), result.err());
       assertEquals("0 x\n2 x\n", result.out());
       assertTrue(result.err().contains("offset 1 of partition 0 was deleted"), result.err());

@@ -82,7 +82,7 @@ public class DeadLettersIT {
               .output()
               .contains(
                   "1 dead letter in offsets 1 to 1 of dlq.jobs-0 back to group 'g', by anonymous at 127.0.0.1"));
-      rig.ok("topic", "delete-records", "jobs", "0", "--before", "3");
+      rig.ok("topic", "delete-records", "jobs", "0", "--before", "3", "--yes");
       assertFails(1, "cannot send back 1 dead letter", rig.run("group", "redrive", "g", "--yes"));
       assertEquals(
           "sent 1 dead letter back to group g (1 appended for all groups)\n",

@@ -33,7 +33,9 @@ class CompactionMemoryIT {
       String data = " --broker 127.0.0.1:" + broker.port();
       run("topic create t" + admin);
       run("produce t --key-separator : --file " + records + data);
-      run("topic alter t --config cleanup.policy=compact --config max.compaction.lag.ms=1" + admin);
+      run(
+          "topic alter t --yes --config cleanup.policy=compact --config max.compaction.lag.ms=1"
+              + admin);
       String removed = "compaction_removed_records_total " + (count - 10);
       while (!broker.body("/q/metrics").contains(removed)) {
         Thread.sleep(100);

@@ -69,13 +69,13 @@ public class AclCommandLineIT {
     fails("alice", consume, "not authorized to READ topic 'orders'");
     fails("alice", consume + " --group billing", "not authorized to DESCRIBE group 'billing'");
     ok("admin", "acl create alice --consumer --topic ord --group bill --prefixed");
-    ok("admin", "acl delete alice --producer --topic orders");
+    ok("admin", "acl delete alice --producer --topic orders --yes");
     assertEquals("hello\n", ok("alice", consume + " --group billing"));
     fails("alice", produce + "orders", "not authorized to WRITE any topic");
     ok("admin", "acl create alice --operation write --topic other");
     fails("alice", produce + "orders", "not authorized to WRITE topic 'orders'");
     assertEquals(3, ok("admin", "acl list alice --output json").lines().count());
-    ok("admin", "acl delete alice --all");
+    ok("admin", "acl delete alice --all --yes");
     fails("admin", "acl delete alice --all", "no ACL matches");
     fails("admin", "acl create alice --operation raed --topic t", "'raed', must be one of");
     assertTrue(broker.process.output().contains("ACL deleted by 'admin' at 127.0.0.1"));
@@ -122,7 +122,7 @@ public class AclCommandLineIT {
                     .setFollow(true)
                     .build());
     assertTrue(tail.next().hasRecord());
-    ok("admin", "acl create carol --deny --operation read --topic *");
+    ok("admin", "acl create carol --yes --deny --operation read --topic *");
     assertEquals(
         Status.Code.PERMISSION_DENIED,
         assertThrows(StatusRuntimeException.class, tail::next).getStatus().getCode());

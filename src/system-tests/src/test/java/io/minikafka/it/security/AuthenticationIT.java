@@ -127,7 +127,7 @@ public class AuthenticationIT {
     Channel alice = withHeader("Basic " + Scram.base64("alice:next".getBytes(UTF_8)));
     assertEndsAStream(
         withHeader("Basic " + Scram.base64(("alice:" + PASSWORD).getBytes(UTF_8))),
-        "user set-password alice --new-password-file " + next);
+        "user set-password alice --yes --new-password-file " + next);
     assertEndsAStream(alice, "user delete alice --yes");
     assertUnauthenticated(() -> call(alice, "minikafka.admin.v1.TopicService/List"));
     assertTrue(broker.output().contains("User 'alice': deleted by admin"));

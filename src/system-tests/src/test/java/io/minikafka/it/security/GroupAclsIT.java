@@ -84,7 +84,7 @@ class GroupAclsIT {
                       .build());
       assertTrue(tail.next().hasRecord());
 
-      table.admin("user set-groups dan --member-of payments,temps");
+      table.admin("user set-groups dan --member-of payments,temps --yes");
 
       var ended = assertThrows(StatusRuntimeException.class, () -> tail.forEachRemaining(_ -> {}));
       assertEquals(Status.Code.PERMISSION_DENIED, ended.getStatus().getCode());

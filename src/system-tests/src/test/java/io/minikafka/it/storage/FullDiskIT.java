@@ -60,7 +60,7 @@ class FullDiskIT {
       for (List<String> command :
           List.of(
               List.of("topic", "alter", "t", "--config", "retention.ms=600000"),
-              List.of("topic", "delete-records", "t", "0", "--before", "-1"),
+              List.of("topic", "delete-records", "t", "0", "--before", "-1", "--yes"),
               List.of("topic", "delete", "victim", "--yes"))) {
         List<String> args = new ArrayList<>(command);
         args.addAll(List.of("--admin", "127.0.0.1:" + broker.httpPort()));

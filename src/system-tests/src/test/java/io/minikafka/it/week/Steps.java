@@ -200,7 +200,7 @@ final class Steps implements AutoCloseable {
     // A client needs a valid password to leave its group or to end its transaction.
     clients.stop(client -> client.user.equals(user) && client.role != Client.Role.PRODUCER);
     Path file = Files.writeString(access.passwordFile(user), newName("secret"));
-    deployment.run("user set-password " + user + " --new-password-file " + file);
+    deployment.run("user set-password " + user + " --yes --new-password-file " + file);
     clients.restart(client -> client.user.equals(user));
     try (var consumer = Access.consumer(revoked)) {
       assertThrows(SaslAuthenticationException.class, consumer::listTopics);
@@ -259,7 +259,7 @@ final class Steps implements AutoCloseable {
     jobs.setProvisional(false);
     deployment.startBrokers();
     if (deployment.setup.hasBucket()) {
-      deployment.run("bucket resume-retention");
+      deployment.run("bucket resume-retention --yes");
     }
     awaitProgress();
     audit.check();

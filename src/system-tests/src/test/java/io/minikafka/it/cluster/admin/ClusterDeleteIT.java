@@ -43,7 +43,7 @@ class ClusterDeleteIT {
           "\"otherClusterIds\":[\"staging\"]", operator.run(0, "cluster status --output json"));
       assertContains(abandoned.adminAddress(), operator.run(1, "cluster delete staging --yes"));
       abandoned.node().terminate();
-      assertContains("pass --yes", operator.run(2, "cluster delete staging"));
+      assertContains("add --yes", operator.run(2, "cluster delete staging"));
       assertContains(
           "would delete cluster staging (data: 1 ledger",
           operator.run(0, "cluster delete staging --dry-run"));

@@ -80,9 +80,9 @@ class ClusterSpaceIT {
         }
       }
       awaitSpaceOfTopics(cluster, 4);
-      operator.run(0, "topic alter expired --config retention.ms=1");
+      operator.run(0, "topic alter expired --config retention.ms=1 --yes");
       awaitSpaceOfTopics(cluster, 3);
-      operator.run(0, "topic alter compacted --config cleanup.policy=compact");
+      operator.run(0, "topic alter compacted --config cleanup.policy=compact --yes");
       awaitSpaceOfTopics(cluster, 2);
       operator.run(0, "topic delete deleted --yes");
       awaitSpaceOfTopics(cluster, 1);
