@@ -27,6 +27,9 @@ record CacheDirectory(Path path, Disk.DiskLock lock) {
     Disk.DiskLock lock = disk.lock(LogFiles.lock(dataDir));
     boolean opened = false;
     try {
+      disk.restrictAccess(
+          dataDir,
+          name -> name.equals(LedgerReplica.CACHE_DIRECTORY) || LogFiles.belongsInData(name));
       Path caches = dataDir.resolve(LedgerReplica.CACHE_DIRECTORY);
       disk.createDirectories(caches);
       List<String> previous = disk.list(caches);

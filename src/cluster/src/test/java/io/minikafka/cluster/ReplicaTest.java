@@ -507,12 +507,16 @@ class ReplicaTest {
   void theLocalDirectoryIsLockedEmptiedAndKeepsSecretsPrivate(@TempDir Path data)
       throws IOException {
     Path caches = data.resolve(LedgerReplica.CACHE_DIRECTORY);
+    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
     try (Replica first = openOn(data)) {
+      assertEquals(
+          PosixFilePermissions.fromString("rwxr-x---"), Files.getPosixFilePermissions(data));
       put(first.takeOver(), data.resolve("meta/security-users"), bytes(1, 10));
       assertThrows(AlreadyLockedException.class, () -> openOn(data));
-      assertEquals(
-          PosixFilePermissions.fromString("rw-r-----"),
-          Files.getPosixFilePermissions(caches.resolve("1/security-users.1")));
+      var permissions = Files.getPosixFilePermissions(caches.resolve("1/security-users.1"));
+      // The umask decides whether the group may write.
+      assertTrue(
+          PosixFilePermissions.toString(permissions).matches("rw-r.----"), permissions::toString);
     }
     openOn(data).close();
     assertEquals(Set.of("2"), contents(new LocalDisk(), caches).keySet());

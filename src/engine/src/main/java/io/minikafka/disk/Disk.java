@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The file system operations that minikafka uses. The real disk and the simulated one, which loses
@@ -84,6 +85,13 @@ public interface Disk {
 
   /** Creates one directory unless it exists. Its name is durable once the parent is fsynced. */
   void createDirectory(Path directory) throws IOException;
+
+  /**
+   * Removes the rights of other local users from a data directory, as far as this disk can.
+   *
+   * @param isOwn whether an entry's name belongs to the caller; other entries keep their rights
+   */
+  default void restrictAccess(Path directory, Predicate<String> isOwn) throws IOException {}
 
   /** Renames within one file system, atomically; an existing target file is replaced. */
   void rename(Path from, Path to) throws IOException;

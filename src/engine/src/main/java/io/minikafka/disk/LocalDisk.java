@@ -1,5 +1,6 @@
 package io.minikafka.disk;
 
+import io.minikafka.permissions.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -16,8 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -28,10 +27,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The file system of this machine, through NIO. Any thread. */
+/**
+ * The file system of this machine, through NIO. What it creates gives no rights to other users. Any
+ * thread.
+ */
 public final class LocalDisk implements Disk {
   /** Lock files this process holds, whichever instance took them. */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
@@ -75,23 +78,10 @@ public final class LocalDisk implements Disk {
         refuseAllButRegular(file);
       }
       return new LocalFile(
-          file, FileChannel.open(file, options, permissions(file)), mode != Mode.READ);
+          file, FileChannel.open(file, options, PrivateFiles.forFile(file)), mode != Mode.READ);
     } catch (IOException e) {
       throw classify(file, e);
     }
-  }
-
-  /**
-   * Hides password hashes and ACLs from other users, whatever the umask. The group keeps access
-   * because a pod's UID can change between starts.
-   */
-  private static FileAttribute<?>[] permissions(Path file) {
-    return String.valueOf(file.getFileName()).startsWith("security-")
-            && file.getFileSystem().supportedFileAttributeViews().contains("posix")
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"))
-        }
-        : new FileAttribute<?>[0];
   }
 
   /** Accepts a missing file. Opening a pipe would block forever. */
@@ -171,7 +161,12 @@ public final class LocalDisk implements Disk {
       }
       for (Path at : missing) {
         try {
-          Files.createDirectory(at);
+          if (at.equals(missing.getLast())) {
+            Files.createDirectory(at, PrivateFiles.forDirectory(at));
+          } else {
+            // A data directory's parents may be needed by other users.
+            Files.createDirectory(at);
+          }
         } catch (IOException e) {
           throw classify(directory, e);
         }
@@ -186,7 +181,7 @@ public final class LocalDisk implements Disk {
   @Override
   public void createDirectory(Path directory) throws IOException {
     try {
-      Files.createDirectory(directory);
+      Files.createDirectory(directory, PrivateFiles.forDirectory(directory));
     } catch (FileAlreadyExistsException e) {
       if (!isDirectory(directory)) {
         throw e;
@@ -194,6 +189,11 @@ public final class LocalDisk implements Disk {
     } catch (IOException e) {
       throw classify(directory, e);
     }
+  }
+
+  @Override
+  public void restrictAccess(Path directory, Predicate<String> isOwn) throws IOException {
+    PrivateFiles.restrict(directory, isOwn, isOwn);
   }
 
   @Override
@@ -267,7 +267,10 @@ public final class LocalDisk implements Disk {
     try {
       refuseAllButRegular(file);
       FileChannel channel =
-          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          FileChannel.open(
+              file,
+              Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+              PrivateFiles.forFile(file));
       FileLock lock = tryLock(channel, file);
       if (lock == null) {
         channel.close();

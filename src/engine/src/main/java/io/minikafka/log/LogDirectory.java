@@ -190,6 +190,7 @@ public final class LogDirectory implements PartitionStores {
         RemoteManifests.requireNone(disk, data);
       }
 
+      disk.restrictAccess(data, LogFiles::belongsInData);
       DirectorySnapshot.deleteLeftovers(disk, data);
       forceNames(disk, data);
       for (String problem : loaded.problems()) {

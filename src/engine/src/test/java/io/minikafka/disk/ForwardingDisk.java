@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** A disk that passes everything on; a test's own one overrides what it watches or breaks. */
 public abstract class ForwardingDisk implements Disk {
@@ -68,6 +69,11 @@ public abstract class ForwardingDisk implements Disk {
   @Override
   public void link(Path file, Path link) throws IOException {
     disk.link(file, link);
+  }
+
+  @Override
+  public void restrictAccess(Path directory, Predicate<String> isOwn) throws IOException {
+    disk.restrictAccess(directory, isOwn);
   }
 
   @Override

@@ -128,6 +128,7 @@ final class Bookie {
     new DataIntegrityCookieValidation(conf, registration, new NoCheck()).checkCookies(directories);
     // From here on, a snapshot of the disk shows an unclean stop, and an earlier one a low counter.
     shutdown.registerStartUp();
+    node.directory.restrictAccess();
     node.directory.fsyncStartupFiles();
     znodes.setCounter(node.counter.raise(knownCounter));
 

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static org.apache.bookkeeper.util.BookKeeperConstants.VERSION_FILENAME;
 
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.permissions.PrivateFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.channels.FileChannel;
@@ -57,6 +58,17 @@ final class NodeDirectory {
     }
     clusterInstance =
         Files.exists(root.resolve(IDENTITY)) ? Optional.of(checkIdentity()) : Optional.empty();
+    restrictAccess();
+  }
+
+  /**
+   * Removes the rights of other users. Call it again when the engines have created their
+   * directories. It never changes the identity file, because of {@link #identityChangedS}.
+   */
+  void restrictAccess() throws IOException {
+    List<Path> data = List.of(zooKeeper(), journal(), ledgers());
+    // The directory had no foreign files when the node joined, so it is not shared.
+    PrivateFiles.restrict(root, _ -> true, name -> data.contains(root.resolve(name)));
   }
 
   private void requireNoOtherFiles() throws IOException {

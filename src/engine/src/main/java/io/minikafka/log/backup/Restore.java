@@ -107,6 +107,7 @@ public final class Restore {
     requireEmpty();
     try (var _ = disk.lock(LogFiles.lock(data))) {
       requireEmpty();
+      disk.restrictAccess(data, _ -> true);
       try {
         deleteExtracted();
         AtomicFile.replace(disk, LogFiles.checkpoint(data), placeholder());

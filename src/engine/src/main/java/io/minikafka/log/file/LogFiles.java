@@ -147,25 +147,24 @@ public final class LogFiles {
     }
   }
 
-  /**
-   * Returns whether the broker uses this name in the data directory, apart from topic directories.
-   */
-  static boolean belongsInData(String name) {
-    return Set.of(
-            "lock",
-            "checkpoint",
-            "checkpoint.previous",
-            "checkpoint" + TEMPORARY,
-            "reserve",
-            "journal",
-            "journal" + TEMPORARY,
-            "journal.0",
-            "journal.1",
-            "meta",
-            "bucket-cache",
-            "quarantine",
-            "set-aside")
-        .contains(name);
+  /** Returns whether the broker uses this name in the data directory. */
+  public static boolean belongsInData(String name) {
+    return topicId(name).isPresent()
+        || Set.of(
+                "lock",
+                "checkpoint",
+                "checkpoint.previous",
+                "checkpoint" + TEMPORARY,
+                "reserve",
+                "journal",
+                "journal" + TEMPORARY,
+                "journal.0",
+                "journal.1",
+                "meta",
+                "bucket-cache",
+                "quarantine",
+                "set-aside")
+            .contains(name);
   }
 
   /** Returns whether the name is a partition number in its canonical spelling. */

@@ -1,13 +1,16 @@
 package io.minikafka.log.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.FormatVersion;
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.log.PersianNames;
 import io.minikafka.log.file.CheckpointFile;
@@ -15,11 +18,14 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.sim.SimDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RestoreTest {
   private static final Path DATA = Path.of("/data");
@@ -73,6 +79,24 @@ class RestoreTest {
     IOException refusal = assertThrows(IOException.class, () -> restore(disk, new byte[0]));
     assertTrue(refusal.getMessage().contains("is not empty"));
     assertComplete(disk);
+  }
+
+  @Test
+  void givesOthersNoRightsToARestoredDirectoryAndLeavesARefusedOneAlone(@TempDir Path data)
+      throws IOException {
+    var open = PosixFilePermissions.fromString("rwxr-xr-x");
+    Files.setPosixFilePermissions(data, open);
+    Restore restore = new Restore(new LocalDisk(), data);
+
+    restore.run(new ByteArrayInputStream(ARCHIVE));
+    assertEquals(PosixFilePermissions.fromString("rwxr-x---"), Files.getPosixFilePermissions(data));
+    for (String path : PATHS) {
+      assertFalse(Files.getPosixFilePermissions(data.resolve(path)).contains(OTHERS_READ), path);
+    }
+
+    Files.setPosixFilePermissions(data, open);
+    assertThrows(IOException.class, () -> restore.run(new ByteArrayInputStream(ARCHIVE)));
+    assertEquals(open, Files.getPosixFilePermissions(data));
   }
 
   @Test

@@ -212,17 +212,23 @@ class StartStopIT {
         result.err().startsWith(expected.formatted(closed.resolve(data))), () -> result.err());
   }
 
+  /** Under root, the broker does not own the directory, as with a pod's volume. */
+  @Test
+  void aVolumeOfAnotherUserIsUsedAndItsEntriesGiveOthersNoRights() throws Exception {
+    storeARecordInAnOpenDirectory(asNobody());
+    try (Stream<Path> entries = Files.list(data)) {
+      for (Path entry : entries.toList()) {
+        String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(entry));
+        assertTrue(mode.endsWith("---"), entry + " " + mode);
+      }
+    }
+  }
+
   /** As after one start with sudo. */
   @Test
   void aSegmentThatTheUserMayNotWriteIsReportedWithTheCommandThatFixesIt() throws Exception {
     List<String> user = asNobody();
-    Files.setPosixFilePermissions(
-        Files.createDirectory(data), PosixFilePermissions.fromString("rwxrwxrwx"));
-    try (BrokerProcess broker = BrokerProcess.startBy(user, data)) {
-      createTopic(broker, 1);
-      produceOneEach(broker, 1);
-      broker.terminate();
-    }
+    storeARecordInAnOpenDirectory(user);
     Path segment;
     try (Stream<Path> files = Files.walk(data)) {
       segment = files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
@@ -281,6 +287,16 @@ class StartStopIT {
       String output = broker.output();
       assertTrue(
           output.contains("minikafka serve: storage in %s failed: ".formatted(data)), output);
+    }
+  }
+
+  private void storeARecordInAnOpenDirectory(List<String> user) throws Exception {
+    Files.setPosixFilePermissions(
+        Files.createDirectory(data), PosixFilePermissions.fromString("rwxrwxrwx"));
+    try (BrokerProcess broker = BrokerProcess.startBy(user, data)) {
+      createTopic(broker, 1);
+      produceOneEach(broker, 1);
+      broker.terminate();
     }
   }
 
