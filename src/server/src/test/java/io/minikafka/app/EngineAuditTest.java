@@ -31,13 +31,13 @@ import io.minikafka.membership.ClusterStatus;
 import io.minikafka.membership.Decommission;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.admin.RepairAction;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.security.ResourceType;
 import io.minikafka.security.TestAcls;
+import io.minikafka.serde.ClientHash;
 import io.minikafka.suite.Poll;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
@@ -133,7 +133,7 @@ class EngineAuditTest {
                     ALICE,
                     AUDIT,
                     OptionalInt.of(0),
-                    Partitioner.MURMUR2,
+                    ClientHash.MURMUR2,
                     List.of(record),
                     Durability.FLUSHED,
                     false),

@@ -26,9 +26,9 @@ import io.minikafka.protocol.Frames;
 import io.minikafka.protocol.ListOffsets;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.OffsetCommit;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.serde.ClientHash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -221,7 +221,7 @@ class OfflinePartitionTest {
             BROKER,
             "t",
             OptionalInt.of(partition),
-            Partitioner.FNV1A,
+            ClientHash.FNV1A,
             List.of(record),
             Durability.FLUSHED,
             dryRun)

@@ -21,10 +21,10 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.SegmentDescription;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.serde.ClientHash;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
@@ -283,7 +283,7 @@ public final class LogAdministration {
       Caller caller,
       String topic,
       OptionalInt partition,
-      Partitioner partitioner,
+      ClientHash partitioner,
       List<NewRecord> records,
       Durability wanted,
       boolean validateOnly) {

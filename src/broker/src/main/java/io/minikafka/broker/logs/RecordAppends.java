@@ -9,11 +9,11 @@ import io.minikafka.partition.Partition;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Refusal.FieldError;
 import io.minikafka.result.Result;
+import io.minikafka.serde.ClientHash;
 import io.minikafka.topic.Topic;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ final class RecordAppends {
   CompletableFuture<Result<List<AppendedRecord>>> append(
       Topic topic,
       OptionalInt partition,
-      Partitioner partitioner,
+      ClientHash partitioner,
       List<NewRecord> records,
       Durability wanted,
       boolean validateOnly) {
@@ -135,7 +135,7 @@ final class RecordAppends {
   }
 
   private List<Lot> lots(
-      Topic topic, OptionalInt partition, Partitioner partitioner, List<NewRecord> records) {
+      Topic topic, OptionalInt partition, ClientHash partitioner, List<NewRecord> records) {
     int count = topic.partitions().size();
     int keyless = Integer.remainderUnsigned(turn.getAndIncrement(), count);
     Map<Integer, Lot> lots = new LinkedHashMap<>();

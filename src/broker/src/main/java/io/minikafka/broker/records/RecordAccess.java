@@ -11,6 +11,7 @@ import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.serde.ClientHash;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
@@ -164,6 +165,13 @@ public final class RecordAccess {
         change ->
             resender.resendMatches(
                 caller, search.topic(), () -> search(caller, search), to, change));
+  }
+
+  /** The hash that a topic's newest records show, or else the fallback. */
+  public CompletableFuture<Result<ClientHash>> keyHash(String topic, ClientHash fallback) {
+    return CompletableFuture.supplyAsync(
+        () -> locator.topic(topic).flatMap(found -> KeyPlacement.infer(found, fallback)),
+        dependencies.executor);
   }
 
   private ShownRecord shown(Caller caller, Display display, String topic) {

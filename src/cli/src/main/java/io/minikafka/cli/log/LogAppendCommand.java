@@ -91,6 +91,8 @@ final class LogAppendCommand extends ChangeCommand {
             .setValidateOnly(dryRun);
     if (partition != null) {
       request.setPartition(partition);
+    } else if (partitioner.value == null) {
+      request.setFollowTopicHash(true);
     } else if (partitioner.value == ClientHash.MURMUR2) {
       request.setPartitioner(Partitioner.PARTITIONER_MURMUR2);
     } else if (key != null && partitioner.value != ClientHash.FNV1A) {

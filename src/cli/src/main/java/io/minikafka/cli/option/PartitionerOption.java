@@ -4,6 +4,7 @@ import io.minikafka.serde.ClientHash;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** How keys are mapped to partitions. */
@@ -13,8 +14,8 @@ public final class PartitionerOption {
       paramLabel = "HASH",
       completionCandidates = Names.class,
       description =
-          "Key hash: fnv1a (default), murmur2 (Kafka's Java client), crc32 (librdkafka, kcat) or sarama.")
-  public ClientHash value = ClientHash.FNV1A;
+          "Key hash: fnv1a, murmur2 (Kafka's Java client), crc32 (librdkafka, kcat) or sarama. Default: the one that the topic's newest records show, or else fnv1a.")
+  public @Nullable ClientHash value;
 
   static final class Names implements Iterable<String> {
     @Override

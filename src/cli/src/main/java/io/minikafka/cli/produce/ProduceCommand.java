@@ -170,9 +170,6 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private final ProduceOutcome outcome = new ProduceOutcome();
 
-  /** Null if it does not apply, or has been checked. */
-  private @Nullable PartitionerWarning partitionerWarning;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (input == OutputOption.Kind.JSON
@@ -197,10 +194,6 @@ public final class ProduceCommand extends BaseCommand implements Change {
       // Report an unknown topic before reading any input.
       int partitionCount = producer.partitionCount(topic);
       checkPartition(partitionCount);
-      if (partitionCount > 1
-          && !spec.commandLine().getParseResult().hasMatchedOption("--partitioner")) {
-        partitionerWarning = new PartitionerWarning(topic, partitionCount);
-      }
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
         try {
           RecordSink sink = sink(producer, progress);
@@ -295,11 +288,10 @@ public final class ProduceCommand extends BaseCommand implements Change {
     if (record.key().isEmpty() || record.partition().isPresent()) {
       return record;
     }
-    if (partitionerWarning != null) {
-      partitionerWarning.print(broker.settings(), err());
-      partitionerWarning = null;
-    }
     int count = producer.partitionCount(topic);
+    if (partitioner.value == null) {
+      partitioner.value = TopicHash.infer(topic, count, broker.settings(), err());
+    }
     return record.inPartition(partitioner.value.partition(record.key().get(), count));
   }
 

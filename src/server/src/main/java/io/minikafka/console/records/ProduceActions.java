@@ -160,6 +160,7 @@ final class ProduceActions {
   private static RecordServiceProduceRequest.Builder to(Request request) {
     var produce =
         RecordServiceProduceRequest.newBuilder()
+            .setFollowTopicHash(true)
             .setTopic(request.form().getOrDefault("to-topic", request.name()).strip());
     if (!request.field("to-partition").isBlank()) {
       produce.setPartition(Request.smallNumber("The partition", request.field("to-partition")));

@@ -4,20 +4,20 @@ import com.google.protobuf.util.Timestamps;
 import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.LogServiceAppendRequest;
 import io.minikafka.broker.ControlPlane;
-import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.records.AppendedRecord;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.LogMessages;
 import io.minikafka.partition.Durability;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Throttle;
+import io.minikafka.serde.ClientHash;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Checks and appends the records of a gRPC call, within the caller's produce quota. */
@@ -35,7 +35,7 @@ final class AppendCalls {
           if (!request.getValidateOnly()) {
             throttle.charge(caller.principal(), request.getSerializedSize());
           }
-          return append(controls.logs(), caller, request);
+          return append(controls, caller, request);
         });
   }
 
@@ -51,7 +51,7 @@ final class AppendCalls {
   }
 
   private static CompletableFuture<Result<List<AppendedRecord>>> append(
-      LogAdministration logs, Caller caller, LogServiceAppendRequest request) {
+      ControlPlane controls, Caller caller, LogServiceAppendRequest request) {
     Optional<Durability> wanted = LogMessages.durability(request.getDurability());
     if (wanted.isEmpty()) {
       return Result.refusedFuture(
@@ -59,10 +59,10 @@ final class AppendCalls {
               "durability",
               "durability is %d, must be 0 to 2".formatted(request.getDurabilityValue())));
     }
-    Partitioner partitioner;
+    ClientHash partitioner;
     switch (request.getPartitioner()) {
-      case PARTITIONER_UNSPECIFIED, PARTITIONER_FNV1A -> partitioner = Partitioner.FNV1A;
-      case PARTITIONER_MURMUR2 -> partitioner = Partitioner.MURMUR2;
+      case PARTITIONER_UNSPECIFIED, PARTITIONER_FNV1A -> partitioner = ClientHash.FNV1A;
+      case PARTITIONER_MURMUR2 -> partitioner = ClientHash.MURMUR2;
       default -> {
         return Result.refusedFuture(
             Refusal.invalid(
@@ -80,13 +80,31 @@ final class AppendCalls {
                         appended.getTimestamp().getSeconds(), appended.getTimestamp().getNanos())));
       }
     }
-    return logs.append(
-        caller,
-        request.getTopic(),
-        request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty(),
-        partitioner,
-        request.getRecordsList().stream().map(LogMessages::added).toList(),
-        wanted.get(),
-        request.getValidateOnly());
+    Function<ClientHash, CompletableFuture<Result<List<AppendedRecord>>>> append =
+        hash ->
+            controls
+                .logs()
+                .append(
+                    caller,
+                    request.getTopic(),
+                    request.hasPartition()
+                        ? OptionalInt.of(request.getPartition())
+                        : OptionalInt.empty(),
+                    hash,
+                    request.getRecordsList().stream().map(LogMessages::added).toList(),
+                    wanted.get(),
+                    request.getValidateOnly());
+    return infersHash(request)
+        ? controls
+            .records()
+            .keyHash(request.getTopic(), partitioner)
+            .thenCompose(hash -> hash.compose(append))
+        : append.apply(partitioner);
+  }
+
+  private static boolean infersHash(LogServiceAppendRequest request) {
+    return request.getFollowTopicHash()
+        && !request.hasPartition()
+        && request.getRecordsList().stream().anyMatch(AppendRecord::hasKey);
   }
 }

@@ -128,6 +128,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             .setTopic(request.getTopic())
             .addRecords(record)
             .setPartitioner(Partitioner.PARTITIONER_MURMUR2)
+            .setFollowTopicHash(request.getFollowTopicHash())
             .setValidateOnly(request.getValidateOnly());
     if (request.hasPartition()) {
       append.setPartition(request.getPartition());

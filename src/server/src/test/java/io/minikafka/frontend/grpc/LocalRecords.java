@@ -21,9 +21,9 @@ import io.minikafka.frontend.grpc.convert.RecordMessages;
 import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.partition.Durability;
 import io.minikafka.record.Header;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.serde.ClientHash;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Iterator;
@@ -122,7 +122,7 @@ record LocalRecords(EmbeddedBroker broker) {
                 Caller.BROKER,
                 topic,
                 OptionalInt.of(partition),
-                Partitioner.MURMUR2,
+                ClientHash.MURMUR2,
                 List.of(records),
                 Durability.TOPIC,
                 false)

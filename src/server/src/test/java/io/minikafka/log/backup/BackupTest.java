@@ -16,8 +16,8 @@ import io.minikafka.directory.Backup;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.Durability;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.Result;
+import io.minikafka.serde.ClientHash;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -275,7 +275,7 @@ class BackupTest {
             Caller.BROKER,
             topic,
             OptionalInt.of(partition),
-            Partitioner.FNV1A,
+            ClientHash.FNV1A,
             List.of(record),
             Durability.WRITTEN,
             false)

@@ -21,8 +21,8 @@ import io.minikafka.partition.Durability;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
-import io.minikafka.record.Partitioner;
 import io.minikafka.result.Result;
+import io.minikafka.serde.ClientHash;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -87,7 +87,7 @@ class FetchTest {
                 Caller.BROKER,
                 "t",
                 OptionalInt.of(0),
-                Partitioner.FNV1A,
+                ClientHash.FNV1A,
                 records,
                 Durability.FLUSHED,
                 false)

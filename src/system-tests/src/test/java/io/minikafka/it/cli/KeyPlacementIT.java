@@ -1,0 +1,137 @@
+package io.minikafka.it.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.minikafka.console.Visitor;
+import io.minikafka.it.fixture.CommandLineRig;
+import io.minikafka.it.fixture.Launcher;
+import io.minikafka.it.fixture.SharedRig;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command line puts a key where the topic's other producers put it. */
+@Timeout(180)
+class KeyPlacementIT {
+  private static final int KEYS = 30;
+
+  @RegisterExtension static final SharedRig SHARED = new SharedRig();
+
+  @TempDir Path dir;
+
+  @Test
+  void commandsFollowKafkasJavaClient() throws Exception {
+    CommandLineRig rig = create("java");
+    Map<String, Object> config = Map.of("bootstrap.servers", "127.0.0.1:" + rig.broker().port());
+    try (var producer =
+        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      for (int key = 0; key < KEYS; key++) {
+        producer.send(new ProducerRecord<>("java", "k" + key, "v")).get();
+      }
+    }
+
+    assertNoWarning(sendTombstones("java"));
+    assertEachKeyInOnePartition("java", 2 * KEYS);
+    append("java");
+    assertEachKeyInOnePartition("java", 2 * KEYS + 3);
+  }
+
+  @Test
+  void commandsFollowKcat() throws Exception {
+    assumeTrue(SHARED.get().shell("command -v kcat").exitCode() == 0, "no kcat; see .ci/tools.txt");
+    CommandLineRig rig = create("kcat");
+    rig.shell("seq -f k%g:v 0 29 | kcat -P -t kcat -K: -b 127.0.0.1:" + rig.broker().port());
+
+    assertNoWarning(sendTombstones("kcat"));
+    sendTombstones("kcat --partitioner crc32");
+    append("kcat");
+    rig.ok("log", "append", "kcat", "--key", "k1", "--value", "v", "--partitioner", "crc32");
+    assertEachKeyInOnePartition("kcat", 3 * KEYS + 4);
+  }
+
+  @Test
+  void anEmptyTopicGetsFnv1a() throws Exception {
+    create("empty");
+    assertNoWarning(sendTombstones("empty"));
+    assertNoWarning(sendTombstones("empty"));
+    sendTombstones("empty --partitioner fnv1a");
+    append("empty");
+    assertEachKeyInOnePartition("empty", 3 * KEYS + 3);
+  }
+
+  @Test
+  void anExplicitHashWinsAndAMixedTopicGetsAWarning() throws Exception {
+    create("mixed");
+    sendTombstones("mixed --partitioner murmur2");
+    assertNoWarning(sendTombstones("mixed --partitioner fnv1a"));
+    long places = placed("mixed").stream().distinct().count();
+    assertTrue(places > KEYS, "the hashes differ");
+
+    String warning = sendTombstones("mixed");
+    assertTrue(warning.contains("of 60 recent keys of mixed are not where fnv1a puts"), warning);
+    assertEquals(places, placed("mixed").stream().distinct().count());
+  }
+
+  @Test
+  void theConsoleFollowsTheCommandLine() throws Exception {
+    CommandLineRig rig = create("console");
+    sendTombstones("console");
+    try (var visitor =
+        new Visitor(HttpClient.newBuilder(), "http://127.0.0.1:" + rig.broker().httpPort())) {
+      for (int key = 0; key < 10; key++) {
+        visitor.change("/ui/topics/console/records/produce", "key", "k" + key, "value", "v");
+      }
+    }
+    assertEachKeyInOnePartition("console", KEYS + 10);
+  }
+
+  private static CommandLineRig create(String topic) throws Exception {
+    SHARED.get().ok("topic", "create", topic, "--partitions", "6");
+    return SHARED.get();
+  }
+
+  private static void append(String topic) throws Exception {
+    for (int key = 0; key < 3; key++) {
+      SHARED.get().ok("log", "append", topic, "--key", "k" + key, "--null-value");
+    }
+  }
+
+  private String sendTombstones(String arguments) throws Exception {
+    Path keys =
+        Files.write(
+            dir.resolve("keys"),
+            IntStream.range(0, KEYS).mapToObj(key -> "k" + key + ":NULL").toList());
+    String command =
+        "produce %s --key-separator : --null-value NULL --file %s".formatted(arguments, keys);
+    Launcher.Result result = SHARED.get().run(command.split(" "));
+    assertEquals(0, result.exitCode(), result::err);
+    return result.err();
+  }
+
+  private static List<String> placed(String topic) throws Exception {
+    return SHARED.get().ok("consume", topic, "--format", "%k %p\\n").lines().toList();
+  }
+
+  private static void assertEachKeyInOnePartition(String topic, int records) throws Exception {
+    List<String> placed = placed(topic);
+    assertEquals(records, placed.size());
+    assertEquals(KEYS, placed.stream().distinct().count(), placed::toString);
+  }
+
+  private static void assertNoWarning(String errors) {
+    assertFalse(errors.contains("warning"), errors);
+  }
+}
