@@ -37,7 +37,7 @@ start -Dminikafka.security.enabled=true -Dminikafka.security.admin-password-file
 kill "$broker"
 wait "$broker" || :
 
-start
+start -Dminikafka.security.enabled=false
 create orders --partitions 2
 seq 12 | sed 's/.*/key&:order &/' | "$m" produce orders --key-separator :
 "$m" log append orders 0 --key gone --null-value --header reason=test

@@ -140,6 +140,11 @@ public final class LedgerReplica implements Replica {
   }
 
   @Override
+  public synchronized List<String> directoriesWith(String name) {
+    return store.directoriesWith(name);
+  }
+
+  @Override
   public synchronized Disk takeOver() throws IOException {
     requireStandby();
     space.prepare();

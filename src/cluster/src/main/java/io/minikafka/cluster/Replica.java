@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -52,6 +53,9 @@ public interface Replica extends Closeable {
 
   /** The first bytes of a file as far as it has been replayed; none if there is no such file. */
   ByteBuffer peek(String name, int maxBytes) throws IOException;
+
+  /** The directories that have an entry with this name, as far as the log has been replayed. */
+  List<String> directoriesWith(String name);
 
   /**
    * Fences the previous leader, replays the rest of its log and starts a new ledger. Creates the

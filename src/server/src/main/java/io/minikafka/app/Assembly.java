@@ -66,6 +66,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
@@ -89,6 +90,7 @@ final class Assembly {
    * What the engine needs from outside.
    *
    * @param version of this build
+   * @param isGiven whether the operator has given a setting any value, even its default
    * @param bucket the client for the bucket in the settings; the engine closes it
    * @param clock the only wall clock that the engine may read; in a cluster, not the machine's
    * @param timers derives the engine's monotonic clock from the machine's
@@ -99,6 +101,7 @@ final class Assembly {
       Disk disk,
       MeterRegistry registry,
       List<ChangedSetting> changedSettings,
+      Predicate<String> isGiven,
       Optional<Supplier<SSLEngine>> tls,
       KafkaEnv kafkaEnv,
       Optional<Bucket> bucket,

@@ -19,6 +19,7 @@ import io.minikafka.app.settings.ChangedSettings;
 import io.minikafka.app.settings.TextSettings;
 import io.minikafka.app.settings.reader.SettingBounds;
 import io.minikafka.app.settings.reader.SettingsFile;
+import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.app.settings.reader.UnreadVariables;
 import io.minikafka.app.tls.TlsSetup;
 import io.minikafka.broker.ClusterAdministration;
@@ -158,6 +159,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             new LocalDisk(),
             registry,
             changed,
+            SettingsReader::isGiven,
             tls.start(registry, kafkaEnv.security()),
             kafkaEnv,
             bucket.isPresent()

@@ -7,6 +7,7 @@ import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.listener.DataPorts;
 import io.minikafka.app.listener.Listeners;
 import io.minikafka.app.process.DataDirectory;
+import io.minikafka.app.process.DataMarks;
 import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
@@ -27,7 +28,6 @@ import io.minikafka.coordinator.Status;
 import io.minikafka.directory.FormatGate;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogDirectory;
-import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.net.ClusterPorts;
@@ -182,9 +182,10 @@ final class Engine {
     var assembly = new Assembly(resources, storage);
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
+    var marks = new DataMarks(settings, resources.dependencies().isGiven());
+    marks.check(openedLogs.meta(), resources.directory());
     openedLogs.gateFormats(storage.formats());
     StartupFormat.raise(openedLogs);
-    warnOfDroppedBucket(openedLogs);
     var losses = new LossRecovery(openedLogs, bucket);
     losses.beforeLogsOpen();
     Topics madeTopics = assembly.makeTopics(openedLogs, () -> coordinator, () -> schedules);
@@ -224,6 +225,7 @@ final class Engine {
     if (!createTopics(madeTopics, administration)) {
       return false;
     }
+    marks.store(openedLogs.meta());
     serve(
         assembly,
         storage,
@@ -245,20 +247,6 @@ final class Engine {
         throw e;
       }
       return false;
-    }
-  }
-
-  /** Without remote segments nothing else fails, and the bucket's alerts lose their metrics. */
-  private void warnOfDroppedBucket(LogDirectory opened) {
-    try {
-      if (settings.bucket().url().isEmpty()
-          && opened.meta().read(DirectorySnapshot.OWNER_KEYS).isPresent()) {
-        LOG.log(
-            Level.WARNING,
-            "This data had a bucket, and is no longer backed up. Add --bucket unless that is intended");
-      }
-    } catch (IOException e) {
-      LOG.log(Level.WARNING, "Cannot tell whether this data had a bucket: {0}", e.getMessage());
     }
   }
 

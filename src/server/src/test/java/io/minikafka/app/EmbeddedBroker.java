@@ -54,6 +54,7 @@ public final class EmbeddedBroker implements AutoCloseable {
 
   private EmbeddedBroker(Path directory) {
     this.directory = directory;
+    bench.isGiven = name -> settings.contains(name.substring("minikafka.".length()));
   }
 
   /** Settings are pairs of a name, without the {@code minikafka.} prefix, and a value. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -52,6 +53,9 @@ public final class EngineBench implements AutoCloseable {
 
   Optional<Supplier<SSLEngine>> tls = Optional.empty();
 
+  /** Which settings count as given by the operator. */
+  Predicate<String> isGiven = _ -> false;
+
   volatile long clockOffsetMs;
 
   InstantSource clock = () -> Instant.now().plusMillis(clockOffsetMs);
@@ -76,6 +80,7 @@ public final class EngineBench implements AutoCloseable {
                 replicated.orElse(disk),
                 registry,
                 List.of(),
+                isGiven,
                 tls,
                 KafkaEnv.NONE,
                 buckets.map(Supplier::get),

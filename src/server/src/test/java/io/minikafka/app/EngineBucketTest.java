@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.LogLines;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.broker.BucketAdministration;
@@ -101,18 +100,6 @@ class EngineBucketTest {
 
     assertEquals(Optional.empty(), drill.whyFenced().or(drill::lastPointFailure));
     assertTrue(pod.lastPointFailure().isPresent());
-  }
-
-  @Test
-  void aDroppedBucketSettingIsLogged() throws Exception {
-    healthy("a").stop();
-    bench.buckets = Optional.empty();
-
-    try (var log = new LogLines(Engine.class.getName())) {
-      bench.started(TestSettings.of(dir.resolve("a")));
-
-      assertTrue(log.lines().toString().contains("is no longer backed up"), log.lines()::toString);
-    }
   }
 
   @Test

@@ -126,6 +126,8 @@ class EngineFailoverTest {
                   "1",
                   "listeners",
                   "INNER://:" + innerPort,
+                  "bucket.url",
+                  bucket.isPresent() ? "s3://memory/test" : "",
                   "bucket.recovery-point-interval-ms",
                   "200"),
               new Assembly.Dependencies(
@@ -134,6 +136,7 @@ class EngineFailoverTest {
                   disk,
                   new SimpleMeterRegistry(),
                   List.of(),
+                  _ -> false,
                   Optional.empty(),
                   KafkaEnv.NONE,
                   bucket.map(Supplier::get),

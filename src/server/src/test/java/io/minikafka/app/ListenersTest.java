@@ -130,6 +130,7 @@ class ListenersTest {
             new LocalDisk(),
             metrics,
             List.of(),
+            _ -> false,
             tls,
             kafka,
             Optional.empty(),

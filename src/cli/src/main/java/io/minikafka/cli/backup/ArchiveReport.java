@@ -23,7 +23,6 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
   private long shownNanos = System.nanoTime();
   private long bytes;
   private int problems;
-  private boolean secured;
 
   ArchiveReport(PrintWriter out, PrintWriter err, boolean json) {
     this.out = out;
@@ -38,21 +37,11 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
     // A restore can start again with a newer recovery point.
     bytes = 0;
     problems = 0;
-    secured = false;
   }
 
   @Override
   public void onFile(String path) {
     topics.onFile(path);
-    secured |= path.equals("meta/security-users") || path.equals("meta/security-acls");
-  }
-
-  /** A backup has no settings, so a broker that starts on it is open by default. */
-  void warnIfSecured() {
-    if (secured) {
-      onWarning(
-          "Users or ACLs were set up for this data. They are not enforced unless the broker starts with its security settings; without those, use --host 127.0.0.1.");
-    }
   }
 
   @Override

@@ -165,7 +165,6 @@ final class BackupRestoreCommand extends BaseCommand {
     try (ArchiveReport report = new ArchiveReport(out(), err(), output.isJson())) {
       target.restore(source, report);
       report.printSummary("Restored", name);
-      report.warnIfSecured();
       if (source instanceof RestoreSource point && point.wasLossless()) {
         report.onWarning("The broker had stopped cleanly, so offsets continue without a gap.");
       } else {

@@ -14,6 +14,9 @@ import io.minikafka.disk.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -126,6 +129,21 @@ public final class FileStore {
 
   public void close() {
     archives.close();
+  }
+
+  /** The paths of the directories that have an entry with this name. */
+  public List<String> directoriesWith(String name) {
+    List<String> found = new ArrayList<>();
+    synchronized (tree) {
+      tree.names()
+          .forEachDirectory(
+              (path, entries) -> {
+                if (Collections.binarySearch(entries.names, name) >= 0) {
+                  found.add(path);
+                }
+              });
+    }
+    return found;
   }
 
   /** The first bytes of a file; none if there is no such file. */

@@ -39,6 +39,12 @@ public final class DirectorySnapshot {
   /** The metadata value that makes a directory the owner of its bucket. No snapshot includes it. */
   public static final String OWNER_KEYS = "bucket";
 
+  /**
+   * The metadata value that records that a directory had a bucket. No snapshot includes it, because
+   * a restored copy has its own prefix or none.
+   */
+  public static final String BUCKET_MARK = "had-bucket";
+
   /** The metadata value that relates a cluster's archives to packs. No snapshot includes it. */
   public static final String UPLOADED_ARCHIVES = "uploaded-archives";
 
@@ -317,6 +323,7 @@ public final class DirectorySnapshot {
             LogFiles.restored(context.data()),
             LogFiles.restoredEarlier(context.data()),
             directory.resolve(UPLOADED_ARCHIVES),
+            directory.resolve(BUCKET_MARK),
             directory.resolve(OWNER_KEYS));
     new MetadataFiles(context, meta, files).addAllExcept(omitted);
     if (context.producers().hasSnapshot()) {

@@ -1,9 +1,11 @@
 package io.minikafka.app.cluster;
 
 import io.minikafka.app.listener.DataPorts;
+import io.minikafka.app.process.DataMarks;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.ListenerConfig;
+import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.bookkeeper.peer.Hosts;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaStatus;
@@ -71,13 +73,39 @@ public final class TakeoverCheck {
   Optional<String> obstacle(Replica replica) throws IOException {
     List<BrokerStatus> others = registry.brokersExcept(adminAddress);
     Optional<String> format = formatError(replica);
+    Optional<String> data = format.isPresent() ? format : dataError(replica);
     Optional<String> address = addressError();
     Optional<String> port = portError(others, registry.elected());
-    return format
-        .or(() -> address)
+    return data.or(() -> address)
         .or(() -> port)
         .or(this::securityError)
         .or(() -> memoryError(replica.status(), others));
+  }
+
+  /** The engine would refuse these after the takeover, and every broker would exit in turn. */
+  private Optional<String> dataError(Replica replica) throws IOException {
+    if (self.settings().bucket().url().isEmpty() && hasRemoteSegments(replica)) {
+      return Optional.of("the cluster's data has segments in a bucket; add --bucket URL");
+    }
+    return new DataMarks(self.settings(), SettingsReader::isGiven)
+        .refusal(name -> firstByte(replica, name))
+        .map("the cluster's data "::concat);
+  }
+
+  private static boolean hasRemoteSegments(Replica replica) {
+    return replica.directoriesWith(LogFiles.remote(Path.of("")).toString()).stream()
+        .anyMatch(partition -> LogFiles.topicId(partition.split("/", 2)[0]).isPresent());
+  }
+
+  private static Optional<ByteBuffer> firstByte(Replica replica, String name) throws IOException {
+    ByteBuffer head = peekMeta(replica, name, LocalMeta.VALUE_AT + 1);
+    return head.remaining() > LocalMeta.VALUE_AT
+        ? Optional.of(head.position(LocalMeta.VALUE_AT))
+        : Optional.empty();
+  }
+
+  private static ByteBuffer peekMeta(Replica replica, String name, int bytes) throws IOException {
+    return replica.peek(LogFiles.meta(Path.of("")).resolve(name).toString(), bytes);
   }
 
   private Optional<String> securityError() {
@@ -105,10 +133,7 @@ public final class TakeoverCheck {
   private static Optional<String> formatError(
       Replica replica, StoredFormat format, String name, int position) throws IOException {
     int bytes = position + Short.BYTES;
-    ByteBuffer head =
-        replica
-            .peek(LogFiles.meta(Path.of("")).resolve(name).toString(), bytes)
-            .order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer head = peekMeta(replica, name, bytes).order(ByteOrder.LITTLE_ENDIAN);
     int version = head.remaining() < bytes ? 0 : Short.toUnsignedInt(head.getShort(position));
     return version <= format.latest()
         ? Optional.empty()

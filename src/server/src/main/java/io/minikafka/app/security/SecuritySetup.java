@@ -99,9 +99,7 @@ public final class SecuritySetup {
     return warnings;
   }
 
-  /**
-   * The warning for an open broker that is reachable from the network, or was meant to be secured.
-   */
+  /** The warning for an open broker that is reachable from the network. */
   public static Optional<String> warning(BrokerSettings settings, Listeners listeners) {
     List<ListenerConfig> exposed =
         listeners.configs().stream().filter(one -> !isLoopback(one.bind().host())).toList();
@@ -119,10 +117,6 @@ public final class SecuritySetup {
           : Optional.of(
               "Anyone who can connect to the listener %s can read and delete data and manage users without authentication"
                   .formatted(String.join(" or ", open)));
-    }
-    if (settings.security().adminPasswordFile().isPresent()) {
-      return Optional.of(
-          "Authentication is disabled: admin-password-file has no effect without minikafka.security.enabled=true");
     }
     return exposed.isEmpty()
         ? Optional.empty()

@@ -7,9 +7,11 @@ import java.util.Optional;
 
 /** Authentication and authorization, {@code minikafka.security.*}. */
 public interface SecuritySettings {
+  String ENABLED = "minikafka.security.enabled";
+
   /**
    * Whether every client must authenticate and ACLs are enforced. Health checks and metrics stay
-   * open.
+   * open. Data that has served with security needs an explicit value.
    */
   @Shared
   @WithDefault("false")

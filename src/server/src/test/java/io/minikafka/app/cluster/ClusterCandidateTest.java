@@ -94,6 +94,12 @@ class ClusterCandidateTest {
   }
 
   @Test
+  void whatIsExplicitlyOffEqualsWhatIsNotSet() {
+    assertEquals(shared("node-id=1"), shared("security.enabled=false bucket.url="));
+    assertEquals(shared("node-id=1"), shared("security.enabled=FALSE"));
+  }
+
+  @Test
   void theLastSlashOfTheRegistrysUrlHasNoMeaning() {
     assertEquals(shared("schema-registry.url=http://r"), shared("schema-registry.url=http://r/"));
   }

@@ -29,9 +29,8 @@ class SecuritySetupTest {
   }
 
   @Test
-  void warnsOnlyAboutAnOpenBrokerThatIsExposedOrHasAPassword() {
+  void warnsOnlyAboutAnOpenBrokerThatIsExposed() {
     assertTrue(warns("host", "0.0.0.0"));
-    assertTrue(warns("host", "127.0.0.1", "security.admin-password-file", "admin.txt"));
     assertFalse(warns("host", "::1"));
     assertFalse(warns("host", "0.0.0.0", "security.enabled", "true"));
     assertTrue(warns("listeners", "A://0.0.0.0:1"));

@@ -304,7 +304,7 @@ class SchedulesTest {
     broker.close();
     Path old = Files.createDirectory(directory.resolve("old"));
     EmbeddedBroker.unpackFixture("v6/clean.tar.gz", old);
-    broker = EmbeddedBroker.start(old);
+    broker = EmbeddedBroker.start(old, "security.enabled", "false");
 
     assertRefused("upgrade finalize", create(Caller.BROKER, "later", 1, "jobs"));
     assertEquals(

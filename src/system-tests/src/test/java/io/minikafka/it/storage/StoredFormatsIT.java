@@ -31,6 +31,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(240)
 @Scaled
 public class StoredFormatsIT {
+  /** Some fixtures have ACLs. */
+  public static final String OPEN = "-Dminikafka.security.enabled=false";
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
@@ -52,7 +55,7 @@ public class StoredFormatsIT {
     Launcher.Result unpacked = unpack(fixture, dir);
     assertEquals(0, unpacked.exitCode(), unpacked::err);
 
-    try (CommandLineRig rig = new CommandLineRig(dir)) {
+    try (CommandLineRig rig = new CommandLineRig(dir, OPEN)) {
       String expected = Files.readString(fixture.resolveSibling("expected.txt"));
       assertTranscript(rig, expected);
       int format = fixture.getParent().endsWith("v7") ? 7 : FormatVersion.BASELINE;

@@ -7,6 +7,7 @@ import io.minikafka.app.settings.DeploymentConfig;
 import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.app.settings.OAuthRules;
+import io.minikafka.app.settings.SecuritySettings;
 import io.minikafka.app.settings.Setting;
 import io.minikafka.app.settings.StartupTopic;
 import io.minikafka.broker.api.BrokerLimits;
@@ -17,9 +18,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /** Checks each setting against its declared range, and then the rules between settings. */
 public final class SettingBounds {
+  /** Omits the settings whose own checks also refuse an explicit {@code false}. */
+  private static final Pattern NEEDS_SECURITY =
+      Pattern.compile(
+          "minikafka\\.(security\\..*|tls\\.client-ca-password-file"
+              + "|console\\.(session-timeout-ms|sso-(user-claim|scopes|ca-file)))");
+
   private SettingBounds() {}
 
   /** One line for each violation. The config must have {@link BrokerSettings} mapped. */
@@ -51,6 +59,9 @@ public final class SettingBounds {
       DeploymentConfig.error(settings).ifPresent(found::add);
     }
     found.addAll(OAuthRules.violations(settings.security()));
+    if (found.isEmpty()) {
+      missingSecuritySwitch(config).ifPresent(found::add);
+    }
     long frameBytes = settings.net().maxFrameBytes();
     long messageBytes = settings.log().maxMessageBytes();
     long limit = frameBytes - BrokerLimits.FRAME_ROOM_BYTES;
@@ -74,6 +85,21 @@ public final class SettingBounds {
     return value < 0
         ? range.special()
         : OptionalLong.of(Math.clamp(value, range.min(), range.max()));
+  }
+
+  /** The operator expects a secured broker, and would get an open one. */
+  private static Optional<String> missingSecuritySwitch(SmallRyeConfig config) {
+    if (SettingsReader.isGiven(config, SecuritySettings.ENABLED)) {
+      return Optional.empty();
+    }
+    return Setting.ALL.keySet().stream()
+        .filter(NEEDS_SECURITY.asMatchPredicate())
+        .filter(name -> SettingsReader.isGiven(config, name))
+        .filter(name -> !config.getConfigValue(name).getValue().isBlank())
+        .findFirst()
+        .map(
+            "%s has no effect without security; set minikafka.security.enabled=true, or minikafka.security.enabled=false for a broker that is open to every client"
+                ::formatted);
   }
 
   private static Optional<String> bucketError(BucketSettings bucket) {

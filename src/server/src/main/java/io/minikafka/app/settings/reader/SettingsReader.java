@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.function.Function;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
@@ -58,7 +59,12 @@ public final class SettingsReader {
 
   /** Whether the running broker has this setting from the operator, also through Kafka's name. */
   public static boolean isGiven(String name) {
-    var found = ConfigProvider.getConfig().getConfigValue(name);
+    return isGiven(ConfigProvider.getConfig(), name);
+  }
+
+  /** An empty value counts as given. */
+  public static boolean isGiven(Config config, String name) {
+    var found = config.getConfigValue(name);
     return found.getValue() != null && found.getSourceOrdinal() >= DerivedSettings.ORDINAL;
   }
 

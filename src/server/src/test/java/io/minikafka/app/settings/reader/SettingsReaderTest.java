@@ -258,6 +258,7 @@ class SettingsReaderTest {
     System.setProperty("user.home", "/home/kim");
     System.setProperty("minikafka.data-dir", "\"~/events\"");
     System.setProperty("minikafka.tls.key-file", "~/tls.key");
+    System.setProperty("minikafka.security.enabled", "true");
     System.setProperty("minikafka.security.admin-password-file", "~/password");
     BrokerSettings settings = valid();
     assertEquals(Path.of("/home/kim/events"), settings.dataDir());
@@ -279,6 +280,7 @@ class SettingsReaderTest {
         "security.admin-password-file | $SECRETS/password | ${NAME}"
       })
   void refusesAPathThatWouldBeTakenLiterally(String name, String value, String hint) {
+    System.setProperty("minikafka.security.enabled", "true");
     String problem = refused("minikafka." + name, value).getFirst();
     assertTrue(problem.startsWith("minikafka.%s is \"%s\"".formatted(name, value)), problem);
     assertTrue(problem.contains(hint), problem);
@@ -327,6 +329,36 @@ class SettingsReaderTest {
   void acceptsHostNamesAndAddresses(String host) {
     System.setProperty("minikafka.advertised-host", host);
     assertEquals(host, valid().advertisedHost());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "security.admin-password-file, admin.txt",
+    "security.super-users, ops",
+    "security.acl-mode, strict",
+    "security.use-common-name, true",
+    "security.max-reauth-ms, 1h",
+    "security.oauth-groups-claim, roles",
+    "console.sso-scopes, email",
+    "console.session-timeout-ms, 1h",
+    "tls.client-ca-password-file, password.txt"
+  })
+  void aSettingOfSecurityNeedsAnExplicitSwitch(String name, String value) {
+    String problem = String.join("; ", refused("minikafka." + name, value));
+    assertTrue(problem.startsWith("minikafka." + name + " has no effect"), problem);
+
+    for (String enabled : List.of("true", "false")) {
+      assertTrue(problem.contains("minikafka.security.enabled=" + enabled), problem);
+      System.setProperty("minikafka.security.enabled", enabled);
+      assertEquals(Boolean.valueOf(enabled), valid().security().enabled());
+    }
+  }
+
+  @Test
+  void anEmptySettingOfSecurityNeedsNoSwitch() {
+    System.setProperty("minikafka.security.admin-password-file", "");
+    System.setProperty("minikafka.audit.enabled", "true");
+    assertEquals(Optional.empty(), valid().security().adminPasswordFile());
   }
 
   private static BrokerSettings valid() {

@@ -41,6 +41,7 @@ class BucketClusterIT {
   private static final String RETENTION = "-Dminikafka.log.retention-ms=";
   private static final String WEEK = RETENTION + 604_800_000;
   private static final String DAY = RETENTION + 86_400_000;
+  private static final String OPEN = "-Dminikafka.security.enabled=false";
 
   private record Pod(Node node, Operator operator, Map<String, Object> client) {}
 
@@ -153,7 +154,7 @@ class BucketClusterIT {
   void securityIsTurnedOffOnlyByBothBrokers() throws Exception {
     String[] secured = secured();
     install(secured);
-    restart(1, WEEK);
+    restart(1, WEEK, OPEN);
     leader().node.kill();
     Operator standby = pods.get(1).operator;
     standby.await("the lease to expire", status -> status.getBrokersCount() == 1);
@@ -161,13 +162,13 @@ class BucketClusterIT {
     restart(0, secured);
     assertEquals(pods.get(0), leader());
 
-    // After an outage, the last leader starts first and lacks the settings.
+    // After an outage, the last leader starts first, without security.
     pods.get(1).node.terminate();
     pods.get(0).node.terminate();
-    pods.get(0).node.start(WEEK).awaitOutput("start a second broker");
+    pods.get(0).node.start(WEEK, OPEN).awaitOutput("start a second broker");
     assertFalse(pods.get(0).operator.isReady(), "a rollout must not succeed without a leader");
 
-    restart(1, WEEK);
+    restart(1, WEEK, OPEN);
     assertServes(WEEK);
   }
 
@@ -184,12 +185,12 @@ class BucketClusterIT {
     String copied = "-Dminikafka.cluster.admin-address=" + pods.get(0).operator.adminAddress();
     restart(0, secured());
     Node standby = pods.get(1).node;
-    standby.start(copied).awaitOutput("Another running broker also has the address");
+    standby.start(copied, OPEN).awaitOutput("Another running broker also has the address");
     pods.get(0).node.terminate();
     standby.awaitOutput("cannot take over");
     standby.kill();
     assertFalse(standby.output().contains(" serves: "));
-    standby.start(copied).awaitOutput("cannot take over");
+    standby.start(copied, OPEN).awaitOutput("cannot take over");
     restart(0, secured());
     assertEquals(pods.get(0), leader());
   }

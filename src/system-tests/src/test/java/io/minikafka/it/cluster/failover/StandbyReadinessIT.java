@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
+import io.minikafka.bucket.Minio;
+import io.minikafka.bucket.S3Server;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.Operator;
 import io.minikafka.it.cluster.TestCluster;
@@ -30,6 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** A broker is ready only if it could lead. Each test has a cluster ID of its own. */
 @Chaos
 class StandbyReadinessIT {
+  private static final String OPEN = "-Dminikafka.security.enabled=false";
+  private static final String FORCED = "-Dminikafka.cluster.settings-version=1";
+
   @TempDir static Path root;
   private static TestCluster cluster;
 
@@ -76,7 +81,7 @@ class StandbyReadinessIT {
     leader.node().start(secured).awaitOutput(" serves: ");
 
     Broker standby = broker();
-    standby.node().start().awaitOutput(" stands by");
+    standby.node().start(OPEN).awaitOutput(" stands by");
     assertTrue(standby.node().output().contains("minikafka.security.enabled is the default here"));
     leader.node().kill();
     Node.await("the loss of the leader", () -> readiness(standby) == 503);
@@ -93,7 +98,7 @@ class StandbyReadinessIT {
     Node.await("readiness", () -> readiness(standby) == 200);
 
     standby.node().kill();
-    standby.node().start("-Dminikafka.cluster.settings-version=1").awaitOutput(" stands by");
+    standby.node().start(OPEN, FORCED).awaitOutput(" stands by");
     leader.node().terminate();
     standby.node().awaitOutput(" serves: ");
     assertTrue(standby.node().output().contains("Changing the cluster's settings"));
@@ -104,6 +109,51 @@ class StandbyReadinessIT {
     standby.node().start(secured);
     Node.await(
         "a leader", () -> (leader.node().output() + standby.node().output()).contains(" serves: "));
+  }
+
+  @Test
+  void aStandbyThatForgetsSecurityWaitsInsteadOfTakingOverAndExiting() throws Exception {
+    Broker broker = broker();
+    Node node = broker.node();
+    node.start("-Dminikafka.security.enabled=true", "-Dminikafka.security.super-users=ops");
+    node.awaitOutput(" serves: ");
+    node.terminate();
+
+    // A single broker may change the cluster's settings, so only the data's mark stops it.
+    node.start().awaitOutput("cannot take over: the cluster's data has served with security");
+    assertEquals(503, readiness(broker));
+    assertFalse(broker.hasTakenOver());
+    node.terminate();
+
+    node.start(OPEN).awaitOutput(" serves: ");
+    node.terminate();
+    node.start().awaitOutput(" serves: ");
+  }
+
+  @Test
+  void aStandbyDropsTheBucketOnlyOnRequestAndWithoutRemoteSegments() throws Exception {
+    String bucket = "--bucket=" + S3Server.url("readiness");
+    String noBucket = "-Dminikafka.bucket.url=";
+    Broker broker = broker();
+    Operator operator = new Operator(broker.adminAddress());
+    try (var minio = Minio.start(root.resolve("minio"))) {
+      Node node = broker.node().environment(minio.environment());
+      node.start(bucket).awaitOutput(" serves: ");
+      node.terminate();
+      node.start().awaitOutput("cannot take over: the cluster's data had a bucket");
+      node.terminate();
+      node.start(noBucket).awaitOutput(" serves: ");
+      node.terminate();
+
+      node.start(bucket, "-Dminikafka.topics=t:1:segment.bytes=1024").awaitOutput(" serves: ");
+      for (int i = 0; i < 2; i++) {
+        operator.run(0, "log append t 0 --value " + "x".repeat(1024));
+      }
+      Node.await("a remote segment", () -> operator.bucketStatus().getRemoteBytes() > 0);
+      node.terminate();
+      node.start(noBucket).awaitOutput("cannot take over: the cluster's data has segments in");
+      assertFalse(broker.hasTakenOver());
+    }
   }
 
   @Test

@@ -28,7 +28,7 @@ class ClusterStoredFormatsIT {
     assertEquals(0, unpacked.exitCode(), unpacked::err);
     Path archive = single.resolve("archive.backup");
     if (Files.notExists(archive)) {
-      try (CommandLineRig rig = new CommandLineRig(single)) {
+      try (CommandLineRig rig = new CommandLineRig(single, StoredFormatsIT.OPEN)) {
         rig.ok("backup", "create", archive.toString());
       }
     }
@@ -37,7 +37,7 @@ class ClusterStoredFormatsIT {
     Launcher.Result restored = Launcher.run(restore.toArray(String[]::new));
     assertEquals(0, restored.exitCode(), restored::err);
 
-    try (CommandLineRig rig = new CommandLineRig(cluster)) {
+    try (CommandLineRig rig = new CommandLineRig(cluster, StoredFormatsIT.OPEN)) {
       String expected = Files.readString(fixture.resolveSibling("expected.txt"));
       // A restore removes the members of groups.
       StoredFormatsIT.assertTranscript(rig, expected.replaceAll("(?<=\"memberCount\":)\\d+", "0"));
