@@ -27,6 +27,7 @@ import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.admin.v1.TransactionServiceGrpc;
 import io.minikafka.admin.v1.UserServiceGrpc;
 import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.option.BrokerPort;
 import io.minikafka.cli.option.CredentialsOption;
 import io.minikafka.cli.option.TlsOption;
 import io.minikafka.cli.option.WholeNumber;
@@ -40,7 +41,6 @@ import io.minikafka.client.Tls;
 import io.minikafka.client.TlsException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.URLEncoder;
@@ -56,12 +56,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** Which broker a command administers, and the way to its control plane. */
@@ -73,9 +71,6 @@ public final class AdminOption {
   private static final int MAX_TOKEN_CHARS = 65_000;
 
   private static final int PROBE_MS = 2_000;
-
-  private static final Pattern LOOPBACK =
-      Pattern.compile("(?i)(localhost|127\\.[\\d.]+|\\[::1])(:\\d+)?");
 
   /** The codes with which gRPC reports a peer that does not speak HTTP/2. */
   private static final Set<Status.Code> DROPPED =
@@ -105,8 +100,6 @@ public final class AdminOption {
   /** Null if a command has created this object itself, with an address of its choice. */
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
-
-  private final AtomicBoolean hasCalled = new AtomicBoolean();
 
   /** By server; null unless {@link #keepConnections} is in effect. */
   private @Nullable Map<String, ManagedChannel> kept;
@@ -271,9 +264,7 @@ public final class AdminOption {
 
   /** A standby refuses a call before it starts, so the call can be repeated at the leader. */
   private <T> T atLeader(Function<Channel, T> call) {
-    if (!hasCalled.getAndSet(true)) {
-      warnOfOtherHost();
-    }
+    BrokerPort.HTTP.requireIntendedHost(command);
     try {
       return at(address.toString(), tls.serverName(), call);
     } catch (StatusRuntimeException refusal) {
@@ -285,27 +276,6 @@ public final class AdminOption {
         throw isOfConnecting(e) ? refusal : e;
       }
     }
-  }
-
-  /** Whoever sets only the data port's variable probably expects it to apply to all commands. */
-  private void warnOfOtherHost() {
-    String broker = System.getenv().getOrDefault("MINIKAFKA_BROKER", "");
-    if (broker.isEmpty()
-        || LOOPBACK.matcher(broker).matches()
-        || System.getenv("MINIKAFKA_ADMIN") != null
-        || command == null) {
-      return;
-    }
-    ParseResult parsed = command.commandLine().getParseResult();
-    // With JSON output, programs parse standard error too.
-    if (parsed.hasMatchedOption("--admin") || Failures.wantsJson(parsed.originalArgs())) {
-      return;
-    }
-    PrintWriter err = command.commandLine().getErr();
-    err.println(
-        "warning: MINIKAFKA_BROKER is %s, but this command connects to %s; set MINIKAFKA_ADMIN or --admin"
-            .formatted(broker, address));
-    err.flush();
   }
 
   private <T> T at(String server, Optional<String> serverName, Function<Channel, T> call) {

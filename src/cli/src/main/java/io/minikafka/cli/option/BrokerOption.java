@@ -3,9 +3,12 @@ package io.minikafka.cli.option;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Which broker a command talks to on the data port. */
@@ -31,6 +34,9 @@ public final class BrokerOption {
   @Mixin public CredentialsOption credentials = new CredentialsOption();
   @Mixin public TlsOption tls = new TlsOption();
 
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
   public ClientSettings settings() {
     return settings(timeoutMs());
   }
@@ -49,6 +55,7 @@ public final class BrokerOption {
   }
 
   private ClientSettings settings(int outageMs) {
+    BrokerPort.DATA.requireIntendedHost(command);
     ClientSettings.Builder builder = ClientSettings.builder(address);
     credentials.get().ifPresent(builder::credentials);
     tls.get().ifPresent(builder::tls);
