@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -281,6 +282,33 @@ class KafkaEnvTest {
     var environment = new HashMap<>(Map.of("MINIKAFKA_DEFAULT_DATA_DIR", "/var/lib/kafka/data"));
     Stream.of(more).forEach(pair -> environment.putAll(pairs(pair)));
     return KafkaEnv.of(environment, root, _ -> Optional.empty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/var/lib/kafka, ANONYMOUS, /var/lib/kafka/data, true",
+    "/var/lib/kafka, ANONYMOUS, /srv/events, false",
+    "/var/lib/kafka, events, /var/lib/kafka/data, false",
+    "/etc/kafka, ANONYMOUS, /var/lib/kafka/data, false"
+  })
+  void newDataMustNotGoToAnAnonymousVolumeThatHidesAnother(
+      String mountPoint, String volume, String directory, boolean refused) throws IOException {
+    Files.writeString(
+        Files.createDirectories(root.resolve("proc/self")).resolve("mountinfo"),
+        """
+        2 1 8:1 /docker/volumes/mine/_data %s rw - ext4 /dev/sda1 rw
+        3 2 8:1 /docker/volumes/%s/_data /var/lib/kafka/data rw - ext4 /dev/sda1 rw
+        """
+            .formatted(mountPoint, volume.replace("ANONYMOUS", "0f".repeat(32))));
+    var environment = Map.of("KAFKA_LOG_DIRS", directory);
+    Supplier<KafkaEnv> start = () -> KafkaEnv.of(environment, root, _ -> Optional.empty());
+
+    if (refused) {
+      String error = assertThrows(IllegalArgumentException.class, start::get).getMessage();
+      assertTrue(error.contains("mount your volume at /var/lib/kafka/data"), error);
+      Files.createDirectories(root.resolve("var/lib/kafka/data/meta"));
+    }
+    assertEquals(directory, start.get().settings().get("minikafka.data-dir"));
   }
 
   @ParameterizedTest
