@@ -24,6 +24,9 @@ public record Deployment(
     long pointIntervalMs) {
   static final String NAME_SYNTAX = "[A-Za-z0-9][A-Za-z0-9._/:-]{0,252}";
 
+  /** The default of {@code minikafka.bucket.recovery-point-interval-ms}. */
+  private static final long DEFAULT_INTERVAL_MS = 60_000;
+
   /**
    * @throws IllegalArgumentException with the name of the wrong setting
    */
@@ -37,6 +40,11 @@ public record Deployment(
           "minikafka.deployment.name is \"%s\", must be up to 253 letters, digits and '._/:-' that start with a letter or digit"
               .formatted(Printable.of(name)));
     }
+  }
+
+  /** Replaces 0, which stands for an unknown interval between recovery points. */
+  public static long intervalOrDefault(long intervalMs) {
+    return intervalMs == 0 ? DEFAULT_INTERVAL_MS : intervalMs;
   }
 
   public boolean isNamed() {

@@ -69,11 +69,12 @@ public final class DeploymentGuard {
   public synchronized Access check(boolean hasData) throws IOException {
     refreshFingerprint();
     var _ = read();
-    if (isSameOwner()) {
-      return Access.OWNER;
-    }
+    // First, because a deployment also takes over from its own unreachable broker.
     if (self.mayReplace(owner)) {
       return Access.TAKEOVER;
+    }
+    if (isSameOwner()) {
+      return Access.OWNER;
     }
     boolean barred = owner.bars(self.name(), fingerprint);
     if (owner.name().isEmpty()) {
@@ -121,7 +122,7 @@ public final class DeploymentGuard {
         recorded = owner;
         return;
       }
-      boolean same = isSameOwner();
+      boolean same = access != Access.TAKEOVER && isSameOwner();
       OwnerRecord next =
           same
               ? owner.updated(self, fingerprint)
@@ -138,6 +139,18 @@ public final class DeploymentGuard {
       }
     }
     throw new IOException("other brokers keep changing the owner of " + store.subject());
+  }
+
+  /**
+   * Call it after {@link #record}, which stores nothing without a name. A restore still has to know
+   * how long a running owner can be silent, unless that is the default.
+   */
+  public synchronized void recordInterval() throws IOException {
+    if (owner.name().isEmpty()
+        && Deployment.intervalOrDefault(owner.pointIntervalMs()) != self.pointIntervalMs()
+        && !store.write(owner.withInterval(self.pointIntervalMs()).encode(), etag)) {
+      throw new IOException("another broker has changed the owner of " + store.subject());
+    }
   }
 
   /**

@@ -54,6 +54,10 @@ public record OwnerRecord(
         name, token, fingerprint, onStorageNodes, pointIntervalMs, takenOver, all);
   }
 
+  OwnerRecord withInterval(long intervalMs) {
+    return new OwnerRecord(name, token, fingerprint, onStorageNodes, intervalMs, takenOver, barred);
+  }
+
   /** The same owner, after a rotation of its CA, a conversion or a change of its interval. */
   OwnerRecord updated(Deployment self, Fingerprint own) {
     return new OwnerRecord(

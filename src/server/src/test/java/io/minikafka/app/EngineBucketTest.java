@@ -16,6 +16,7 @@ import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
@@ -73,6 +74,7 @@ class EngineBucketTest {
         (operation, key) -> {
           if (operation == Operation.PUT && key.startsWith("owner/")) {
             hook = (_, _) -> Fault.NONE;
+            CrashedOwner.skipWait(objects);
             bench.started(settings("second", "bucket.restore", "true"));
           }
           return Fault.NONE;

@@ -18,17 +18,17 @@ import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.caller.Caller;
 import io.minikafka.deployment.Deployment;
-import io.minikafka.deployment.ForeignDataException;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
-import io.minikafka.log.recoverypoint.restore.RestoreSource;
+import io.minikafka.log.recoverypoint.restore.OwnerRunningException;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -46,12 +47,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which single broker may start on which prefix. */
 @Timeout(120)
 class EngineDeploymentTest {
   private static final String PROD = "deployment.name=prod";
+  private static final String UNNAMED = "deployment.name=";
   private static final String STAGING = "deployment.name=staging";
   private static final String NO_VOLUME = "bucket.require-ownership=true";
   private static final String RESTORE = "bucket.restore=true";
@@ -61,6 +64,9 @@ class EngineDeploymentTest {
 
   /** Lets a running owner show itself soon. The waiting copy keeps the default. */
   private static final String BUSY = "bucket.recovery-point-interval-ms=200";
+
+  private static final Consumer<String> NO_WAIT =
+      line -> assertFalse(line.contains("Waiting"), line);
 
   @TempDir Path dir;
   private final List<EmbeddedBroker> brokers = new CopyOnWriteArrayList<>();
@@ -108,29 +114,110 @@ class EngineDeploymentTest {
     assertHasTopic(start("b", PROD, NO_VOLUME));
   }
 
-  @Test
-  void aCopyWithTheSameNameStaysRefusedWhileTheOwnerReboots() throws Exception {
-    EmbeddedBroker owner = withTopic("a", PROD, BUSY);
-    refused("another broker is running", "copy", PROD);
+  @ParameterizedTest
+  @CsvSource({PROD + ",false", PROD + ",true", UNNAMED + ",true"})
+  void aCopyStaysRefusedUntilItsMarkIsDeleted(String name, boolean required) throws Exception {
+    String restore = "bucket.restore=" + required;
+    Path mark = dir.resolve("copy/refused-as-copy");
+    EmbeddedBroker owner = withTopic("a", name, BUSY);
+    refused("delete " + mark, "copy", name, restore);
     owner.stop();
-    refused(RESTORE, "copy", PROD);
-    start("a", PROD).stop();
+    refused("delete " + mark, "copy", name, RESTORE, ACCEPT_LOSS);
+    start("a", name).stop();
 
-    assertHasTopic(start("copy", PROD, RESTORE));
-    assertFalse(Files.exists(dir.resolve("copy/refused-as-copy")));
+    Files.delete(mark);
+    assertHasTopic(start("copy", name, restore));
   }
 
   @Test
-  void aReplacementWithTheOwnersFingerprintRestoresOnceTheOwnerHasStopped() throws Exception {
+  void onlyAPodWithTheOwnersFingerprintRestoresOnceTheOwnerHasStopped() throws Exception {
     String site = "deployment.fingerprint-file=" + Files.writeString(dir.resolve("site"), "east");
+    String pod = "statefulset-pod=mk-0";
     EmbeddedBroker owner = withTopic("a", PROD, site, BUSY);
-    refused("another broker is running", "b", PROD, site);
+    refused("another broker is running", "b", PROD, site, pod, RESTORE);
+    refused("another broker is running", "copy", PROD, site);
     owner.stop();
-    assertHasTopic(start("b", PROD, site));
+    refused("refused-as-copy", "copy", PROD, site);
+    assertHasTopic(start("b", PROD, site, pod, RESTORE));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {PROD, "deployment.name="})
+  @ValueSource(strings = {PROD, UNNAMED})
+  void aTakeoverReplacesARunningOwnerOnce(String name) throws Exception {
+    withTopic("a", name, BUSY);
+    String step = takeOver("b", name, RESTORE);
+    assertTrue(Files.exists(dir.resolve("b/refused-as-copy")));
+
+    assertHasTopic(start("b", PROD, step, BUSY));
+    assertFalse(Files.exists(dir.resolve("b/refused-as-copy")));
+    refused("another broker is running", "copy", PROD, step, RESTORE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PROD, UNNAMED})
+  void aRestoreFollowsACrashOnceTheOwnersHeadIsOverdue(String name) throws Exception {
+    withTopic("a", name).stop();
+    start("a", name, BUSY).stopWithoutRecoveryPoint();
+    EmbeddedBroker next = start("b", name, BUSY, RESTORE);
+    long restoredMs = System.currentTimeMillis();
+    await(() -> status(next).recoveryPoint().timeMs().orElse(0) > restoredMs);
+    next.stopWithoutRecoveryPoint();
+    // The command allows for at least the default interval.
+    restoreAs(
+        "", "c", InstantSource.offset(InstantSource.system(), Duration.ofSeconds(75)), NO_WAIT);
+    assertHasTopic(start("c", name));
+  }
+
+  @Test
+  void aBrokerWithAShorterIntervalWaitsForTheOwners() throws Exception {
+    withTopic("a", "bucket.recovery-point-interval-ms=2000");
+    refused("another broker is running", "copy", RESTORE, "bucket.recovery-point-interval-ms=100");
+  }
+
+  @Test
+  void aRestoreDoesNotReplaceAnOwnerThatStartsDuringTheDownload() throws Exception {
+    EmbeddedBroker owner = withTopic("a");
+    owner.stop();
+    var restarted = new AtomicBoolean();
+    hook =
+        (operation, key) -> {
+          if (operation == Operation.GET
+              && key.startsWith("recovery/")
+              && !restarted.getAndSet(true)) {
+            owner.restart();
+          }
+          return Fault.NONE;
+        };
+
+    refused("another broker is running", "copy", RESTORE);
+    assertTrue(Files.exists(dir.resolve("copy/refused-as-copy")));
+    await(() -> status(owner).ownership() == BucketStatus.Ownership.OWNER);
+  }
+
+  @Test
+  void aConversionStaysRefusedIfItFoundTheClusterRunning() throws Exception {
+    withTopic("a").stop();
+    var marker =
+        new ClusterMarker(ClusterMarker.State.ACTIVE, 1, "minikafka", 0, 8_000, null)
+            .write(objects);
+    var renewals = new AtomicInteger();
+    hook =
+        (_, key) -> {
+          if (key.equals(ClusterMarker.leaseKey(1))) {
+            objects.put(key, new byte[] {(byte) renewals.incrementAndGet()});
+          }
+          return Fault.NONE;
+        };
+    refused("another broker is running", "single", RESTORE);
+
+    hook = (_, _) -> Fault.NONE;
+    var _ = marker.with(ClusterMarker.State.STOPPED).write(objects);
+    refused("refused-as-copy", "single", RESTORE);
+    assertHasTopic(start("other", RESTORE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PROD, UNNAMED})
   void anOldSnapshotServesOnlyAfterAClaim(String name) throws Exception {
     EmbeddedBroker broker = withTopic("a", name);
     produce(broker, 100);
@@ -167,45 +254,49 @@ class EngineDeploymentTest {
     refused("A takeover stops the owner's brokers", "drill", STAGING, RESTORE);
   }
 
-  @Test
-  void theRestoreCommandDoesNotReplaceARunningOwner() throws Exception {
-    EmbeddedBroker owner = withTopic("a", PROD, BUSY);
-    for (String name : List.of("prod", "")) {
-      var refused = assertThrows(ForeignDataException.class, () -> restoreAs(name, "b"));
-      assertTrue(refused.getMessage().contains("still running"), refused::getMessage);
-    }
+  @ParameterizedTest
+  @CsvSource({"prod,prod", "prod,''", "'',''", "'',staging"})
+  void theRestoreCommandDoesNotReplaceARunningOwner(String owning, String restoring)
+      throws Exception {
+    String name = UNNAMED + owning;
+    EmbeddedBroker owner = withTopic("a", name, BUSY);
+    var refused =
+        assertThrows(
+            OwnerRunningException.class,
+            () -> restoreAs(restoring, "b", InstantSource.system(), _ -> {}));
+    assertTrue(refused.getMessage().contains("is running on"), refused::getMessage);
 
     owner.stop();
-    restoreAs("", "b");
-    assertHasTopic(start("b", PROD));
+    restoreAs(restoring, "b", InstantSource.system(), NO_WAIT);
+    assertHasTopic(start("b", name));
   }
 
-  @Test
-  void theRestoreCommandWaitsForTheOwnersLongerInterval() throws Exception {
-    withTopic("a", PROD).stop();
-    EmbeddedBroker owner = start("a", PROD, "bucket.recovery-point-interval-ms=600000");
+  @ParameterizedTest
+  @ValueSource(strings = {PROD, UNNAMED})
+  void theRestoreCommandWaitsForTheOwnersLongerInterval(String name) throws Exception {
+    withTopic("a", name).stop();
+    EmbeddedBroker owner = start("a", name, "bucket.recovery-point-interval-ms=600000");
     var waited = new AtomicReference<String>();
     Consumer<String> writeHead =
         line -> {
-          waited.set(line);
-          owner.stop();
+          if (line.startsWith("Waiting")) {
+            waited.set(line);
+            owner.stop();
+          }
         };
 
-    assertThrows(ForeignDataException.class, () -> restoreAs("prod", "b", writeHead));
+    assertThrows(
+        OwnerRunningException.class, () -> restoreAs("", "b", InstantSource.system(), writeHead));
     assertTrue(waited.get().matches("Waiting up to [67]\\d\\d s .*"), waited.get());
   }
 
-  private void restoreAs(String name, String directory) throws IOException {
-    restoreAs(name, directory, _ -> {});
-  }
-
-  private void restoreAs(String name, String directory, Consumer<String> progress)
+  private void restoreAs(
+      String name, String directory, InstantSource clock, Consumer<String> progress)
       throws IOException {
-    var source =
-        (RestoreSource) new BucketRestore(objects, Runnable::run, System::nanoTime).open(true);
+    var source = new BucketRestore(objects, Runnable::run, System::nanoTime).open(true);
     source.runAs(
         new Deployment(name, Optional.empty(), "", source.location(), false, 0),
-        InstantSource.system(),
+        clock,
         progress,
         () -> new Restore(new LocalDisk(), dir.resolve(directory)).run(source));
   }
@@ -386,9 +477,9 @@ class EngineDeploymentTest {
     assertInstanceOf(Result.Done.class, broker.controls().topics().describe("t"));
   }
 
-  private String takeOver(String directory, String name) {
-    return refused("take-over=", directory, name)
-        .replaceFirst(".*(deployment.take-over=\\S+).*", "$1");
+  private String takeOver(String directory, String... settings) {
+    return refused("", directory, settings)
+        .replaceFirst("(?i).*take[-_]over=([^ ]+).*", "deployment.take-over=$1");
   }
 
   private String refused(String reason, String directory, String... settings) {

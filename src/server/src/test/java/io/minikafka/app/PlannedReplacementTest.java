@@ -122,7 +122,9 @@ class PlannedReplacementTest {
     send("acknowledged and lost");
 
     broker.stopWithoutRecoveryPoint();
-    restore();
+    hook = (_, _) -> Fault.NONE;
+    restoreByCommand(true, Optional.empty());
+    broker.restart();
 
     assertThrows(KafkaException.class, producer::commitTransaction);
   }

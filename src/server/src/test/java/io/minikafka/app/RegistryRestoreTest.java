@@ -8,6 +8,7 @@ import io.minikafka.broker.BucketAdministration;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.registry.CompatibilityLevel;
 import io.minikafka.registry.Mode;
 import io.minikafka.registry.RegistryReads;
@@ -89,7 +90,7 @@ class RegistryRestoreTest {
   }
 
   @Test
-  void aBrokerWithoutAVolumeKeepsItsSchemasAndRepeatsNoId() {
+  void aBrokerWithoutAVolumeKeepsItsSchemasAndRepeatsNoId() throws IOException {
     var bucket = new MemoryBucket();
     for (int life = 0; life < 3; life++) {
       try (var broker =
@@ -101,6 +102,7 @@ class RegistryRestoreTest {
           broker.stop();
         } else {
           broker.stopWithoutRecoveryPoint();
+          CrashedOwner.skipWait(bucket);
         }
       }
     }
@@ -119,6 +121,7 @@ class RegistryRestoreTest {
       assertTrue(point.timeMs().orElseThrow() - first.orElseThrow() < point.intervalMs() / 2);
       broker.stopWithoutRecoveryPoint();
     }
+    CrashedOwner.skipWait(bucket);
     try (var broker =
         EmbeddedBroker.start(dir.resolve("new"), bucket::newClient, "bucket.restore", "true")) {
       assertHas(broker, 1);

@@ -10,6 +10,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.log.backup.ArchiveSource;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.partition.admin.RepairAction;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -163,6 +164,7 @@ abstract class LossRig extends UndoRig {
     broker.stopWithoutRecoveryPoint();
     Disk.deleteTree(new LocalDisk(), data);
     bucketIs(MemoryBucket.Fault.NONE);
+    CrashedOwner.skipWait(bucket);
     broker.restart("bucket.restore", "true");
   }
 

@@ -14,6 +14,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.suite.Interop;
 import io.minikafka.suite.Slow;
 import java.time.Duration;
@@ -157,6 +158,7 @@ class RunningClientsTest extends UndoRig {
     delete("other");
     broker.stopWithoutRecoveryPoint();
     Disk.deleteTree(new LocalDisk(), root.resolve("data"));
+    CrashedOwner.skipWait(bucket);
     broker.restart("bucket.restore", "true");
     awaitOwner();
     restore(UNDELETE);

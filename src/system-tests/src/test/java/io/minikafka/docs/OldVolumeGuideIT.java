@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
+import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.Garage;
 import io.minikafka.bucket.S3Server;
+import io.minikafka.bucket.provider.Buckets;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.suite.Interop;
 import io.minikafka.text.LossAdvice;
 import java.nio.file.Files;
@@ -54,6 +57,9 @@ class OldVolumeGuideIT {
           producer.commitTransaction();
         }
         old.kill();
+        try (Bucket bucket = Buckets.open(URL, garage.environment())) {
+          CrashedOwner.skipWait(bucket);
+        }
         restored = run(shell, "minikafka backup restore --data-dir new --bucket " + URL);
       }
       assertTrue(LossAdvice.LINES.stream().allMatch(restored::contains), restored);

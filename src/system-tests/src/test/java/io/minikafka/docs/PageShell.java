@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
  * process unless the page does.
  */
 final class PageShell implements AutoCloseable {
-  private static final long LIMIT_S = 60;
+  /** A restore after a crash waits for up to 75 s. */
+  private static final long LIMIT_S = 135;
 
   /** Debian's Python packages are visible only to Debian's interpreter. */
   private static final String PYTHON = System.getProperty("interop.python", "/usr/bin/python3");

@@ -65,7 +65,7 @@ final class BackupRestoreCommand extends BaseCommand {
       names = "--bucket",
       paramLabel = "URL",
       description =
-          "Restore the latest recovery point in this bucket (s3://, az:// or gs://NAME/PREFIX), and take the prefix from its owner. "
+          "Restore the latest recovery point in this bucket (s3://, az:// or gs://NAME/PREFIX), and take the prefix from its owner, unless that is running. "
               + "The provider's variables give the endpoint and keys.")
   @Nullable String bucketUrl;
 

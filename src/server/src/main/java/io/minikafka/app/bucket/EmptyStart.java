@@ -13,12 +13,12 @@ import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.deployment.BucketOwnerStore;
 import io.minikafka.deployment.DeploymentGuard;
 import io.minikafka.deployment.ForeignDataException;
-import io.minikafka.deployment.OwnerRecord;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.OwnerActivity;
+import io.minikafka.log.recoverypoint.restore.OwnerRunningException;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import java.io.IOException;
@@ -39,6 +39,8 @@ public final class EmptyStart {
   private final ConditionalBucket bucket;
   private final DeploymentGuard deployment;
   private final StartupRefusals refusals;
+  private final OwnerActivity owner;
+  private final CopyMark mark;
   private final Disk disk = new LocalDisk();
   private final Path directory;
   private final InstantSource clock;
@@ -50,6 +52,10 @@ public final class EmptyStart {
     this.deployment =
         new DeploymentGuard(DeploymentConfig.of(settings), new BucketOwnerStore(bucket));
     this.refusals = new StartupRefusals(settings, bucket, List::of);
+    this.owner =
+        new OwnerActivity(
+            bucket, DeploymentConfig.of(settings), clock, line -> LOG.log(Level.INFO, line));
+    this.mark = new CopyMark(settings, bucket, owner, directory);
     this.directory = directory;
     this.clock = clock;
   }
@@ -70,33 +76,47 @@ public final class EmptyStart {
   void run(Executor executor, BooleanSupplier aborted) {
     DataDirectory.prepare(disk, directory);
     try {
-      if (!new Restore(disk, directory).hasData() && awaitDecision(aborted) != Decision.NEW_LOG) {
-        // A takeover is stored by the later check, so a failed restore leaves the owner in place.
-        var _ =
-            new BucketRestore(bucket, executor, System::nanoTime)
-                .runIfEmpty(disk, directory, settings.bucket().restoreAcceptLoss());
-      }
+      restoreIfEmpty(executor, aborted);
     } catch (IOException e) {
       throw new StartRefused(DeploymentConfig.refusal(settings, e), e);
+    }
+  }
+
+  private void restoreIfEmpty(Executor executor, BooleanSupplier aborted) throws IOException {
+    var restore = new Restore(disk, directory);
+    try {
+      if (!restore.hasData() && awaitDecision(aborted) == Decision.RESTORE) {
+        // A takeover is stored by the later check, so a failed restore leaves the owner in place.
+        new BucketRestore(bucket, executor, System::nanoTime)
+            .runAtStartup(
+                (source, progress) -> {
+                  source.requireIdle(owner);
+                  restore.run(source, progress);
+                },
+                settings.bucket().restoreAcceptLoss());
+      }
+    } catch (IOException e) {
+      throw OwnerRunningException.isCauseOf(e) ? mark.set() : e;
     }
   }
 
   private Decision awaitDecision(BooleanSupplier aborted) throws IOException {
     for (boolean logged = false; ; logged = true) {
       var facts = new StartupFacts(settings, bucket, deployment);
-      facts.set(Fact.MARKED_AS_COPY, disk.exists(directory.resolve(Restore.COPY_MARK)));
       facts.readForEmptyDirectory(clock.millis());
       try {
         if (facts.decide() == Decision.NEW_LOG) {
           deployment.record(false);
-        } else if (facts.decide() == Decision.RESTORE_IF_OWNER_IDLE) {
-          requireIdleOwner();
+        } else if (facts.decide() == Decision.RESTORE && facts.has(Fact.HAS_HEADS)) {
+          // Here, so that an outage during the wait does not end the start.
+          mark.requireAbsent();
+          owner.requireIdle();
         }
       } catch (BucketException e) {
         facts.fail(e);
       }
       switch (facts.decide()) {
-        case NEW_LOG, RESTORE, RESTORE_IF_OWNER_IDLE -> {
+        case NEW_LOG, RESTORE -> {
           return facts.decide();
         }
         case WAIT -> pause(facts.failure().orElseThrow(), logged, aborted);
@@ -117,27 +137,5 @@ public final class EmptyStart {
           outage.getMessage());
     }
     LockSupport.parkNanos(MILLISECONDS.toNanos(RETRY_MS));
-  }
-
-  /** The refusal is stored, so that a copy that keeps restarting cannot win during a reboot. */
-  private void requireIdleOwner() throws IOException {
-    OwnerRecord owner = deployment.read();
-    // An owner without a name stores no interval, but a copy of its settings has the same one.
-    long intervalMs =
-        Math.max(owner.pointIntervalMs(), settings.bucket().recoveryPointIntervalMs());
-    if (!OwnerActivity.isRunning(
-        new Prefix(bucket), intervalMs, clock, line -> LOG.log(Level.INFO, line))) {
-      return;
-    }
-    String reason = "another broker is running on it";
-    if (owner.name().isEmpty()) {
-      throw deployment.refuseAsCopy(reason);
-    }
-    // With the owner's fingerprint, this is its replacement, which has only started early.
-    if (settings.deployment().fingerprintFile().isEmpty()) {
-      disk.open(directory.resolve(Restore.COPY_MARK), Disk.Mode.CREATE).close();
-      disk.forceDirectory(directory);
-    }
-    throw new ForeignDataException(refusals.inUse(reason));
   }
 }

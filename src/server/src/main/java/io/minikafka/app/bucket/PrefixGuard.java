@@ -201,6 +201,7 @@ final class PrefixGuard {
     }
     if (facts.has(Fact.OWNS_HEAD) || !facts.has(Fact.HAS_HEADS) || facts.has(Fact.TAKE_OVER)) {
       deployment.record(facts.has(Fact.OWNS_HEAD));
+      deployment.recordInterval();
     }
     checkedNanos = System.nanoTime();
     checkedState = state;

@@ -57,18 +57,10 @@ record StartupRefusals(BrokerSettings settings, Bucket bucket, Supplier<List<Top
           "%s has remote segments but no recovery point, and the data directory is empty. Mount this broker's volume, or use another prefix"
               .formatted(bucket);
       case REFUSE_IN_USE ->
-          inUse(
-              facts.has(Fact.MARKED_AS_COPY)
-                  ? "another broker was running on it when this one started earlier"
-                  : "the data directory is empty");
-      case SERVE, SERVE_AS_DRILL, SERVE_UNCHECKED, WAIT, NEW_LOG, RESTORE, RESTORE_IF_OWNER_IDLE ->
-          "";
+          "%s has data, and the data directory is empty. Mount this broker's volume, or use another prefix. To replace the prefix's broker, stop it, and start this one once with %s. That loses what it has acknowledged since its last recovery point"
+              .formatted(bucket, restoreSetting());
+      case SERVE, SERVE_AS_DRILL, SERVE_UNCHECKED, WAIT, NEW_LOG, RESTORE -> "";
     };
-  }
-
-  String inUse(String reason) {
-    return "%s has data, and %s. Mount this broker's volume, or use another prefix. To replace the prefix's broker, stop it, and start this one once with %s. That loses what it has acknowledged since its last recovery point"
-        .formatted(bucket, reason, restoreSetting());
   }
 
   String belongsToCluster(boolean onBucket) {

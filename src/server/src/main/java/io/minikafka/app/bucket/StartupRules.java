@@ -4,8 +4,8 @@ import java.util.Set;
 
 /**
  * Decides whether a broker may serve with its data directory and its bucket's prefix. The first
- * rule that matches wins, and docs/operate/deployment-identity.md has them as a table. Not for a
- * cluster on a bucket.
+ * rule that matches wins. docs/operate/deployment-identity.md tells an operator what to do about
+ * each refusal. Not for a cluster on a bucket.
  */
 final class StartupRules {
   /** What is known. A fact that could not be read is absent. */
@@ -15,8 +15,6 @@ final class StartupRules {
     /** It comes from a drill's restore or from an archive, and has never owned a prefix. */
     UNCLAIMED_RESTORE,
     LAST_REFUSED,
-    /** It is empty, and an earlier start found the owner running. */
-    MARKED_AS_COPY,
 
     // The prefix.
     DOWN,
@@ -62,9 +60,8 @@ final class StartupRules {
     SERVE_UNCHECKED,
     WAIT,
     NEW_LOG,
+    /** Unless the owner is running, or has been: see {@link CopyMark}. */
     RESTORE,
-    /** Refuse if the owner writes another head. Finding out can take over a minute. */
-    RESTORE_IF_OWNER_IDLE,
     REFUSE_OTHER_DEPLOYMENT,
     REFUSE_CLUSTER,
     REFUSE_OUTDATED,
@@ -117,7 +114,7 @@ final class StartupRules {
       return facts.contains(Fact.RESTORE) ? Decision.REFUSE_UNREADABLE : Decision.WAIT;
     }
     if (facts.contains(Fact.RESTORE)) {
-      return facts.contains(Fact.ADDS_NAME) ? Decision.RESTORE_IF_OWNER_IDLE : Decision.RESTORE;
+      return Decision.RESTORE;
     }
     if (facts.contains(Fact.CLUSTER_ON_BUCKET) || facts.contains(Fact.OTHER_CLUSTER)) {
       return Decision.REFUSE_CLUSTER;
@@ -127,15 +124,11 @@ final class StartupRules {
           ? Decision.REFUSE_UNKNOWN_SEGMENTS
           : Decision.NEW_LOG;
     }
-    if (facts.contains(Fact.TAKE_OVER)) {
-      return Decision.RESTORE;
-    }
     // A broker without a volume has no evidence, except that the unnamed owner has just stopped.
     boolean isOwn =
         facts.contains(Fact.OWN_DEPLOYMENT)
+            || facts.contains(Fact.TAKE_OVER)
             || facts.containsAll(Set.of(Fact.ADDS_NAME, Fact.REQUIRE_OWNERSHIP, Fact.RECENT_HEAD));
-    return isOwn && !facts.contains(Fact.MARKED_AS_COPY)
-        ? Decision.RESTORE_IF_OWNER_IDLE
-        : Decision.REFUSE_IN_USE;
+    return isOwn ? Decision.RESTORE : Decision.REFUSE_IN_USE;
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.app.cluster;
 
 import io.minikafka.app.bucket.BucketRuntime;
+import io.minikafka.app.bucket.CopyMark;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
@@ -13,12 +14,16 @@ import io.minikafka.bucket.RequestCounters;
 import io.minikafka.cluster.member.bucket.BucketElection;
 import io.minikafka.deployment.BucketOwnerStore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
+import io.minikafka.log.recoverypoint.restore.OwnerActivity;
+import io.minikafka.log.recoverypoint.restore.OwnerRunningException;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.text.Printable;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -27,6 +32,8 @@ import java.util.function.Consumer;
  * Finds, creates or restores the cluster in a prefix, or refuses the prefix. Blocks; one thread.
  */
 final class BucketJoin {
+  private static final System.Logger LOG = System.getLogger(BucketJoin.class.getName());
+
   private final ClusterCandidate candidate;
   private final BrokerSettings settings;
   private final BucketClient bucket;
@@ -121,13 +128,30 @@ final class BucketJoin {
 
   private void restore(Optional<ClusterMarker> marker) throws IOException {
     Path cache = settings.dataDir().toAbsolutePath().normalize();
+    var owner =
+        new OwnerActivity(
+            bucket,
+            DeploymentConfig.of(settings),
+            InstantSource.system(),
+            line -> LOG.log(Level.INFO, line));
+    var mark = new CopyMark(settings, bucket, owner, cache);
     try (ExecutorService downloads = NodeThreads.unboundedPool("minikafka-restore-");
         Bucket points = BucketRuntime.connect(bucket.toString())) {
+      mark.requireAbsent();
       new BucketRestore(points, downloads, System::nanoTime)
           .runAtStartup(
               (source, progress) ->
-                  new GenerationRestore(settings, bucket, source).run(marker, cache, progress),
+                  new GenerationRestore(settings, bucket, source, owner)
+                      .run(marker, cache, progress),
               settings.bucket().restoreAcceptLoss());
+    } catch (IOException e) {
+      if (!OwnerRunningException.isCauseOf(e)) {
+        throw e;
+      }
+      // With another marker, the new head may be that of this cluster's other broker.
+      if (ClusterMarker.read(bucket).equals(marker)) {
+        throw mark.set();
+      }
     }
   }
 }

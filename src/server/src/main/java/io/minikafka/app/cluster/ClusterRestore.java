@@ -16,11 +16,13 @@ import io.minikafka.bucket.RequestCounters;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
 import io.minikafka.deployment.BucketOwnerStore;
+import io.minikafka.deployment.Deployment;
 import io.minikafka.deployment.RestoreAccess;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.restore.OwnerActivity;
 import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.text.Printable;
@@ -133,9 +135,11 @@ public final class ClusterRestore {
       throws IOException {
     try (BucketClient bucket = BucketGeneration.connect(settings, new RequestCounters())) {
       ConditionalWriteProbe.check(bucket);
-      var restore = new GenerationRestore(settings, bucket, source);
+      Deployment self = DeploymentConfig.of(settings);
+      var owner = new OwnerActivity(bucket, self, InstantSource.system(), warnings);
+      var restore = new GenerationRestore(settings, bucket, source, owner);
       RestoreAccess.run(
-          DeploymentConfig.of(settings),
+          self,
           new BucketOwnerStore(bucket),
           warnings,
           () -> restore.run(ClusterMarker.read(bucket), data, progress));

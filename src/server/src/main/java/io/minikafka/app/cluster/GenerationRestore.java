@@ -14,6 +14,7 @@ import io.minikafka.log.recoverypoint.CleanStop;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.ClaimGuard;
 import io.minikafka.log.recoverypoint.restore.ClusterRetirement;
+import io.minikafka.log.recoverypoint.restore.OwnerActivity;
 import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
@@ -45,6 +46,7 @@ final class GenerationRestore implements ClaimGuard {
   private final BrokerSettings settings;
   private final BucketClient bucket;
   private final Restore.Source source;
+  private final OwnerActivity owner;
   private final boolean acceptLoss;
   private final ClusterRetirement retirement;
   private @Nullable ClusterMarker marker;
@@ -52,10 +54,12 @@ final class GenerationRestore implements ClaimGuard {
   /** Whether the stored marker may name the new generation. */
   private boolean marked;
 
-  GenerationRestore(BrokerSettings settings, BucketClient bucket, Restore.Source source) {
+  GenerationRestore(
+      BrokerSettings settings, BucketClient bucket, Restore.Source source, OwnerActivity owner) {
     this.settings = settings;
     this.bucket = bucket;
     this.source = source;
+    this.owner = owner;
     this.acceptLoss = source instanceof RestoreSource point && point.options().acceptLoss();
     this.retirement =
         new ClusterRetirement(
@@ -73,6 +77,9 @@ final class GenerationRestore implements ClaimGuard {
     boolean replacesCluster = old.filter(ClusterMarker::isLive).isPresent();
     checkSource(replacesCluster);
     retirement.requireStopped(old);
+    if (source instanceof RestoreSource point) {
+      point.requireIdle(owner);
+    }
     // A forgotten broker must not take back a prefix that was restored and has not been used yet.
     requireStoppedOwner(old.filter(one -> one.state() == State.RETIRED).isPresent());
     int generation = reserve(old.map(ClusterMarker::generation).orElse(0));

@@ -22,8 +22,8 @@ public interface DeploymentSettings {
   Optional<String> fingerprintFile();
 
   /**
-   * Takes the data from another deployment, whose brokers then stop. Copy the value from the error
-   * that names the owner; separate several with commas. Each value works once.
+   * Takes the data from another deployment or a running broker, which then stops. Copy the value
+   * from the error that names the owner; separate several with commas. Each value works once.
    */
   @Local
   @WithDefault("")

@@ -10,11 +10,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The table in docs/operate/deployment-identity.md. Where a later row can match as well, a case
- * includes its facts, to test the order.
+ * The rules, numbered in their order. Where a later one can match as well, a case includes its
+ * facts, to test that order.
  */
 class StartupRulesTest {
-  @ParameterizedTest(name = "row {0}: {1}")
+  @ParameterizedTest(name = "rule {0}: {1}")
   @CsvSource(
       delimiter = '|',
       textBlock =
@@ -49,25 +49,24 @@ class StartupRulesTest {
           8  | DOWN RESTORE                                               | REFUSE_UNREADABLE
           8  | DENIED ACCEPT_LOSS                                         | REFUSE_UNREADABLE
           9  | RESTORE                                                    | RESTORE
-          9  | RESTORE HAS_HEADS CLUSTER_ON_BUCKET MARKED_AS_COPY         | RESTORE
-          9  | RESTORE HAS_HEADS ADDS_NAME                                | RESTORE_IF_OWNER_IDLE
+          9  | RESTORE HAS_HEADS CLUSTER_ON_BUCKET                        | RESTORE
+          9  | RESTORE HAS_HEADS ADDS_NAME                                | RESTORE
           10 | CLUSTER_ON_BUCKET                                          | REFUSE_CLUSTER
           10 | HAS_HEADS OTHER_CLUSTER TAKE_OVER                          | REFUSE_CLUSTER
-          11 | ADDS_NAME MARKED_AS_COPY                                   | NEW_LOG
+          11 | ADDS_NAME                                                  | NEW_LOG
           11 | TAKE_OVER                                                  | NEW_LOG
           11 | HAS_SEGMENTS                                               | REFUSE_UNKNOWN_SEGMENTS
-          12 | HAS_HEADS TAKE_OVER MARKED_AS_COPY                         | RESTORE
-          13 | HAS_HEADS OWN_DEPLOYMENT                                   | RESTORE_IF_OWNER_IDLE
-          13 | HAS_HEADS ADDS_NAME REQUIRE_OWNERSHIP RECENT_HEAD          | RESTORE_IF_OWNER_IDLE
-          14 | HAS_HEADS OWN_DEPLOYMENT MARKED_AS_COPY                    | REFUSE_IN_USE
+          12 | HAS_HEADS TAKE_OVER                                        | RESTORE
+          13 | HAS_HEADS OWN_DEPLOYMENT                                   | RESTORE
+          13 | HAS_HEADS ADDS_NAME REQUIRE_OWNERSHIP RECENT_HEAD          | RESTORE
           14 | HAS_HEADS ADDS_NAME REQUIRE_OWNERSHIP                      | REFUSE_IN_USE
           14 | HAS_HEADS ADDS_NAME RECENT_HEAD                            | REFUSE_IN_USE
           14 | HAS_HEADS REQUIRE_OWNERSHIP RECENT_HEAD ACCEPT_LOSS        | REFUSE_IN_USE
           """)
-  void theFirstMatchingRowDecides(int row, String facts, Decision expected) {
+  void theFirstMatchingRuleDecides(int rule, String facts, Decision expected) {
     assertEquals(
         expected,
         StartupRules.decide(Stream.of(facts.split(" ", -1)).map(Fact::valueOf).collect(toSet())),
-        "row " + row);
+        "rule " + rule);
   }
 }

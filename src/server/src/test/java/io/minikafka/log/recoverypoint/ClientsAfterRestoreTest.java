@@ -20,6 +20,7 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveSource;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
+import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.log.recoverypoint.store.OwnerKey;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import java.io.ByteArrayInputStream;
@@ -284,6 +285,7 @@ class ClientsAfterRestoreTest {
     broker.stopWithoutRecoveryPoint();
     Disk.deleteTree(new LocalDisk(), root.resolve("data"));
     outage = false;
+    CrashedOwner.skipWait(bucket);
     broker.restart("bucket.restore", "true");
   }
 

@@ -6,6 +6,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.suite.Interop;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +64,7 @@ class KafkaStreamsIT extends ClientFixture {
     MemoryBucket point = bucket.get().copy();
     assertEquals("b=1", countOneMore(wordCount, "b"));
 
+    CrashedOwner.skipWait(point);
     for (String expected : List.of("b=2", "b=1")) {
       broker.stopWithoutRecoveryPoint();
       Disk.deleteTree(new LocalDisk(), data);

@@ -17,6 +17,7 @@ import io.minikafka.it.cluster.TestCluster;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.WarmCommands;
+import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,9 +48,10 @@ class BucketRestoreIT {
   }
 
   @Test
-  void aRestoreTakesThePrefixAndAClaimTakesItBack() throws Exception {
+  void aRestoreTakesThePrefixOfAStoppedBrokerAndAClaimTakesItBack() throws Exception {
     Path restored = dir.resolve("restored");
     Path archive = dir.resolve("archive");
+    String restore = "backup restore --bucket %s --data-dir %s".formatted(URL, restored);
     try (BrokerProcess original = start("original", List.of())) {
       fill(original);
       ask(original, "backup create " + archive);
@@ -58,9 +60,16 @@ class BucketRestoreIT {
           run(1, "backup restore --bucket %sx --data-dir %s".formatted(URL, restored)).err();
       assertTrue(typo.contains("has no recovery point"), typo);
       assertFalse(Files.exists(restored));
-      String summary =
-          run(0, "backup restore --bucket %s --data-dir %s".formatted(URL, restored)).out();
-      assertTrue(summary.startsWith("Restored " + URL + ": 1 topic and 1 internal,"), summary);
+      String running = run(1, restore).err();
+      assertTrue(running.contains("a broker is running on " + URL), running);
+      assertFalse(Files.exists(restored));
+      ask(original, "bucket status --check");
+      original.terminate();
+    }
+    String summary = run(0, restore).out();
+    assertTrue(summary.startsWith("Restored " + URL + ": 1 topic and 1 internal,"), summary);
+    try (BrokerProcess original =
+        start("original", List.of("-Dminikafka.bucket.restore-accept-loss=true"))) {
       Node.await(
           "lost ownership", () -> original.output().contains("belongs to another data directory"));
 
@@ -116,7 +125,7 @@ class BucketRestoreIT {
       before = status(single).path("recoveryPointAt").asText();
       ask(single, "topic delete t --yes");
       awaitRecoveryPoint(single);
-      single.kill();
+      single.terminate();
     }
     try (TestCluster cluster = new TestCluster(dir).patient()) {
       cluster.bootstrap();
@@ -169,6 +178,7 @@ class BucketRestoreIT {
       }
       Node.await("the loss", () -> ask(broker, "bucket status").contains("t-0: offsets 0 to "));
       broker.kill();
+      CrashedOwner.skipWait(bucket);
     }
     String restore = "backup restore --bucket %s --data-dir %s".formatted(URL, dir.resolve("new"));
     String error = run(1, restore).err();

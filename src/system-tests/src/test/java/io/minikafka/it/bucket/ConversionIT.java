@@ -8,6 +8,7 @@ import io.minikafka.bucket.BucketProxy;
 import io.minikafka.bucket.Garage;
 import io.minikafka.suite.Chaos;
 import io.minikafka.suite.Upgrade;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -16,14 +17,38 @@ import org.junit.jupiter.api.Test;
 /** The procedures of docs/operate/convert.md and docs/recover/bucket-cluster.md, on MinIO. */
 @Chaos
 class ConversionIT extends BrokersOnMinio {
+  /** Lets a running owner show itself soon. */
+  private static final String BUSY = "-Dminikafka.bucket.recovery-point-interval-ms=1000";
+
+  private static final String ACCEPT_LOSS = "-Dminikafka.bucket.restore-accept-loss=true";
+
+  @Test
+  void aConversionThatAcceptsALossStillRefusesARunningBroker() throws Exception {
+    Broker single = new Broker("disk", "--bucket", BUSY).serves().produce(5);
+    await(() -> !keys("owner/").isEmpty());
+    String[] command = {"backup", "restore", "--bucket", URL, "--cluster", URL, "--accept-loss"};
+    assertContains("a broker is running on", run(1, command));
+    new Broker("a", "--cluster", RESTORE, ACCEPT_LOSS).refuses("another broker is running");
+    single.produce(5).stop();
+    new Broker("a", "--cluster", RESTORE).refuses("refused-as-copy");
+
+    single = new Broker("disk", "--bucket", BUSY).serves().hasAllRecords();
+    single.kill();
+    new Broker("b", "--cluster", RESTORE, BUSY).refuses("did not stop cleanly");
+    new Broker("b", "--cluster", RESTORE, BUSY, ACCEPT_LOSS).serves().hasAllRecords();
+    new Broker("a", "--cluster", RESTORE, BUSY).prints(" stands by: ");
+    new Broker("new", "--bucket", RESTORE).refuses("refused-as-copy");
+  }
+
   @Test
   void aSingleBrokerConvertsToAClusterAndBackAndAgain() throws Exception {
-    Broker single = new Broker("disk", "--bucket", "--segment-bytes=65536").serves();
+    Broker single = new Broker("disk", "--bucket", "--segment-bytes=65536", BUSY).serves();
     single.produce(300);
     await(() -> !keys("data/").isEmpty());
     new Broker("a", "--cluster").refuses("belongs to a single broker");
-    new Broker("a", "--cluster", RESTORE).refuses("is running or did not stop cleanly");
+    new Broker("a", "--cluster", RESTORE).refuses("another broker is running");
     single.produce(5).stop();
+    Files.delete(root.resolve("a/refused-as-copy"));
     List<String> history = keys("data/");
 
     List<Broker> both =
@@ -42,12 +67,15 @@ class ConversionIT extends BrokersOnMinio {
     new Broker("new", "--bucket", RESTORE).refuses("may lack acknowledged records");
     new Broker("c", "--cluster", RESTORE).serves().hasAllRecords().produce(5).stop();
     single =
-        new Broker("new", "--bucket", RESTORE).serves().prints("has lost nothing").hasAllRecords();
+        new Broker("new", "--bucket", RESTORE, BUSY)
+            .serves()
+            .prints("has lost nothing")
+            .hasAllRecords();
     assertEquals(List.of("cluster/state"), keys("cluster/"));
     standby.signal("CONT");
     standby.exits("");
     assertFalse(standby.output().contains(" serves: "));
-    new Broker("c", "--cluster", RESTORE).refuses("is running or did not stop cleanly");
+    new Broker("c", "--cluster", RESTORE).refuses("another broker is running");
     new Broker("disk", "--bucket").refuses("has newer data");
 
     single.produce(5).stop();

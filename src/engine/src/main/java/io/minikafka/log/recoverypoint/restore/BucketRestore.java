@@ -25,7 +25,8 @@ import java.util.function.LongSupplier;
  *   <li>Read the highest head, select a point from its history, and download the files.
  *   <li>Check that the bucket has every remote part. Fail if records are missing, unless the
  *       operator accepts that.
- *   <li>Start again if the old owner has stored a newer point meanwhile.
+ *   <li>Fail if the old owner is {@link OwnerActivity running}. Start again if it has stored a
+ *       newer point meanwhile.
  *   <li>Start a new {@link LeaderEpochs epoch}, and claim the prefix with it as the generation. A
  *       second restore of the same point thus gets a higher epoch.
  *   <li>Let {@link Restore} complete the directory.
@@ -89,29 +90,24 @@ public final class BucketRestore {
     this.nanoTime = nanoTime;
   }
 
-  /** Accepts no loss. */
-  public boolean runIfEmpty(Disk disk, Path data) throws IOException {
-    return runIfEmpty(disk, data, false);
-  }
-
   /**
-   * For a broker's startup: restores unless the directory has a broker's data.
+   * Restores unless the directory has a broker's data. Accepts no loss, and does not check the
+   * owner.
    *
    * @return whether it restored
-   * @throws IOException one line for the operator; the next call repeats the restore
    */
-  public boolean runIfEmpty(Disk disk, Path data, boolean acceptLoss) throws IOException {
+  public boolean runIfEmpty(Disk disk, Path data) throws IOException {
     Restore restore = new Restore(disk, data);
     if (restore.hasData()) {
       return false;
     }
-    runAtStartup(restore::run, acceptLoss);
+    runAtStartup(restore::run, false);
     return true;
   }
 
   /** A directory or a cluster. */
   public interface Target {
-    void run(Restore.Source source, ArchiveReader.Listener progress) throws IOException;
+    void run(RestoreSource source, ArchiveReader.Listener progress) throws IOException;
   }
 
   /** Restores the latest point, and logs that. The cause of a failure is the original one. */
@@ -143,11 +139,11 @@ public final class BucketRestore {
   }
 
   /** Finds the latest recovery point, and accepts no loss. */
-  public Restore.Source open(boolean claim) throws IOException {
+  public RestoreSource open(boolean claim) throws IOException {
     return open(new Options(claim, Optional.empty(), false));
   }
 
-  public Restore.Source open(Options options) throws IOException {
+  public RestoreSource open(Options options) throws IOException {
     var source = new RestoreSource(prefix, executor, nanoTime, options);
     if (options.claim && prefix.bucket() instanceof ConditionalBucket bucket) {
       source.guardWith(new ClusterRetirement(bucket, executor, nanoTime, options.acceptLoss));

@@ -60,11 +60,6 @@ public final class ClusterRetirement implements ClaimGuard {
   public void requireStopped(Optional<ClusterMarker> current) throws IOException {
     marker = current;
     State state = marker.map(ClusterMarker::state).orElse(State.RETIRED);
-    if (state == State.ACTIVE && !acceptLoss) {
-      throw new BucketRestore.IncompletePointException(
-          "the cluster in %s is running or did not stop cleanly, so its recovery point may lack acknowledged records; stop all its brokers, then start one with --cluster and stop it with SIGTERM"
-              .formatted(bucket));
-    }
     if (state == State.ACTIVE || state == State.RESTORING) {
       idleLease = leaseEtag();
       long deadline = nanoTime.getAsLong() + MILLISECONDS.toNanos(marker.get().timeoutMs());
@@ -73,14 +68,26 @@ public final class ClusterRetirement implements ClaimGuard {
         requireIdle();
       }
     }
+    // After the wait, because a start must remember that it has found the cluster running.
+    if (state == State.ACTIVE && !acceptLoss) {
+      throw new BucketRestore.IncompletePointException(
+          "the cluster in %s did not stop cleanly, so its recovery point may lack acknowledged records; stop all its brokers, then start one with --cluster and stop it with SIGTERM"
+              .formatted(bucket));
+    }
   }
 
   private void requireIdle() throws IOException {
-    if (idleLease != null && !idleLease.equals(leaseEtag())) {
-      throw new BucketException(
-          BucketException.Kind.UNAVAILABLE,
-          "a broker or another restore is running on the cluster in %s".formatted(bucket));
+    if (idleLease == null || idleLease.equals(leaseEtag())) {
+      return;
     }
+    if (marker.orElseThrow().state() == State.ACTIVE) {
+      throw new OwnerRunningException(
+          "a broker is running on the cluster in %s; stop all its brokers, or add --no-claim for a drill"
+              .formatted(bucket));
+    }
+    throw new BucketException(
+        BucketException.Kind.UNAVAILABLE,
+        "a broker or another restore is running on the cluster in %s".formatted(bucket));
   }
 
   private String leaseEtag() throws IOException {

@@ -3,15 +3,11 @@ package io.minikafka.log.recoverypoint.restore;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.deployment.BucketOwnerStore;
 import io.minikafka.deployment.Deployment;
-import io.minikafka.deployment.DeploymentGuard;
-import io.minikafka.deployment.ForeignDataException;
-import io.minikafka.deployment.OwnerRecord;
 import io.minikafka.deployment.RestoreAccess;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.ExtractedFiles;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.CleanStop;
-import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.Head;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.log.recoverypoint.store.OwnerKey;
@@ -50,6 +46,7 @@ public final class RestoreSource implements Restore.Source {
   private ReadHead selected;
 
   private @Nullable PointExtraction extraction;
+  private @Nullable OwnerActivity owner;
   private int downloads;
   private boolean lossless;
   private ClaimGuard guard = ClaimGuard.NONE;
@@ -83,18 +80,17 @@ public final class RestoreSource implements Restore.Source {
     return lossless;
   }
 
-  /** Runs a restore from this source, unless it would claim another deployment's prefix. */
+  /** Runs a command's restore, unless it would claim a running or another deployment's prefix. */
   public void runAs(
       Deployment self, InstantSource clock, Consumer<String> warnings, RestoreAccess.Action restore)
       throws IOException {
     if (options.claim() && prefix.bucket() instanceof ConditionalBucket bucket) {
-      var store = new BucketOwnerStore(bucket);
       RestoreAccess.run(
           self,
-          store,
+          new BucketOwnerStore(bucket),
           warnings,
           () -> {
-            requireStopped(bucket, new DeploymentGuard(self, store).read(), self, clock, warnings);
+            requireIdle(new OwnerActivity(bucket, self, clock, warnings));
             restore.run();
           });
     } else {
@@ -102,26 +98,10 @@ public final class RestoreSource implements Restore.Source {
     }
   }
 
-  /**
-   * A running owner would acknowledge records that the restored data lacks. Data without a name is
-   * restored as in earlier releases, and {@link ClusterRetirement} checks a cluster on the bucket.
-   */
-  private void requireStopped(
-      ConditionalBucket bucket,
-      OwnerRecord owner,
-      Deployment self,
-      InstantSource clock,
-      Consumer<String> progress)
-      throws IOException {
-    long intervalMs = Math.max(owner.pointIntervalMs(), OwnerActivity.DEFAULT_INTERVAL_MS);
-    if (!owner.name().isEmpty()
-        && !self.mayReplace(owner)
-        && ClusterMarker.read(bucket).filter(ClusterMarker::isLive).isEmpty()
-        && OwnerActivity.isRunning(prefix, intervalMs, clock, progress)) {
-      throw new ForeignDataException(
-          "the deployment '%s' is still running on %s; stop it, or add --no-claim for a drill. If you cannot reach it, take over, which stops it and loses what it has acknowledged since its last recovery point: set MINIKAFKA_DEPLOYMENT_TAKE_OVER=%s"
-              .formatted(owner.name(), bucket, owner.id()));
-    }
+  /** Checks the owner now, and again after the download, during which it may start. */
+  public void requireIdle(OwnerActivity activity) throws IOException {
+    activity.requireIdle();
+    owner = activity;
   }
 
   /** Replaces the guard. Call it before the restore runs. */
@@ -181,6 +161,9 @@ public final class RestoreSource implements Restore.Source {
     extracted.verify(names, options.acceptLoss());
     RestoredPoint restored = extracted.skipLosses(files, names, options.claim());
     ReadHead current = currentHead();
+    if (owner != null) {
+      owner.requireIdle();
+    }
     if (options.claim() && supersedes(current.head, extracted)) {
       selected = current;
       return false;
