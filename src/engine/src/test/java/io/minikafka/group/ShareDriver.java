@@ -50,7 +50,7 @@ final class ShareDriver {
               GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS, "" + LOCK_MS,
               GroupConfigKey.SHARE_SESSION_TIMEOUT_MS, "" + SESSION_MS,
               GroupConfigKey.SHARE_PARTITION_MAX_RECORD_LOCKS, "" + MAX_LOCKS,
-              GroupConfigKey.SHARE_AUTO_OFFSET_RESET, "earliest"));
+              GroupConfigKey.SHARE_RETRY_BACKOFF_MS, "0"));
 
   final List<GroupRecord> log = new ArrayList<>();
   Consumer<GroupNews> onNews = _ -> {};

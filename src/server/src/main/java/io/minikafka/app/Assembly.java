@@ -322,7 +322,7 @@ final class Assembly {
 
   Coordinator makeCoordinator(Topics topics, LogDirectory logs) {
     return new Coordinator(
-        EngineSettings.groups(settings, budget),
+        EngineSettings.groups(settings, budget, dependencies.kafkaEnv),
         new io.minikafka.coordinator.Dependencies(
             dependencies.clock,
             logs.retention()::heldTime,

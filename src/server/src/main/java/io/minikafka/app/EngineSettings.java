@@ -2,13 +2,13 @@ package io.minikafka.app;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.minikafka.app.cluster.ClusterSetup;
+import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.listener.AdvertisedAddress;
 import io.minikafka.app.process.Descriptors;
 import io.minikafka.app.process.EventLoopPool;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.process.MemoryBudget.Share;
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.app.settings.GroupSettings;
 import io.minikafka.app.settings.HttpSettings;
 import io.minikafka.app.settings.LogSettings;
@@ -133,7 +133,8 @@ final class EngineSettings {
     }
   }
 
-  static CoordinatorSettings groups(BrokerSettings settings, MemoryBudget budget) {
+  static CoordinatorSettings groups(
+      BrokerSettings settings, MemoryBudget budget, KafkaEnv kafkaEnv) {
     GroupSettings group = settings.group();
     return new CoordinatorSettings(
         new GroupLimits(
@@ -154,7 +155,7 @@ final class EngineSettings {
                 ? budget.bytes(Share.GROUPS)
                 : budget.atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes()),
             group.strictOffsetsRetention(),
-            GroupDefaults.of(settings)),
+            kafkaEnv.groupDefaults(settings)),
         group.offsetsCheckIntervalMs(),
         budget.heapBytes() / 2,
         new TransactionLimits(

@@ -1,13 +1,21 @@
 package io.minikafka.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,10 +26,31 @@ class GroupDefaultsTest {
 
   @Test
   void listedConfigsReplaceTheirDefaults() {
-    GroupConfig config = of("share.delivery.count.limit = 10, share.auto.offset.reset=earliest,");
+    GroupConfig config = of("share.delivery.count.limit = 10, share.auto.offset.reset=latest,");
     assertEquals(10, config.shareDeliveryLimit());
-    assertEquals(new GroupConfig.OffsetReset.Earliest(), config.shareOffsetReset());
+    assertEquals(new GroupConfig.OffsetReset.Latest(), config.shareOffsetReset());
     assertEquals(30_000, config.shareLockMs());
+  }
+
+  @Test
+  void kafkaEnvKeepsKafkasValuesWithoutChangingTheSharedSetting(@TempDir Path root) {
+    KafkaEnv kafka = KafkaEnv.of(Map.of(), root, _ -> Optional.empty());
+    assertFalse(kafka.settings().containsKey(GroupDefaults.SETTING));
+    assertEquals(List.of("earliest", "read_committed", "10000"), queueValues(KafkaEnv.NONE, ""));
+    assertEquals(List.of("latest", "read_uncommitted", "0"), queueValues(kafka, ""));
+    assertEquals(
+        List.of("latest", "read_uncommitted", "7"), queueValues(kafka, "share.retry.backoff.ms=7"));
+  }
+
+  private static List<String> queueValues(KafkaEnv env, String setting) {
+    GroupConfig config =
+        env.groupDefaults(TestSettings.of(Path.of("unused"), "group.defaults", setting));
+    return Stream.of(
+            GroupConfigKey.SHARE_AUTO_OFFSET_RESET,
+            GroupConfigKey.SHARE_ISOLATION_LEVEL,
+            GroupConfigKey.SHARE_RETRY_BACKOFF_MS)
+        .map(config::value)
+        .toList();
   }
 
   @ParameterizedTest

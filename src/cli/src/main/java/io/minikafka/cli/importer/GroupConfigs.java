@@ -114,12 +114,25 @@ record GroupConfigs(Cluster source, Cluster target, Scope scope, Report report) 
       } else if (entry.value() != null
           && (set
               || (share
+                  && !yieldsToTheTarget(entry)
                   && (DELIVERY.contains(entry.name())
                       || NEWER_DEFAULTS.containsKey(entry.name()))))) {
         wanted.put(entry.name(), entry.value());
       }
     }
     return wanted;
+  }
+
+  /**
+   * Whether the entry is a built-in default that must not replace the target's: Kafka's isolation
+   * level runs aborted jobs, and not every target has a retry delay. The start is copied all the
+   * same, because Kafka stores no offset for a topic in which the group has only skipped records.
+   */
+  private static boolean yieldsToTheTarget(ConfigEntry entry) {
+    return entry.source() == ConfigEntry.ConfigSource.DEFAULT_CONFIG
+        && (entry.name().equals("share.retry.backoff.ms")
+            || (entry.name().equals("share.isolation.level")
+                && "read_uncommitted".equals(entry.value())));
   }
 
   private void align(String group, Map<String, String> wanted, Config current, Mode mode)

@@ -19,6 +19,7 @@ import static io.minikafka.group.config.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
 
 import io.minikafka.caller.Caller;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,8 +32,18 @@ import java.util.Optional;
  */
 public record GroupConfig(
     Map<GroupConfigKey, String> overrides, Map<GroupConfigKey, String> brokerDefaults) {
-  /** Kafka's defaults. */
+  /** The built-in defaults. */
   public static final GroupConfig DEFAULT = new GroupConfig(Map.of(), Map.of());
+
+  /**
+   * Where Kafka differs. With its values, a queue skips the jobs from before its first worker, runs
+   * aborted ones, and uses up a job's attempts within a short outage.
+   */
+  public static final Map<GroupConfigKey, String> KAFKA_DEFAULTS =
+      Map.of(
+          SHARE_AUTO_OFFSET_RESET, "latest",
+          SHARE_ISOLATION_LEVEL, "read_uncommitted",
+          SHARE_RETRY_BACKOFF_MS, "0");
 
   public GroupConfig {
     overrides = Map.copyOf(overrides);
@@ -49,6 +60,13 @@ public record GroupConfig(
 
     /** At the first record that is at most this old. */
     record ByDuration(Duration age) implements OffsetReset {}
+  }
+
+  /** Adds {@link #KAFKA_DEFAULTS} for the configs whose default no broker setting replaces. */
+  public GroupConfig overKafkaDefaults() {
+    Map<GroupConfigKey, String> defaults = new HashMap<>(KAFKA_DEFAULTS);
+    defaults.putAll(brokerDefaults);
+    return new GroupConfig(overrides, defaults);
   }
 
   public boolean acknowledgesWrittenCommits() {

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The configs of a group, under Kafka's names and with its defaults. The ranges are wider than
- * those of a Kafka broker with default settings, so that they need no settings of their own.
+ * The configs of a group, under Kafka's names. The defaults are Kafka's too, except for {@link
+ * GroupConfig#KAFKA_DEFAULTS}. The ranges are wider than those of a Kafka broker with default
+ * settings, so that they need no settings of their own.
  */
 public enum GroupConfigKey {
   COMMIT_DURABILITY(
@@ -65,7 +66,7 @@ public enum GroupConfigKey {
       "Records in flight per partition."),
   SHARE_AUTO_OFFSET_RESET(
       "share.auto.offset.reset",
-      "latest",
+      "earliest",
       new Values(
           Type.STRING,
           "latest, earliest or by_duration:PnDTnHnMn.nS",
@@ -73,7 +74,7 @@ public enum GroupConfigKey {
       "Where a share group starts in a topic that it has not read before. A partition that is added later starts at its first record."),
   SHARE_ISOLATION_LEVEL(
       "share.isolation.level",
-      "read_uncommitted",
+      "read_committed",
       new Values(
           Type.STRING,
           "read_committed or read_uncommitted",
@@ -94,7 +95,7 @@ public enum GroupConfigKey {
 
   SHARE_RETRY_BACKOFF_MS(
       "share.retry.backoff.ms",
-      "0",
+      "10000",
       Values.between(0, 86_400_000),
       "Delay before the second delivery of a record. It doubles with each further delivery. Kafka does not have this config."),
   SHARE_RETRY_BACKOFF_MAX_MS(
@@ -110,7 +111,7 @@ public enum GroupConfigKey {
           "empty, or a topic name that does not start with __",
           text ->
               text.isEmpty() || (!text.startsWith("__") && Names.topicNameError(text).isEmpty())),
-      "The topic that gets a dead letter for each record that a share group rejects or that runs out of attempts. If it is empty, such records are dropped."),
+      "The topic that gets a dead letter for each record that a share group rejects or that runs out of attempts. If it is empty, the group keeps only the positions of the latest such records."),
   DEAD_LETTER_COPY(
       "errors.deadletterqueue.copy.record.enable",
       "false",

@@ -1,6 +1,9 @@
 package io.minikafka.app.kafkaenv;
 
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.app.settings.reader.DerivedSettings;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.text.Printable;
 import io.minikafka.topic.TopicSettings;
 import java.nio.file.Files;
@@ -67,6 +70,16 @@ public record KafkaEnv(
 
   public static KafkaEnv installed() {
     return installed;
+  }
+
+  /**
+   * The configs of a group that has none of its own. Kafka's defaults are not added to {@code
+   * minikafka.group.defaults}, because the brokers of a cluster compare that setting, also with
+   * those of an earlier release.
+   */
+  public GroupConfig groupDefaults(BrokerSettings settings) {
+    GroupConfig own = GroupDefaults.of(settings);
+    return active ? own.overKafkaDefaults() : own;
   }
 
   /**

@@ -117,7 +117,7 @@ public interface GroupSettings {
 
   /**
    * Defaults of [group configs](../develop/groups.md#group-configs) for all groups, for example
-   * {@code share.delivery.count.limit=10,share.auto.offset.reset=earliest}.
+   * {@code share.delivery.count.limit=10,share.retry.backoff.ms=1000}.
    */
   @Shared
   @WithDefault("")

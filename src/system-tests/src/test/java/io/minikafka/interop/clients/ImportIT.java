@@ -311,6 +311,8 @@ class ImportIT {
       var group = new ConfigResource(ConfigResource.Type.GROUP, "queue-workers");
       var config = copy.describeConfigs(List.of(group)).all().get().get(group);
       assertEquals("7", config.get("share.delivery.count.limit").value());
+      assertEquals("latest", config.get("share.auto.offset.reset").value());
+      assertEquals("read_committed", config.get("share.isolation.level").value());
     }
   }
 

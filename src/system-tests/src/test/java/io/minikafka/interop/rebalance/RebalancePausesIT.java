@@ -36,6 +36,9 @@ class RebalancePausesIT {
           "share.coordinator.state.topic.replication.factor", "1",
           "share.coordinator.state.topic.min.isr", "1");
 
+  private static final String KAFKA_GROUP_DEFAULTS =
+      "-Dminikafka.group.defaults=share.auto.offset.reset=latest,share.isolation.level=read_uncommitted,share.retry.backoff.ms=0";
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path dir;
 
@@ -52,7 +55,7 @@ class RebalancePausesIT {
   void healthyMembersPauseNoLongerThanOnKafka() throws Exception {
     List<Library> libraries = libraries();
     List<Row> rows = new ArrayList<>();
-    try (var process = BrokerProcess.start(dir.resolve("minikafka"));
+    try (var process = BrokerProcess.start(dir.resolve("minikafka"), KAFKA_GROUP_DEFAULTS);
         var node = KafkaNode.start(dir, KAFKA_CONFIG);
         var ours = ComparedBroker.connect("minikafka", "127.0.0.1:" + process.port());
         var kafka = ComparedBroker.connect("kafka", node.bootstrap())) {

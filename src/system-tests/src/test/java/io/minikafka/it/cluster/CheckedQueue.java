@@ -64,6 +64,7 @@ public final class CheckedQueue implements Workload {
     List<AlterConfigOp> settings =
         List.of(
             set("share.auto.offset.reset", "earliest"),
+            set("share.retry.backoff.ms", "0"),
             set("share.record.lock.duration.ms", "10000"),
             set("share.delivery.count.limit", "25"));
     admin

@@ -55,7 +55,7 @@ final class Resources {
         %2$s
         groups:
         - name: workers
-          config: {share.auto.offset.reset: earliest, errors.deadletterqueue.topic.name: dlq.jobs}
+          config: {share.retry.backoff.ms: 50, errors.deadletterqueue.topic.name: dlq.jobs}
         quotas:
         - {user: shop, produce: %1$dMiB}
         users:

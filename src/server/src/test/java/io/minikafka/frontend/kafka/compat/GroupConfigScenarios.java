@@ -38,7 +38,12 @@ abstract class GroupConfigScenarios extends Scenarios {
     for (ConfigEntry entry : describe().entries()) {
       // Kafka has no retry delay.
       if (entry.name().matches("(consumer|share|errors)\\.(?!retry).*")) {
-        assertEquals(ConfigSource.DEFAULT_CONFIG, entry.source());
+        // Our own defaults differ for these, so the broker's settings select Kafka's.
+        assertEquals(
+            entry.name().matches("share\\.(auto\\.offset\\.reset|isolation\\.level)")
+                ? differs(ConfigSource.DEFAULT_CONFIG, ConfigSource.STATIC_BROKER_CONFIG)
+                : ConfigSource.DEFAULT_CONFIG,
+            entry.source());
         described.put(entry.name(), entry.type() + " " + entry.value());
       }
     }

@@ -18,7 +18,9 @@ class MinikafkaScenariosTest extends ScenarioSuite {
             "kafka.default-partitions",
             "" + Target.DEFAULT_PARTITIONS,
             "storage.retention-check-interval-ms",
-            "100");
+            "100",
+            "group.defaults",
+            "share.auto.offset.reset=latest,share.isolation.level=read_uncommitted,share.retry.backoff.ms=0");
     target = Target.connect(broker.port(), false);
   }
 

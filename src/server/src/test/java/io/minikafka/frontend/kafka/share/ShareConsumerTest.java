@@ -60,6 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(BufferLeaks.class)
 class ShareConsumerTest {
   private static final String[] EXPLICIT = {"share.acknowledgement.mode", "explicit"};
+  private static final String[] NO_RETRY_DELAY = {"group.defaults", "share.retry.backoff.ms=0"};
 
   @TempDir Path directory;
   private EmbeddedBroker broker;
@@ -67,7 +68,7 @@ class ShareConsumerTest {
 
   @BeforeEach
   void start() throws Exception {
-    broker = EmbeddedBroker.start(directory);
+    broker = EmbeddedBroker.start(directory, NO_RETRY_DELAY);
     topicId = broker.createTopic("t", 1);
     try (var admin = broker.admin()) {
       admin.alterShareGroupOffsets("g", Map.of(new TopicPartition("t", 0), 0L)).all().get();
@@ -170,7 +171,7 @@ class ShareConsumerTest {
     new Restore(new LocalDisk(), restored)
         .run(new ByteArrayInputStream(archive.toByteArray()), new ArchiveReader.Listener() {});
     broker.close();
-    broker = EmbeddedBroker.start(restored);
+    broker = EmbeddedBroker.start(restored, NO_RETRY_DELAY);
     try (var worker = worker()) {
       assertEquals(List.of("a#2"), names(take(worker)));
     }
