@@ -50,8 +50,8 @@ final class EarlyResponses {
   private final GroupEvent.LogStarts starts;
 
   // For each group, the newest unflushed round (batch of events) that delays its responses. Any
-  // record other than a commit delays heartbeats. Any record other than a safe-to-lose commit
-  // delays commits.
+  // record other than a commit or a page of failed records delays heartbeats. Any record other than
+  // a safe-to-lose commit delays commits.
   private final Map<String, Round> delaysHeartbeats = new HashMap<>();
   private final Map<String, Round> delaysCommits = new HashMap<>();
 
@@ -119,7 +119,8 @@ final class EarlyResponses {
       String group = record.key().group();
       round.changedGroups.add(group);
       delaysCommits.put(group, round);
-      if (!(record instanceof GroupRecord.Commit)) {
+      if (!(record instanceof GroupRecord.Commit
+          || record.key() instanceof GroupRecord.FailedKey)) {
         delaysHeartbeats.put(group, round);
       }
     }

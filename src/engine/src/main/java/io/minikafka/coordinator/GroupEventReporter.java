@@ -111,8 +111,8 @@ final class GroupEventReporter {
 
   /**
    * Logs the offsets that a share group has dropped: it will not redeliver their records, which
-   * were neither accepted nor dead-lettered. The message is not rate-limited, because it is their
-   * only lasting trace.
+   * were neither accepted nor dead-lettered. The message is not rate-limited, because it is the
+   * only trace of those that the group forgets.
    */
   private static void log(GroupNews.Dropped dropped) {
     var offsets = new StringJoiner(", ");

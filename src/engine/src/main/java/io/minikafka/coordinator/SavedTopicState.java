@@ -11,6 +11,7 @@ import io.minikafka.partition.Replay;
 import io.minikafka.transaction.Transaction;
 import io.minikafka.transaction.TransactionState;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class SavedTopicState {
   private final Map<String, Integer> kinds = new HashMap<>();
   private final Map<GroupRecord.CommitKey, CommittedOffset> commits = new HashMap<>();
   private final Map<GroupRecord.RedrivenKey, CommittedOffset> redriven = new HashMap<>();
+  private final Map<GroupRecord.FailedKey, GroupRecord.FailedPage> failed = new HashMap<>();
   private final Map<String, Transaction> transactions = new HashMap<>();
 
   public SavedTopicState(UUID topic) {
@@ -54,6 +56,8 @@ public final class SavedTopicState {
           commits.put(key, offset);
       case GroupRecord.Redriven(var key, var marks) when isOfTopic(key.partition()) ->
           redriven.put(key, marks);
+      case GroupRecord.FailedPage page when isOfTopic(page.key().partition()) ->
+          failed.put(page.key(), page);
       case GroupRecord.Group group -> kinds.put(group.key().group(), group.kind());
       case GroupRecord.Transactional(var value)
           when value.partitions().stream().anyMatch(this::isOfTopic) ->
@@ -63,6 +67,7 @@ public final class SavedTopicState {
       case GroupRecord.Tombstone(GroupRecord.GroupKey key) -> kinds.remove(key.group());
       case GroupRecord.Tombstone(GroupRecord.TransactionKey key) -> transactions.remove(key.id());
       case GroupRecord.Tombstone(GroupRecord.RedrivenKey key) -> redriven.remove(key);
+      case GroupRecord.Tombstone(GroupRecord.FailedKey key) -> failed.remove(key);
       default -> {}
     }
   }
@@ -86,6 +91,15 @@ public final class SavedTopicState {
                 .computeIfAbsent(key.group(), this::empty)
                 .redriven()
                 .put(new PartitionId(restored, key.partition().partition()), marks));
+    failed.forEach(
+        (key, page) -> {
+          var partition = new PartitionId(restored, key.partition().partition());
+          var moved = new GroupRecord.FailedKey(key.group(), partition, key.page());
+          groups
+              .computeIfAbsent(key.group(), this::empty)
+              .failed()
+              .add(new GroupRecord.FailedPage(moved, page.ranges(), page.forgotten()));
+        });
     return List.copyOf(groups.values());
   }
 
@@ -94,7 +108,8 @@ public final class SavedTopicState {
         group,
         kinds.getOrDefault(group, GroupRecord.Group.NATIVE),
         new HashMap<>(),
-        new HashMap<>());
+        new HashMap<>(),
+        new ArrayList<>());
   }
 
   /**

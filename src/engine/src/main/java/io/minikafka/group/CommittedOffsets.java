@@ -29,7 +29,9 @@ public final class CommittedOffsets {
   private final Map<PartitionId, CommittedOffset> redriven =
       new TreeMap<>(CommittedOffsets::compare);
 
-  /** The estimated heap use. */
+  public final FailedRecords failed;
+
+  /** The estimated heap use, without {@link #failed}. */
   long bytes;
 
   /** The wall clock time of the newest commit, even if that was deleted since. */
@@ -39,9 +41,10 @@ public final class CommittedOffsets {
 
   CommittedOffsets(String group) {
     this.group = group;
+    this.failed = new FailedRecords(group);
   }
 
-  private static int compare(PartitionId one, PartitionId other) {
+  static int compare(PartitionId one, PartitionId other) {
     int byTopic = one.topicId().compareTo(other.topicId());
     return byTopic != 0 ? byTopic : Integer.compare(one.partition(), other.partition());
   }
@@ -107,7 +110,7 @@ public final class CommittedOffsets {
   }
 
   boolean isEmpty() {
-    return commits.isEmpty() && resets.isEmpty() && redriven.isEmpty();
+    return commits.isEmpty() && resets.isEmpty() && redriven.isEmpty() && failed.isEmpty();
   }
 
   /** The change in memory use that a commit with this metadata would cause. */
@@ -168,10 +171,11 @@ public final class CommittedOffsets {
     context.delete(new CommitKey(group, partition));
   }
 
-  /** Deletes the commits and the undo data of the matching partitions. */
+  /** Deletes all that is stored about the matching partitions. */
   void deleteIf(EventContext context, Predicate<PartitionId> which) {
     commits.keySet().stream().filter(which).toList().forEach(id -> delete(context, id));
     deleteResetsIf(context, which);
+    failed.deleteIf(context, which);
     for (PartitionId id : redriven.keySet().stream().filter(which).toList()) {
       context.delete(new GroupRecord.RedrivenKey(group, id));
     }
@@ -190,5 +194,6 @@ public final class CommittedOffsets {
     redriven.forEach(
         (id, value) ->
             out.add(new GroupRecord.Redriven(new GroupRecord.RedrivenKey(group, id), value)));
+    out.addAll(failed.pages());
   }
 }

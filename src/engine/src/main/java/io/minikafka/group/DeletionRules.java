@@ -53,6 +53,7 @@ final class DeletionRules {
   void on(GroupEvent.Sweep sweep) {
     new TransactionRules(context).lifecycle().sweep();
     for (Group group : List.copyOf(context.table.groups.values())) {
+      group.offsets.failed.removeBelow(context, sweep.starts());
       if (!mayExpire(group)) {
         continue;
       }

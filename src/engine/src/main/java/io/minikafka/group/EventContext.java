@@ -70,6 +70,10 @@ public final class EventContext {
     records.put(record.key(), record);
   }
 
+  boolean hasWritten() {
+    return !records.isEmpty();
+  }
+
   public void delete(GroupRecord.Key key) {
     write(new GroupRecord.Tombstone(key));
   }

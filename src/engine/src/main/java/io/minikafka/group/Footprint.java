@@ -85,6 +85,15 @@ public final class Footprint {
     return reset == null ? 0 : COMMIT_BYTES + reset.previous().map(Footprint::of).orElse(0L);
   }
 
+  static long of(GroupRecord.@Nullable FailedPage page) {
+    return page == null
+        ? 0
+        : COMMIT_BYTES
+            + of(page.key().group())
+            + ofOffsetKey(page.key().group())
+            + ofDeliveries(page.ranges().size());
+  }
+
   private static long of(String text) {
     if (text.isEmpty()) {
       return 0;

@@ -9,6 +9,7 @@ import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -55,6 +56,9 @@ public final class GroupTable {
   private final LinkedHashMap<History, Long> histories = new LinkedHashMap<>();
 
   private long historyBytes;
+
+  /** The memory of all {@link FailedRecords}. It is not part of {@link #bytes}. */
+  private long failedBytes;
 
   /** Member ids made since the opening. */
   long idsMade;
@@ -108,6 +112,8 @@ public final class GroupTable {
       case GroupRecord.CommitKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.ResetKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.RedrivenKey key -> storedChanged(obtain(name).offsets.apply(key, record));
+      case GroupRecord.FailedKey key ->
+          failedBytes += obtain(name).offsets.failed.apply(key, record);
       case GroupRecord.MemberKey key -> {
         GroupProtocol protocol = GroupProtocol.ofMemberKey(protocols, key.type());
         Group group = groups.get(name);
@@ -168,10 +174,25 @@ public final class GroupTable {
     histories.putLast(history, size);
   }
 
+  /**
+   * Failed records must not cause a refusal, so they get an eighth of the limit, and only if it is
+   * free. The group that has the most loses its oldest ones.
+   */
+  void trimFailedRecords(EventContext context) {
+    while (failedBytes > Math.clamp(limits.maxBytes() - bytes(), 0, limits.maxBytes() / 8)) {
+      groups.values().stream()
+          .map(group -> group.offsets.failed)
+          .max(Comparator.comparingLong(FailedRecords::bytes))
+          .orElseThrow()
+          .forgetOldest(context);
+    }
+  }
+
   /** Histories are only diagnostics: they get an eighth of the limit, and only if it is free. */
   void trimHistories() {
     while (!histories.isEmpty()
-        && historyBytes > Math.min(limits.maxBytes() / 8, limits.maxBytes() - bytes)) {
+        && historyBytes
+            > Math.min(limits.maxBytes() / 8, limits.maxBytes() - bytes - failedBytes)) {
       Map.Entry<History, Long> oldest = histories.pollFirstEntry();
       oldest.getKey().clear();
       historyBytes -= oldest.getValue();

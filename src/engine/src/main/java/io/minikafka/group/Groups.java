@@ -142,6 +142,10 @@ public final class Groups {
     }
     finishGroups(context);
     context.capacity.finish(context);
+    // An event that writes nothing must keep working on a full disk.
+    if (context.hasWritten()) {
+      table.trimFailedRecords(context);
+    }
     table.trimHistories();
     return context.done();
   }

@@ -85,7 +85,7 @@ public final class OffsetRules {
     PartitionId partition = opened.partition();
     UnaryOperator<CommittedOffset> clamp =
         commit -> commit.truncatedTo(opened.ends().endOf(commit.epoch()));
-    for (Group group : context.table.groups.values()) {
+    for (Group group : List.copyOf(context.table.groups.values())) {
       CommittedOffset was = group.offsets.commits.get(partition);
       if (was != null && !clamp.apply(was).equals(was)) {
         long end = opened.ends().endOf(was.epoch());
@@ -96,6 +96,7 @@ public final class OffsetRules {
           context.tell(new GroupNews.Clamped(group.name, topic, partition, was.offset(), end));
         }
       }
+      group.offsets.failed.remove(context, partition, opened.ends().endOf(0), Long.MAX_VALUE);
       CommittedOffset redriven = group.offsets.redriven().get(partition);
       if (redriven != null) {
         group.offsets.saveRedriven(context, partition, clamp.apply(redriven));

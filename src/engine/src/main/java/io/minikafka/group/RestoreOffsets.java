@@ -20,12 +20,14 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
   /**
    * @param kind see {@link GroupProtocol#kind}
    * @param redriven see {@link GroupRecord.Redriven}
+   * @param failed see {@link FailedRecords}
    */
   public record Saved(
       String group,
       int kind,
       Map<PartitionId, CommittedOffset> offsets,
-      Map<PartitionId, CommittedOffset> redriven) {}
+      Map<PartitionId, CommittedOffset> redriven,
+      List<GroupRecord.FailedPage> failed) {}
 
   /**
    * @param skipped the groups that got no offsets, each with the reason
@@ -95,6 +97,7 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
     }
     CommittedOffsets offsets = context.table.offsets(saved.group);
     saved.redriven.forEach((partition, marks) -> offsets.saveRedriven(context, partition, marks));
+    saved.failed.forEach(context::write);
     saved.offsets.forEach(
         (partition, offset) ->
             offsets.commit(context, partition, offset.recommitted(context.wallMs)));

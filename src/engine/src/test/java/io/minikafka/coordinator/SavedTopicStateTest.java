@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.minikafka.PartitionId;
 import io.minikafka.group.RestoreOffsets;
 import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.Transaction;
@@ -47,11 +49,20 @@ class SavedTopicStateTest {
     saved.apply(
         new GroupRecord.Group(new GroupRecord.GroupKey("jobs"), GroupRecord.Group.SHARE, 1, "", 0));
     saved.apply(new GroupRecord.Redriven(new GroupRecord.RedrivenKey("jobs", PARTITION), marks));
+    var failed = List.of(new FailedRange(1, 3, DeliveredRange.Failure.REJECTED, 7));
+    saved.apply(
+        new GroupRecord.FailedPage(new GroupRecord.FailedKey("jobs", PARTITION, 1), failed, 0));
     var restored = new PartitionId(new UUID(3, 4), 0);
     assertEquals(
         List.of(
             new RestoreOffsets.Saved(
-                "jobs", GroupRecord.Group.SHARE, Map.of(), Map.of(restored, marks))),
+                "jobs",
+                GroupRecord.Group.SHARE,
+                Map.of(),
+                Map.of(restored, marks),
+                List.of(
+                    new GroupRecord.FailedPage(
+                        new GroupRecord.FailedKey("jobs", restored, 1), failed, 0)))),
         saved.offsetsFor(restored.topicId()));
   }
 }

@@ -11,6 +11,9 @@ import io.minikafka.group.codec.GroupRecordCodec;
 import io.minikafka.group.nativeprotocol.NativeMemberRecord;
 import io.minikafka.group.nativeprotocol.NativeMemberRecord.Owned;
 import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.DeliveredRange.Failure;
+import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.record.GroupRecord.CommitKey;
 import io.minikafka.group.record.GroupRecord.GroupKey;
@@ -58,8 +61,29 @@ class GroupRecordCodecTest {
       new GroupRecord.Reset(
           new ResetKey("g", PARTITION), new ResetOffset(0x0304, 0x0506, Optional.empty()));
 
+  private static final GroupRecord FAILED =
+      new GroupRecord.FailedPage(
+          new GroupRecord.FailedKey("g", PARTITION, 2),
+          List.of(new FailedRange(5, 7, Failure.EXHAUSTED, 9)),
+          0);
+
+  private static final GroupRecord FORGOTTEN =
+      new GroupRecord.FailedPage(new GroupRecord.FailedKey("g", PARTITION, 0), List.of(), 6);
+
   private static final List<GroupRecord> ALL =
-      List.of(COMMIT, GROUP, MEMBER, OPENING, RESET, FIRST_RESET);
+      List.of(COMMIT, GROUP, MEMBER, OPENING, RESET, FIRST_RESET, FORGOTTEN);
+
+  @Test
+  void failedPageHasTheBytesOfARedrivenPartitionThatNoTopicHas() {
+    var redriven =
+        new GroupRecord.Redriven(
+            new GroupRecord.RedrivenKey("g", new PartitionId(PARTITION.topicId(), 0x4002_0003)),
+            new CommittedOffset(0, 0, 0, "")
+                .withDeliveries(List.of(new DeliveredRange(5, 7, 255, Failure.EXHAUSTED, 9))));
+    assertEquals(GroupRecordCodec.key(redriven), GroupRecordCodec.key(FAILED));
+    assertEquals(GroupRecordCodec.value(redriven), GroupRecordCodec.value(FAILED));
+    assertEquals("0600000000000000", value(FORGOTTEN, 8));
+  }
 
   @Test
   void commitHasTheseBytes() {

@@ -52,7 +52,10 @@ final class Transcript {
 
   private void record(GroupRecord record) {
     switch (record) {
-      case GroupRecord.Transactional _, GroupRecord.Config _, GroupRecord.Redriven _ ->
+      case GroupRecord.Transactional _,
+          GroupRecord.Config _,
+          GroupRecord.Redriven _,
+          GroupRecord.FailedPage _ ->
           throw new AssertionError(record);
       case GroupRecord.Commit commit ->
           say("write commit %s %s", name(commit.key().partition()), offset(commit.value()));
@@ -80,7 +83,8 @@ final class Transcript {
               switch (tombstone.key()) {
                 case GroupRecord.TransactionKey _,
                     GroupRecord.ConfigKey _,
-                    GroupRecord.RedrivenKey _ ->
+                    GroupRecord.RedrivenKey _,
+                    GroupRecord.FailedKey _ ->
                     throw new AssertionError(record);
                 case GroupRecord.CommitKey key -> "commit " + name(key.partition());
                 case GroupRecord.GroupKey key -> "group " + key.group();

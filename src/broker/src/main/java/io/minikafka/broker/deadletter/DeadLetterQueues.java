@@ -16,8 +16,10 @@ import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
+import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupPositions;
+import io.minikafka.group.share.PartitionFailures;
 import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
@@ -29,12 +31,14 @@ import io.minikafka.text.Printable;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topic;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** What operators can ask about the failed records of share groups. Any thread; never blocks. */
 public final class DeadLetterQueues {
@@ -53,17 +57,19 @@ public final class DeadLetterQueues {
    * @param topic empty if the group has no dead-letter topic
    * @param waiting the failed records whose letters are not written yet
    * @param problem why letters cannot be written
-   * @param dropped only on the first page
+   * @param dropped oldest first; only on the first page
+   * @param forgotten the failed records whose positions were forgotten; only on the first page
    */
   public record Listing(
       String topic,
       long waiting,
       Optional<String> problem,
       LetterPage page,
-      List<DroppedRecords.Drop> dropped) {}
+      List<DroppedRecords.Drop> dropped,
+      long forgotten) {}
 
   /**
-   * @param ranges empty for the whole dead-letter topic
+   * @param ranges empty for the whole dead-letter topic, and all records that failed without one
    * @param appendMissing a letter's copy is appended to its topic if the original is gone
    */
   public record RedriveRequest(
@@ -76,7 +82,8 @@ public final class DeadLetterQueues {
   private record GroupState(
       GroupConfig config,
       Map<PartitionId, CommittedOffset> commits,
-      Map<PartitionId, CommittedOffset> redriven) {}
+      Map<PartitionId, CommittedOffset> redriven,
+      List<GroupRecord.FailedPage> failedPages) {}
 
   /**
    * @param executor may block, and is not the one that appends need
@@ -151,6 +158,9 @@ public final class DeadLetterQueues {
   }
 
   CompletableFuture<Result<Listing>> list(Access access, String group, List<LetterRange> ranges) {
+    if (!ranges.stream().allMatch(LetterRange::isInDeadLetterTopic)) {
+      return Result.refusedFuture(Refusal.invalid("ranges", "only a redrive takes a topic"));
+    }
     return withState(
         access,
         group,
@@ -174,6 +184,10 @@ public final class DeadLetterQueues {
                       topic ->
                           LetterPage.read(group, topic, ranges, state.redriven, Optional.empty()))
                   .orElse(Result.done(LetterPage.EMPTY));
+          List<FailedPartition> failed =
+              ranges.isEmpty()
+                  ? failed(state).stream().filter(one -> access.seesTopic(one.topic())).toList()
+                  : List.of();
           return CompletableFuture.completedFuture(
               read.map(
                   page ->
@@ -182,11 +196,25 @@ public final class DeadLetterQueues {
                           waiting,
                           problem,
                           page,
-                          ranges.isEmpty() ? dropped.of(group, access) : List.of())));
+                          ranges.isEmpty() ? drops(access, group, failed) : List.of(),
+                          failed.stream().mapToLong(FailedPartition::forgotten).sum())));
         });
   }
 
-  /** Sends back the letters of one page. */
+  private List<FailedPartition> failed(GroupState state) {
+    return FailedPartition.locate(locator, PartitionFailures.of(state.failedPages, state.commits));
+  }
+
+  private List<DroppedRecords.Drop> drops(
+      Access access, String group, List<FailedPartition> failed) {
+    return Stream.concat(
+            failed.stream().flatMap(one -> one.drops(group)),
+            dropped.deleted(group, access).stream())
+        .sorted(Comparator.comparing(DroppedRecords.Drop::at))
+        .toList();
+  }
+
+  /** Sends back the letters of one page, and the records that failed without a letter. */
   public CompletableFuture<Result<Redriven>> redrive(Caller caller, RedriveRequest request) {
     Access access = destinations.security().access(caller);
     return destinations
@@ -207,32 +235,76 @@ public final class DeadLetterQueues {
             withState(
                 access,
                 request.group,
-                state -> {
-                  String name = state.config.deadLetterTopic();
-                  if (name.isEmpty()) {
-                    return Result.refusedFuture(
-                        BrokerError.NOT_POSSIBLE,
-                        "group '%s' has no dead-letter topic".formatted(Echo.of(request.group)));
-                  }
-                  var plan =
-                      new RedrivePlan(
-                          locator,
-                          access,
-                          state.commits.keySet(),
-                          letter -> request.appendMissing && isTrusted(letter));
-                  return locator
-                      .topic(name)
-                      .compose(
-                          topic ->
-                              LetterPage.read(
-                                      request.group,
-                                      topic,
-                                      request.ranges,
-                                      state.redriven,
-                                      signingKey())
-                                  .compose(
-                                      page -> redrive(caller, request, topic, page, plan, change)));
-                }));
+                state ->
+                    FailedRedrive.plan(access, failed(state), request.ranges)
+                        .compose(
+                            failed ->
+                                redriveBoth(caller, access, request, state, failed, change))));
+  }
+
+  /**
+   * Letters go first. Otherwise a record that fails again at once could be sent back a second time,
+   * through its new letter.
+   */
+  private CompletableFuture<Result<Redriven>> redriveBoth(
+      Caller caller,
+      Access access,
+      RedriveRequest request,
+      GroupState state,
+      FailedRedrive failed,
+      Audit.Change change) {
+    return redriveLetters(caller, access, request, state, change)
+        .thenCompose(
+            result ->
+                result.compose(letters -> redriveFailed(caller, request, failed, letters, change)));
+  }
+
+  private CompletableFuture<Result<Redriven>> redriveFailed(
+      Caller caller,
+      RedriveRequest request,
+      FailedRedrive failed,
+      Redriven letters,
+      Audit.Change change) {
+    var counts =
+        new Redriven(
+            Math.clamp(letters.originals + failed.records(), 0, Integer.MAX_VALUE),
+            letters.copies,
+            Math.clamp(letters.missing + failed.missing(), 0, Integer.MAX_VALUE),
+            letters.remaining);
+    return request.validateOnly
+        ? CompletableFuture.completedFuture(Result.done(counts))
+        : failed
+            .run(coordinator, caller, request.group, change)
+            .thenApply(result -> result.map(_ -> counts));
+  }
+
+  private CompletableFuture<Result<Redriven>> redriveLetters(
+      Caller caller, Access access, RedriveRequest request, GroupState state, Audit.Change change) {
+    String name = state.config.deadLetterTopic();
+    List<LetterRange> ranges =
+        request.ranges.stream().filter(LetterRange::isInDeadLetterTopic).toList();
+    Result<Topic> located = locator.topic(name);
+    // A dead-letter topic that is not created yet must not hold up the records that failed earlier.
+    boolean hasNoLetters =
+        name.isEmpty() || (located instanceof Result.Refused<?> && !state.failedPages.isEmpty());
+    if (ranges.isEmpty() && (!request.ranges.isEmpty() || hasNoLetters)) {
+      return CompletableFuture.completedFuture(Result.done(new Redriven(0, 0, 0, List.of())));
+    }
+    if (name.isEmpty()) {
+      return Result.refusedFuture(
+          BrokerError.NOT_POSSIBLE,
+          "group '%s' has no dead-letter topic".formatted(Echo.of(request.group)));
+    }
+    var plan =
+        new RedrivePlan(
+            locator,
+            access,
+            state.commits.keySet(),
+            letter -> request.appendMissing && isTrusted(letter));
+    return located.compose(
+        topic ->
+            LetterPage.read(request.group, topic, ranges, state.redriven, signingKey())
+                .compose(page -> redrive(caller, request, topic, page, plan, change)));
   }
 
   private CompletableFuture<Result<Redriven>> redrive(
@@ -335,6 +407,7 @@ public final class DeadLetterQueues {
             new GroupState(
                 config,
                 positions.map(GroupPositions::commits).orElse(Map.of()),
-                ShareProtocol.redriven(groups, group)));
+                ShareProtocol.redriven(groups, group),
+                ShareProtocol.failedPages(groups, group)));
   }
 }

@@ -6,31 +6,45 @@ import io.minikafka.group.result.GroupNews;
 import io.minikafka.security.Access;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts the records that share groups have dropped, and keeps the latest offsets. Any thread. */
+/**
+ * Counts the records that share groups have dropped. It also keeps the latest offsets that were
+ * deleted unfinished; the groups themselves store the others. Any thread.
+ */
 public final class DroppedRecords {
-  /** For each reason, so that routine rejections do not displace the other drops. */
   private static final int MAX_RANGES = 200;
 
-  /** Consecutive offsets that were dropped together. */
-  public record Drop(String group, String topic, int partition, DeliveredRange range, Instant at) {}
+  /** Consecutive offsets that were dropped for the same reason. */
+  public record Drop(
+      String group, String topic, int partition, long first, long end, Failure reason, Instant at) {
+    public boolean canBeSentBack() {
+      return reason != Failure.DELETED;
+    }
+  }
 
-  private final Map<Failure, Deque<Drop>> latest = new EnumMap<>(Failure.class);
+  private final Deque<Drop> deleted = new ArrayDeque<>();
   private final Map<Failure, Long> counts = new EnumMap<>(Failure.class);
 
   synchronized void add(GroupNews.Dropped dropped, Instant at) {
     for (DeliveredRange range : dropped.ranges()) {
       counts.merge(range.failure(), range.length(), Long::sum);
-      Deque<Drop> drops = latest.computeIfAbsent(range.failure(), _ -> new ArrayDeque<>());
-      drops.add(
-          new Drop(dropped.group(), dropped.topic(), dropped.partition().partition(), range, at));
-      if (drops.size() > MAX_RANGES) {
-        drops.remove();
+      if (range.failure() == Failure.DELETED) {
+        deleted.add(
+            new Drop(
+                dropped.group(),
+                dropped.topic(),
+                dropped.partition().partition(),
+                range.first(),
+                range.end(),
+                range.failure(),
+                at));
+      }
+      if (deleted.size() > MAX_RANGES) {
+        deleted.remove();
       }
     }
   }
@@ -39,12 +53,9 @@ public final class DroppedRecords {
     return counts.getOrDefault(reason, 0L);
   }
 
-  /** Oldest first. */
-  synchronized List<Drop> of(String group, Access access) {
-    return latest.values().stream()
-        .flatMap(Deque::stream)
+  synchronized List<Drop> deleted(String group, Access access) {
+    return deleted.stream()
         .filter(drop -> drop.group.equals(group) && access.seesTopic(drop.topic))
-        .sorted(Comparator.comparing(Drop::at))
         .toList();
   }
 }

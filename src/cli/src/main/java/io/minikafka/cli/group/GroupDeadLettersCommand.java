@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "dead-letters",
-    description = "Show a share group's dead letters and dropped records.",
+    description = "Show the records that have failed in a share group.",
     footer = {
       "",
-      "Letters that were sent back are left out. LETTER is the partition and offset in the dead-letter topic. Exits with 1 if dead letters cannot be written.",
+      "Records that were sent back are left out. LETTER is the partition and offset in the dead-letter topic. FAILED records have no letter; the group keeps their positions. DROPPED records were deleted unfinished. Exits with 1 if dead letters cannot be written.",
       "",
       "Examples:",
       "  minikafka group dead-letters workers"
@@ -59,10 +59,13 @@ final class GroupDeadLettersCommand extends AdminCommand {
           .put("waitingRecords", first.getWaitingRecords())
           .putNonEmpty("blockedReason", first.getBlockedReason())
           .put("dropped", first.getDroppedList(), GroupDeadLettersCommand::dropJson)
+          .put("forgottenRecords", first.getForgottenRecords())
           .print();
     } else {
-      printLetters(first.getTopic(), shown, more);
-      printDropped(first.getDroppedList());
+      if (!first.getTopic().isEmpty()) {
+        printLetters(first.getTopic(), shown, more);
+      }
+      printWithoutLetters(first);
     }
     if (!first.getBlockedReason().isEmpty()) {
       throw new IOException(
@@ -85,11 +88,7 @@ final class GroupDeadLettersCommand extends AdminCommand {
 
   private void printLetters(String topic, List<DeadLetter> letters, boolean more) {
     if (letters.isEmpty()) {
-      out()
-          .println(
-              topic.isEmpty()
-                  ? "the group has no dead-letter topic, so it drops failed records"
-                  : "no dead letters in " + topic);
+      out().println("no dead letters in " + topic);
       return;
     }
     Table table =
@@ -112,12 +111,33 @@ final class GroupDeadLettersCommand extends AdminCommand {
     }
   }
 
-  private void printDropped(List<DroppedRange> dropped) {
-    if (dropped.isEmpty()) {
-      return;
+  private void printWithoutLetters(GroupServiceListDeadLettersResponse listing) {
+    List<DroppedRange> failed =
+        listing.getDroppedList().stream().filter(DroppedRange::getRedrivable).toList();
+    List<DroppedRange> deleted =
+        listing.getDroppedList().stream().filter(one -> !one.getRedrivable()).toList();
+    if (!failed.isEmpty()) {
+      if (!listing.getTopic().isEmpty()) {
+        out().println();
+      }
+      printRanges("FAILED", failed);
+    } else if (listing.getTopic().isEmpty()) {
+      out().println("no failed records");
     }
-    out().println();
-    Table table = new Table("DROPPED", "TOPIC", "PARTITION", "OFFSET", "RECORDS", "REASON");
+    if (listing.getForgottenRecords() > 0) {
+      out()
+          .println(
+              "the group had too many failures to keep, and forgot the oldest: %s"
+                  .formatted(Counted.grouped(listing.getForgottenRecords(), "record")));
+    }
+    if (!deleted.isEmpty()) {
+      out().println();
+      printRanges("DROPPED", deleted);
+    }
+  }
+
+  private void printRanges(String timeColumn, List<DroppedRange> dropped) {
+    Table table = new Table(timeColumn, "TOPIC", "PARTITION", "OFFSET", "RECORDS", "REASON");
     for (DroppedRange range : dropped) {
       table.row(
           Formats.time(range.getAt()),
@@ -149,6 +169,7 @@ final class GroupDeadLettersCommand extends AdminCommand {
     return JsonObject.of(range.getTopic(), range.getPartition())
         .putRange(range.getFromOffset(), range.getToOffset())
         .put("reason", range.getReason())
+        .put("redrivable", range.getRedrivable())
         .put("at", range.getAt());
   }
 }

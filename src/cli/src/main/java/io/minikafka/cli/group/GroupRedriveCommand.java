@@ -10,6 +10,7 @@ import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -19,25 +20,27 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "redrive",
-    description = "Send dead letters back to their share group.",
+    description = "Send failed records back to their share group.",
     footer = {
       "",
-      "Only this group receives the original records again, with all their attempts. Each letter is sent back once, so the command is safe to repeat. Exits with 1 if a letter cannot be sent back.",
+      "Only this group receives the original records again, with all their attempts. Each is sent back once, so the command is safe to repeat. Exits with 1 if one cannot be sent back.",
       "",
       "Examples:",
       "  minikafka group redrive workers --dry-run",
-      "  minikafka group redrive workers --letter 0:17 --yes"
+      "  minikafka group redrive workers --letter 0:17 --yes",
+      "  minikafka group redrive workers --letter jobs:0:42 --yes"
     })
 final class GroupRedriveCommand extends ChangeCommand {
-  private static final Pattern LETTER = Pattern.compile("([0-9]{1,9}):([0-9]{1,18})");
+  private static final Pattern LETTER = Pattern.compile("(?:([^:]+):)?([0-9]{1,9}):([0-9]{1,18})");
 
   @Parameters(paramLabel = "GROUP", description = "Group name.")
   String group = "";
 
   @Option(
       names = "--letter",
-      paramLabel = "PARTITION:OFFSET",
-      description = "A letter that 'group dead-letters' shows. Repeatable. Default: all.")
+      paramLabel = "[TOPIC:]PARTITION:OFFSET",
+      description =
+          "A letter that 'group dead-letters' shows or, with TOPIC, a failed record that has none. Repeatable. Default: all.")
   List<String> letters = new ArrayList<>();
 
   @Option(
@@ -93,11 +96,12 @@ final class GroupRedriveCommand extends ChangeCommand {
   private DeadLetterRange range(String letter) {
     Matcher parts = LETTER.matcher(letter);
     if (!parts.matches()) {
-      throw usageError("--letter must be PARTITION:OFFSET, such as 0:17");
+      throw usageError("--letter must be PARTITION:OFFSET or TOPIC:PARTITION:OFFSET, such as 0:17");
     }
-    long offset = Long.parseLong(parts.group(2));
+    long offset = Long.parseLong(parts.group(3));
     return DeadLetterRange.newBuilder()
-        .setPartition(Integer.parseInt(parts.group(1)))
+        .setTopic(Objects.requireNonNullElse(parts.group(1), ""))
+        .setPartition(Integer.parseInt(parts.group(2)))
         .setFromOffset(offset)
         .setToOffset(offset + 1)
         .build();

@@ -46,7 +46,7 @@ import java.util.Optional;
  *   8 share    str group, str member
  *  10 transaction  str id; the value is in TransactionCodec
  *  20 config   str group
- *  21 redriven str group, id topic, u32 partition
+ *  21 redriven str group, id topic, u32 partition; also failed records, see FailedPageCodec
  * value  of
  *   1 commit   i64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
  *              or, in a share group, i32 -1 and deliveries
@@ -155,6 +155,10 @@ public final class GroupRecordCodec {
         STR.write(key.group(), begin(out, REDRIVEN));
         PARTITION.write(key.partition(), out);
       }
+      case GroupRecord.FailedKey key -> {
+        STR.write(key.group(), begin(out, REDRIVEN));
+        PARTITION.write(FailedPageCodec.storedPartition(key), out);
+      }
     }
     return out.toBuffer();
   }
@@ -206,6 +210,7 @@ public final class GroupRecordCodec {
         }
         yield Optional.of(out.toBuffer());
       }
+      case GroupRecord.FailedPage page -> Optional.of(FailedPageCodec.value(page));
       case GroupRecord.Tombstone tombstone -> Optional.empty();
     };
   }
@@ -257,7 +262,13 @@ public final class GroupRecordCodec {
         yield new OpeningKey();
       }
       case RESET -> RESET_KEY.readAll(in);
-      case REDRIVEN -> new GroupRecord.RedrivenKey(STR.read(in), PARTITION.readAll(in));
+      case REDRIVEN -> {
+        String group = STR.read(in);
+        PartitionId partition = PARTITION.readAll(in);
+        yield FailedPageCodec.isPage(partition)
+            ? FailedPageCodec.key(group, partition)
+            : new GroupRecord.RedrivenKey(group, partition);
+      }
       default -> {
         GroupProtocol.ofMemberKey(protocols, type);
         yield new MemberKey(type, STR.read(in), STR.readAll(in));
@@ -296,6 +307,7 @@ public final class GroupRecordCodec {
           new GroupRecord.Config(config, GroupConfigCodec.VALUES.readAll(in));
       case OpeningKey opening -> new GroupRecord.Opening(U64.readAll(in));
       case ResetKey reset -> new GroupRecord.Reset(reset, readReset(in));
+      case GroupRecord.FailedKey failed -> FailedPageCodec.read(failed, in);
       case GroupRecord.RedrivenKey redriven -> {
         var value = new CommittedOffset(U64.read(in), 0, 0, "");
         check(value, value.offset() >= 0, "offset");

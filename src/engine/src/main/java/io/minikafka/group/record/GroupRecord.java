@@ -5,6 +5,7 @@ import io.minikafka.codec.Sink;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.transaction.Transaction;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -143,6 +144,17 @@ public sealed interface GroupRecord {
 
   /** The offsets that hold no dead letter left to send back are finished in {@code value}. */
   record Redriven(RedrivenKey key, CommittedOffset value) implements GroupRecord {}
+
+  /** Key type 21 too; see {@code FailedPageCodec}. */
+  record FailedKey(String group, PartitionId partition, int page) implements Key {}
+
+  /** A part of a share group's {@code FailedRecords}, which describes the fields. */
+  record FailedPage(FailedKey key, List<FailedRange> ranges, long forgotten)
+      implements GroupRecord {
+    public FailedPage {
+      ranges = List.copyOf(ranges);
+    }
+  }
 
   /** The key has no state any more: a null value in the log. */
   record Tombstone(Key key) implements GroupRecord {}

@@ -2,10 +2,12 @@ package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
+import io.minikafka.group.FailedRecords;
 import io.minikafka.group.Footprint;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.group.share.RecordLocks.Lock;
@@ -299,6 +301,7 @@ final class DeliveryRules {
         .mapToLong(partition::delayLeftMs)
         .min()
         .ifPresent(inMs -> group.retries.schedule(context, id, inMs));
+    saveFailures(id, partition);
     group.locks.put(id, partition.locks());
     context.table.reserve(group);
     for (OffsetRange range : partition.exhausted()) {
@@ -310,6 +313,20 @@ final class DeliveryRules {
       context.tell(
           new GroupNews.Dropped(
               group.name, context.table.topics.nameOf(id), id, partition.dropped()));
+    }
+  }
+
+  private void saveFailures(PartitionId id, SharePartition partition) {
+    FailedRecords failed = group.offsets.failed;
+    // After an offset reset, a record that failed is delivered again.
+    partition.acquired().forEach(range -> failed.remove(context, id, range.first(), range.end()));
+    for (DeliveredRange range : partition.dropped()) {
+      if (range.failure() != DeliveredRange.Failure.DELETED) {
+        failed.add(
+            context,
+            id,
+            new FailedRange(range.first(), range.end(), range.failure(), context.wallMs));
+      }
     }
   }
 }

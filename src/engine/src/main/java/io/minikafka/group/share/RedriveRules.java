@@ -1,5 +1,6 @@
 package io.minikafka.group.share;
 
+import io.minikafka.PartitionId;
 import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.Footprint;
@@ -8,12 +9,15 @@ import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Sends dead letters back to their group. It makes the original records available to this group
  * again, so no other group sees a duplicate. The same append marks the letters as sent back, so a
- * repeated redrive does not send them twice.
+ * repeated redrive does not send them twice. A record that failed without a dead-letter topic has
+ * no letter to mark; its position is removed instead.
  */
 final class RedriveRules {
   /**
@@ -21,6 +25,10 @@ final class RedriveRules {
    * in a partition that the group reads.
    */
   private static final int MAX_RANGES = DeliveryRules.MAX_WAITING_RANGES;
+
+  private static final GroupResult MOVED =
+      new GroupResult.Refused(
+          BrokerError.STATE_MOVED, "a topic or an offset of the group was deleted; try again");
 
   private final EventContext context;
   private final ShareGroup group;
@@ -32,9 +40,8 @@ final class RedriveRules {
 
   GroupResult on(ShareRequest.Redrive request) {
     if (!context.table.topics.hasPartition(request.letters())
-        || request.records().keySet().stream().anyMatch(id -> group.offsets.get(id).isEmpty())) {
-      return new GroupResult.Refused(
-          BrokerError.STATE_MOVED, "a topic or an offset of the group was deleted; try again");
+        || !hasOffsets(request.records().keySet())) {
+      return MOVED;
     }
     CommittedOffset marks = marks(request);
     Optional<GroupResult.Refused> refused = checkLimits(request, marks);
@@ -46,8 +53,40 @@ final class RedriveRules {
     request
         .records()
         .forEach(
-            (id, offsets) -> delivery.change(id, partition -> offsets.forEach(partition::reopen)));
+            (id, offsets) ->
+                delivery.change(
+                    id, partition -> offsets.forEach(at -> partition.reopen(at, at + 1))));
     return new GroupResult.Done();
+  }
+
+  GroupResult on(ShareRequest.RedriveFailed request) {
+    if (!hasOffsets(request.records().keySet())) {
+      return MOVED;
+    }
+    Optional<GroupResult.Refused> refused = checkLimits(request.records(), 0);
+    if (refused.isPresent()) {
+      return refused.get();
+    }
+    var delivery = new DeliveryRules(context, group);
+    request
+        .records()
+        .forEach(
+            (id, ranges) -> delivery.change(id, partition -> reopenFailed(id, ranges, partition)));
+    return new GroupResult.Done();
+  }
+
+  private void reopenFailed(PartitionId id, List<OffsetRange> ranges, SharePartition partition) {
+    for (OffsetRange range : ranges) {
+      group
+          .offsets
+          .failed
+          .remove(context, id, range.first(), range.end())
+          .forEach(failed -> partition.reopen(failed.first(), failed.end()));
+    }
+  }
+
+  private boolean hasOffsets(Set<PartitionId> partitions) {
+    return partitions.stream().allMatch(id -> group.offsets.get(id).isPresent());
   }
 
   /**
@@ -71,7 +110,14 @@ final class RedriveRules {
           BrokerError.LIMIT_REACHED,
           "too many older dead letters were passed over; send them back or delete them first");
     }
-    for (var entry : request.records().entrySet()) {
+    return checkLimits(request.records(), growth);
+  }
+
+  /** Each element of {@code reopened} can split a range of its partition. */
+  private Optional<GroupResult.Refused> checkLimits(
+      Map<PartitionId, ? extends List<?>> reopened, long otherGrowth) {
+    long growth = otherGrowth;
+    for (var entry : reopened.entrySet()) {
       if (group.offsets.get(entry.getKey()).orElseThrow().deliveries().size() >= MAX_RANGES) {
         return Checks.refuse(
             BrokerError.LIMIT_REACHED,

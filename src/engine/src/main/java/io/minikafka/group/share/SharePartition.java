@@ -98,6 +98,7 @@ final class SharePartition {
    */
   private final NavigableMap<Long, State> states = new TreeMap<>();
 
+  private final List<DeliveredRange> acquired = new ArrayList<>();
   private final List<OffsetRange> exhausted = new ArrayList<>();
   private final List<DeliveredRange> dropped = new ArrayList<>();
   private final GroupConfig config;
@@ -236,12 +237,12 @@ final class SharePartition {
     update(range.first(), range.end(), old -> old.failure == Failure.NONE ? old : State.DONE);
   }
 
-  /** Gives a finished record all its attempts again. Any other record is left as it is. */
-  void reopen(long offset) {
-    if (offset < states.firstKey()) {
-      states.put(offset, State.DONE);
+  /** Gives the finished records all their attempts again. Any other record is left as it is. */
+  void reopen(long first, long end) {
+    if (first < states.firstKey()) {
+      states.put(first, State.DONE);
     }
-    update(offset, offset + 1, old -> old.count == FINISHED ? State.NEW : old);
+    update(first, end, old -> old.count == FINISHED ? State.NEW : old);
   }
 
   /**
@@ -251,7 +252,7 @@ final class SharePartition {
    * @param takesNew false to acquire only records that were delivered before
    */
   List<DeliveredRange> acquire(Lock lock, long logEnd, int maxRecords, boolean takesNew) {
-    List<DeliveredRange> acquired = new ArrayList<>();
+    List<DeliveredRange> locked = new ArrayList<>();
     int maxLocks = config.shareMaxRecordLocks();
     // The lock limit also applies to retries, because more of them than it allows can become due
     // together.
@@ -265,19 +266,19 @@ final class SharePartition {
       int count = run.state.count;
       long length = Math.min(run.end, logEnd) - run.first;
       if (!run.state.isAvailable() || (count == 0 && free <= 0)) {
-        skipped += acquired.isEmpty() ? 0 : length;
+        skipped += locked.isEmpty() ? 0 : length;
       } else if (isSuspect(count)) {
-        return acquired.isEmpty()
+        return locked.isEmpty()
             ? List.of(lock(run, Math.min(wanted, suspectLength(count, length)), lock))
-            : acquired;
+            : locked;
       } else {
         long taken = Math.min(length, count == 0 ? Math.min(wanted, free) : wanted);
-        acquired.add(lock(run, taken, lock));
+        locked.add(lock(run, taken, lock));
         wanted -= taken;
         free -= count == 0 ? taken : 0;
       }
     }
-    return acquired;
+    return locked;
   }
 
   /**
@@ -327,6 +328,7 @@ final class SharePartition {
   private DeliveredRange lock(Run run, long length, Lock lock) {
     var range = new DeliveredRange(run.first, run.first + length, run.state.count + 1);
     update(range.first(), range.end(), _ -> new State(range.count(), lock));
+    acquired.add(range);
     return range;
   }
 
@@ -371,6 +373,11 @@ final class SharePartition {
       }
     }
     return List.copyOf(ranges);
+  }
+
+  /** The offsets that were locked in this working copy. */
+  List<DeliveredRange> acquired() {
+    return acquired;
   }
 
   List<DeliveredRange> dropped() {

@@ -74,6 +74,14 @@ public enum ShareProtocol implements GroupProtocol {
         .orElse(Map.of());
   }
 
+  /** The pages of the group's {@link io.minikafka.group.FailedRecords}. */
+  public static List<GroupRecord.FailedPage> failedPages(Groups groups, String group) {
+    return groups
+        .find(group, ShareGroup.class)
+        .map(found -> found.offsets.failed.pages())
+        .orElse(List.of());
+  }
+
   @Override
   public int kind() {
     return GroupRecord.Group.SHARE;

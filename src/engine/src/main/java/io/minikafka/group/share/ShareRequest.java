@@ -94,6 +94,12 @@ public sealed interface ShareRequest extends KafkaRequest {
   record Redrive(PartitionId letters, List<OffsetRange> done, Map<PartitionId, List<Long>> records)
       implements ShareRequest {}
 
+  /**
+   * Sends back records that failed without a dead-letter topic. Offsets that are not among the
+   * group's {@link io.minikafka.group.FailedRecords} are left as they are.
+   */
+  record RedriveFailed(Map<PartitionId, List<OffsetRange>> records) implements ShareRequest {}
+
   /** Reports that new records have become visible in these partitions. */
   record Appended(List<PartitionId> partitions) implements ShareRequest {}
 
@@ -131,6 +137,10 @@ public sealed interface ShareRequest extends KafkaRequest {
           found.ifPresentOrElse(
               share -> context.answer(ticket, new RedriveRules(context, share).on(redrive)),
               () -> context.refuse(ticket, BrokerError.UNKNOWN_GROUP, "the group was deleted"));
+      case RedriveFailed redrive ->
+          found.ifPresentOrElse(
+              share -> context.answer(ticket, new RedriveRules(context, share).on(redrive)),
+              () -> context.refuse(ticket, BrokerError.UNKNOWN_GROUP, "the group was deleted"));
       case StopWaiting(Worker worker) -> {
         delivery.ifPresent(rules -> rules.stopWaiting(worker::equals));
         context.answer(ticket, new GroupResult.Done());
@@ -142,7 +152,7 @@ public sealed interface ShareRequest extends KafkaRequest {
   default Effect effect() {
     return switch (this) {
       case Heartbeat beat -> beat.epoch() > 0 ? Effect.MAY_WRITE : Effect.WRITE;
-      case Create _, Fetch _, DeadLettersWritten _, Redrive _ -> Effect.WRITE;
+      case Create _, Fetch _, DeadLettersWritten _, Redrive _, RedriveFailed _ -> Effect.WRITE;
       case Adjust _, Appended _, StopWaiting _ -> Effect.MAY_WRITE;
     };
   }

@@ -26,8 +26,10 @@ import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Shows the dead letters and dropped records of a share group, and sends letters back. */
 public final class DeadLetterViews {
@@ -45,18 +47,25 @@ public final class DeadLetterViews {
     Page page = GroupViews.page(request, described);
     GroupServiceListDeadLettersResponse found = list(request);
     // Also without letters, because a refresh adds rows but no actions.
-    if (!found.getTopic().isEmpty()
-        && described.getPartitionsList().stream()
-            .anyMatch(one -> ResetActions.mayReset(request, group, one.getTopic()))) {
+    if (described.getPartitionsList().stream()
+        .anyMatch(one -> ResetActions.mayReset(request, group, one.getTopic()))) {
       page.action(Link.action("Send all back", Urls.group(group, "redrive")).primary());
     }
     page.add(Region.stack("problems", alerts(group, found)));
     if (!found.getTopic().isEmpty()) {
       page.add(letters(request, found).paged(request.url()));
     }
-    return found.getTopic().isEmpty() || found.getDroppedCount() > 0
-        ? page.add(dropped(request, found.getDroppedList().reversed()).first(MAX_DROPS))
-        : page;
+    Map<Boolean, List<DroppedRange>> redrivable =
+        found.getDroppedList().reversed().stream()
+            .collect(Collectors.partitioningBy(DroppedRange::getRedrivable));
+    List<DroppedRange> failed = redrivable.getOrDefault(true, List.of());
+    List<DroppedRange> deleted = redrivable.getOrDefault(false, List.of());
+    if (found.getTopic().isEmpty() || !failed.isEmpty()) {
+      page.add(failed(request, failed).first(MAX_DROPS));
+    }
+    return deleted.isEmpty()
+        ? page
+        : page.add(ranges(request, "drops", deleted).title("Recently dropped").first(MAX_DROPS));
   }
 
   private static GroupServiceListDeadLettersResponse list(Request request) {
@@ -74,11 +83,12 @@ public final class DeadLetterViews {
 
   private static List<Alert> alerts(String group, GroupServiceListDeadLettersResponse found) {
     List<Alert> alerts = new ArrayList<>();
-    if (found.getTopic().isEmpty()) {
+    if (found.getForgottenRecords() > 0) {
       alerts.add(
           new Alert(
               Tone.WARNING,
-              "This group drops the records that are rejected or out of attempts. Set errors.deadletterqueue.topic.name to keep them.",
+              "This group had too many failures to keep, and forgot the oldest: %s. A dead-letter topic keeps all."
+                  .formatted(Counted.grouped(found.getForgottenRecords(), "record")),
               Link.to("Configs", Urls.group(group, "configs"))));
     }
     if (!found.getBlockedReason().isEmpty()) {
@@ -150,10 +160,29 @@ public final class DeadLetterViews {
         .ifEmpty("One appears when a record is rejected or runs out of attempts.");
   }
 
-  private static Table<DroppedRange> dropped(Request request, List<DroppedRange> ranges) {
-    return new Table<>("drops", ranges)
-        .title("Recently dropped")
-        .text("Dropped", one -> Cell.time(one.getAt()))
+  private static Table<DroppedRange> failed(Request request, List<DroppedRange> ranges) {
+    String group = request.query("group");
+    return ranges(request, "failed", ranges)
+        .title("Failed records")
+        .actions(
+            one ->
+                ResetActions.mayReset(request, group, one.getTopic())
+                    ? Cell.actions(
+                        Link.action(
+                            one.getToOffset() - one.getFromOffset() == 1
+                                ? "Send back"
+                                : "Send the first back",
+                            Urls.group(group, "redrive")
+                                .with("topic", one.getTopic())
+                                .with("partition", one.getPartition())
+                                .with("offset", one.getFromOffset())))
+                    : Cell.actions())
+        .ifEmpty("One appears when a record is rejected or runs out of attempts.");
+  }
+
+  private static Table<DroppedRange> ranges(Request request, String id, List<DroppedRange> ranges) {
+    return new Table<>(id, ranges)
+        .text("Time", one -> Cell.time(one.getAt()))
         .minor()
         .text(
             "First record",
@@ -165,8 +194,7 @@ public final class DeadLetterViews {
                     one.getPartition(),
                     one.getFromOffset()))
         .number("Records", one -> Cell.count(one.getToOffset() - one.getFromOffset()))
-        .text("Reason", one -> Cell.text(one.getReason()))
-        .ifEmpty("The broker's log has older drops, including those from before its last start.");
+        .text("Reason", one -> Cell.text(one.getReason()));
   }
 
   /** The topic's name comes from a header, so it can be any text. */
@@ -188,6 +216,7 @@ public final class DeadLetterViews {
     long offset = Request.number("The offset", request.query("offset"));
     return Optional.of(
         DeadLetterRange.newBuilder()
+            .setTopic(request.query("topic"))
             .setPartition(Request.smallNumber("The partition", request.query("partition")))
             .setFromOffset(offset)
             .setToOffset(offset + 1)
@@ -197,7 +226,13 @@ public final class DeadLetterViews {
   public static Dialog askRedrive(Request request) {
     String group = request.query("group");
     Optional<String> letter =
-        chosen(request).map(one -> one.getPartition() + ":" + one.getFromOffset());
+        chosen(request)
+            .map(
+                one ->
+                    (one.getTopic().isEmpty() ? "" : one.getTopic() + ":")
+                        + one.getPartition()
+                        + ":"
+                        + one.getFromOffset());
     var command = new ShellCommand("group redrive", group);
     return new Dialog(
             "Send %s back to group %s?"

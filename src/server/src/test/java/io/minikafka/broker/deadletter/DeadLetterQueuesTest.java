@@ -104,6 +104,19 @@ class DeadLetterQueuesTest {
   }
 
   @Test
+  void recordsThatFailedBeforeTheTopicWasSetReturnWithTheLetters() throws Exception {
+    start("group.dead-letter-auto-create", "true");
+    value(alterGroup(Caller.BROKER, "g", Map.of(NAME, "")));
+    reject("before");
+    configure("g");
+    reject("after");
+    assertEquals(List.of(2, 0, 0), redrive(false));
+    assertEquals(
+        Set.of("before#1 [trace]", "after#1 [trace]"),
+        Set.copyOf(work("g", 2, AcknowledgeType.ACCEPT)));
+  }
+
+  @Test
   void recordWaitsForAUsableTopicWhileOthersGoOn() throws Exception {
     start();
     produce("bad");
@@ -561,11 +574,7 @@ class DeadLetterQueuesTest {
   }
 
   private void configure(String group) throws Exception {
-    value(
-        alterGroup(
-            Caller.BROKER,
-            group,
-            Map.of(NAME, DLQ, COPY, "true", "share.auto.offset.reset", "earliest")));
+    value(alterGroup(Caller.BROKER, group, Map.of(NAME, DLQ, COPY, "true")));
   }
 
   private CompletableFuture<Result<GroupConfig>> alterGroup(

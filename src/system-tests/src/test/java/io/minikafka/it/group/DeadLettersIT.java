@@ -2,6 +2,7 @@ package io.minikafka.it.group;
 
 import static io.minikafka.app.EngineBench.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,19 +40,27 @@ public class DeadLettersIT {
   void commandsFindDropsAndSendLettersBack() throws Exception {
     try (var rig = start()) {
       reject(rig, 2);
-      assertLinesMatch(
-          List.of(
-              "the group has no dead-letter topic.*",
-              "",
-              "DROPPED .*",
-              "\\S+:\\d\\d(\\.\\d{3})?Z +jobs +0 +0 +2 +rejected"),
-          rig.ok("group", "dead-letters", "g").lines().toList());
       assertTrue(
           rig.broker().output().contains("group 'g' dropped offsets of jobs/0: 0 to 1 (rejected)"));
       assertTrue(
           rig.broker()
               .body("/q/metrics")
               .contains("minikafka_share_dropped_records_total{reason=\"rejected\"} 2.0"));
+      rig.broker().kill();
+      rig.startAgain();
+      assertLinesMatch(
+          List.of("FAILED .*", "\\S+:\\d\\d(\\.\\d{3})?Z +jobs +0 +0 +2 +rejected"),
+          rig.ok("group", "dead-letters", "g").lines().toList());
+      assertFalse(rig.run("doctor").out().contains("cannot be written"));
+      assertEquals(
+          "sent 1 dead letter back to group g\n",
+          rig.ok("group", "redrive", "g", "--letter", "jobs:0:1", "--yes"));
+      assertFails(
+          1, "sent back before", rig.run("group", "redrive", "g", "--letter", "jobs:0:1", "--yes"));
+      assertEquals(
+          "sent 1 dead letter back to group g\n", rig.ok("group", "redrive", "g", "--yes"));
+      acknowledge(rig, 2, AcknowledgeType.ACCEPT);
+      assertEquals("no failed records\n", rig.ok("group", "dead-letters", "g"));
 
       configure(rig);
       reject(rig, 3);
@@ -101,7 +110,12 @@ public class DeadLettersIT {
           .open("/ui/groups/lag?group=g")
           .sees("3 failed records waiting")
           .press("Dead letters")
-          .sees("does not exist", "Recently dropped");
+          .sees("does not exist", "Failed records");
+      browser
+          .pressIn("jobs 0:0", "Send back")
+          .seesIn("dialog", "dead letter jobs:0:0")
+          .press("Send back")
+          .sees("Sent 1 dead letter back.");
       createDeadLetterTopic(rig);
       browser
           .sees("jobs 0:3", "Offset rejected by client.", "Send all back")
@@ -134,7 +148,6 @@ public class DeadLettersIT {
   private CommandLineRig start() throws Exception {
     var rig = new CommandLineRig(dir);
     rig.ok("topic", "create", "jobs");
-    rig.ok("group", "alter", "g", "--config", "share.auto.offset.reset=earliest");
     return rig;
   }
 
@@ -155,12 +168,16 @@ public class DeadLettersIT {
 
   private static void reject(CommandLineRig rig, int count) throws Exception {
     rig.produce("jobs", 0, count);
+    acknowledge(rig, count, AcknowledgeType.REJECT);
+  }
+
+  private static void acknowledge(CommandLineRig rig, int count, AcknowledgeType result) {
     try (var worker =
         ShareWorker.open(
             rig.broker().port(), "g", Map.of("share.acknowledgement.mode", "explicit"))) {
       var records = worker.poll(Duration.ofSeconds(60));
       assertEquals(count, records.count());
-      records.forEach(record -> worker.acknowledge(record, AcknowledgeType.REJECT));
+      records.forEach(record -> worker.acknowledge(record, result));
       worker.commitSync();
     }
   }

@@ -23,7 +23,10 @@ public final class DeadLetterMessages {
 
   public static List<LetterRange> ranges(List<DeadLetterRange> ranges) {
     return ranges.stream()
-        .map(one -> new LetterRange(one.getPartition(), one.getFromOffset(), one.getToOffset()))
+        .map(
+            one ->
+                new LetterRange(
+                    one.getTopic(), one.getPartition(), one.getFromOffset(), one.getToOffset()))
         .toList();
   }
 
@@ -35,6 +38,7 @@ public final class DeadLetterMessages {
         .setWaitingRecords(listing.waiting())
         .setBlockedReason(listing.problem().orElse(""))
         .addAllDropped(listing.dropped().stream().map(DeadLetterMessages::dropped).toList())
+        .setForgottenRecords(listing.forgotten())
         .build();
   }
 
@@ -81,9 +85,10 @@ public final class DeadLetterMessages {
     return DroppedRange.newBuilder()
         .setTopic(drop.topic())
         .setPartition(drop.partition())
-        .setFromOffset(drop.range().first())
-        .setToOffset(drop.range().end())
-        .setReason(drop.range().failure().label())
+        .setFromOffset(drop.first())
+        .setToOffset(drop.end())
+        .setReason(drop.reason().label())
+        .setRedrivable(drop.canBeSentBack())
         .setAt(timestamp(drop.at()))
         .build();
   }
