@@ -29,8 +29,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *  0  u32 magic     "MKT1"
- *  4  u16 version   1, or 2 if the catalog has dynamic defaults (cluster or node),
- *                   or 3 and above if it has settings that earlier versions reject
+ *  4  u16 version   the format version that its settings need
  *  6  u16 flags     0
  *  8  u32 crc32c    of all that follows
  * 12  list(str name, id, u32 partitions, list(str key, str value))   topics
@@ -97,12 +96,11 @@ public final class CatalogFormat {
             List.copyOf(content.deleting()),
             stored(content.defaults().cluster()),
             stored(content.defaults().node()));
-    int version = version(content);
-    ByteBuffer body = BufferSink.encode(version == 1 ? V1 : V2, rows);
+    ByteBuffer body = BufferSink.encode(V2, rows);
     return ByteBuffer.allocate(HEADER_BYTES + body.remaining())
         .order(ByteOrder.LITTLE_ENDIAN)
         .putInt(MAGIC)
-        .putShort((short) version)
+        .putShort((short) version(content))
         .putShort((short) 0)
         .putInt(Crc32c.of(body, body.position(), body.remaining()))
         .put(body)
@@ -115,17 +113,12 @@ public final class CatalogFormat {
    */
   static int version(CatalogContent content) {
     DynamicDefaults defaults = content.defaults();
-    int needed =
-        Stream.concat(
-                content.topics().values().stream().map(TopicEntry::own),
-                Stream.of(defaults.cluster(), defaults.node()))
-            .mapToInt(TopicSettings::formatVersion)
-            .max()
-            .orElseThrow();
-    if (needed > 2) {
-      return needed;
-    }
-    return defaults.isEmpty() ? 1 : 2;
+    return Stream.concat(
+            content.topics().values().stream().map(TopicEntry::own),
+            Stream.of(defaults.cluster(), defaults.node()))
+        .mapToInt(TopicSettings::formatVersion)
+        .max()
+        .orElseThrow();
   }
 
   /**

@@ -6,6 +6,7 @@ import static io.minikafka.topic.SettingSpec.flag;
 import static io.minikafka.topic.SettingSpec.range;
 
 import io.minikafka.Names;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
@@ -25,7 +26,6 @@ import java.util.stream.Collectors;
 public enum SettingKey {
   SEGMENT_BYTES(
       "segment.bytes",
-      1,
       range(Unit.BYTES, 1 << 10, 1 << 30)
           .readFrom(s -> s.store().segmentBytes())
           .brokerConfig("log.segment.bytes"),
@@ -33,13 +33,11 @@ public enum SettingKey {
           + "recovery finer-grained but need more files. Larger values are capped."),
   SEGMENT_MS(
       "segment.ms",
-      1,
       atLeast(Unit.MS, 1).readFrom(s -> s.store().segmentMs()).brokerConfig("log.roll.ms"),
       "Age at which the active segment rolls even if it is not full. Records can outlive "
           + "retention.ms by up to this long."),
   INDEX_INTERVAL_BYTES(
       "index.interval.bytes",
-      1,
       range(Unit.BYTES, 1, 1 << 30)
           .readFrom(s -> s.store().indexIntervalBytes())
           .brokerConfig("log.index.interval.bytes"),
@@ -47,7 +45,6 @@ public enum SettingKey {
           + " 0 acts as 1, and values above the range are capped."),
   RETENTION_BYTES(
       "retention.bytes",
-      1,
       atLeast(Unit.BYTES, 0)
           .readFrom(s -> s.store().retentionBytes())
           .orMinusOne()
@@ -57,7 +54,6 @@ public enum SettingKey {
           + "to two more segments are kept."),
   RETENTION_MS(
       "retention.ms",
-      1,
       atLeast(Unit.MS, 0)
           .readFrom(s -> s.store().retentionMs())
           .orMinusOne()
@@ -66,7 +62,6 @@ public enum SettingKey {
       "Minimum time to keep a record; -1 for no limit."),
   FLUSH_POLICY(
       "flush.policy",
-      1,
       choice(Arrays.stream(FlushPolicy.values()).map(FlushPolicy::text).toList())
           .readFrom(s -> s.store().flushPolicy().text())
           .kafka(Kafka.LISTED_EXTENSION),
@@ -75,7 +70,6 @@ public enum SettingKey {
           + " to commit first fsyncs existing data."),
   FLUSH_INTERVAL_MS(
       "flush.interval.ms",
-      1,
       range(Unit.MS, 1, 24 * 60 * 60 * 1000L)
           .readFrom(s -> s.store().flushIntervalMs())
           .kafka(Kafka.LISTED_EXTENSION),
@@ -83,7 +77,6 @@ public enum SettingKey {
           + "records written since the last one."),
   MAX_MESSAGE_BYTES(
       "max.message.bytes",
-      1,
       range(Unit.BYTES, 1, 60 << 20)
           .readFrom(s -> s.maxMessageBytes())
           .brokerConfig("message.max.bytes")
@@ -92,7 +85,6 @@ public enum SettingKey {
           + " values are capped."),
   CLEANUP_POLICY(
       "cleanup.policy",
-      1,
       choice(Arrays.stream(CleanupPolicy.values()).map(CleanupPolicy::text).toList())
           .readFrom(s -> s.store().cleanup().policy().text())
           .brokerConfig("log.cleanup.policy")
@@ -102,7 +94,6 @@ public enum SettingKey {
           + "both. Empty: neither."),
   DELETE_RETENTION_MS(
       "delete.retention.ms",
-      1,
       atLeast(Unit.MS, 0)
           .readFrom(s -> s.store().cleanup().deleteRetentionMs())
           .brokerConfig("log.cleaner.delete.retention.ms")
@@ -111,7 +102,6 @@ public enum SettingKey {
           + "can miss the deletion."),
   MIN_CLEANABLE_DIRTY_RATIO(
       "min.cleanable.dirty.ratio",
-      1,
       range(Unit.RATIO, 0, 1)
           .readFrom(s -> s.store().cleanup().minDirtyRatio())
           .brokerConfig("log.cleaner.min.cleanable.ratio"),
@@ -119,7 +109,6 @@ public enum SettingKey {
           + "values mean fewer rewrites and more obsolete records."),
   MIN_COMPACTION_LAG_MS(
       "min.compaction.lag.ms",
-      1,
       atLeast(Unit.MS, 0)
           .readFrom(s -> s.store().cleanup().minLagMs())
           .brokerConfig("log.cleaner.min.compaction.lag.ms")
@@ -127,7 +116,6 @@ public enum SettingKey {
       "Minimum age of a record before compaction may remove it."),
   MAX_COMPACTION_LAG_MS(
       "max.compaction.lag.ms",
-      2,
       atLeast(Unit.MS, 1)
           .readFrom(s -> s.store().cleanup().maxLagMs())
           .brokerConfig("log.cleaner.max.compaction.lag.ms")
@@ -136,7 +124,6 @@ public enum SettingKey {
           + " min.cleanable.dirty.ratio. Must be at least min.compaction.lag.ms."),
   MESSAGE_TIMESTAMP_TYPE(
       "message.timestamp.type",
-      2,
       choice(List.of("CreateTime", "LogAppendTime"))
           .readFrom(s -> s.timestamps().logAppendTime() ? "LogAppendTime" : "CreateTime")
           .brokerConfig("log.message.timestamp.type")
@@ -144,7 +131,6 @@ public enum SettingKey {
       "Whether records keep their timestamp or get the broker's time."),
   MESSAGE_TIMESTAMP_BEFORE_MAX_MS(
       "message.timestamp.before.max.ms",
-      2,
       atLeast(Unit.MS, 0)
           .readFrom(s -> s.timestamps().beforeMaxMs())
           .brokerConfig("log.message.timestamp.before.max.ms")
@@ -152,7 +138,6 @@ public enum SettingKey {
       "How far in the past a Kafka producer's timestamp may be under CreateTime."),
   MESSAGE_TIMESTAMP_AFTER_MAX_MS(
       "message.timestamp.after.max.ms",
-      2,
       atLeast(Unit.MS, 0)
           .readFrom(s -> s.timestamps().afterMaxMs())
           .brokerConfig("log.message.timestamp.after.max.ms")
@@ -160,25 +145,21 @@ public enum SettingKey {
       "How far in the future a Kafka producer's timestamp may be under CreateTime."),
   FLUSH_MS(
       "flush.ms",
-      2,
       atLeast(Unit.MS, 0).byDefault(Long.MAX_VALUE),
       "Any value below the default (2^63-1) raises flush.policy to at least interval and caps"
           + " flush.interval.ms. 0 raises it to commit."),
   FLUSH_MESSAGES(
       "flush.messages",
-      2,
       atLeast(Unit.COUNT, 1).byDefault(Long.MAX_VALUE),
       "Any value below the default (2^63-1) raises flush.policy to commit."),
   COMPRESSION_TYPE(
       "compression.type",
-      2,
       choice(List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"))
           .brokerConfig("compression.type")
           .noEffect(),
       "No effect: batches keep the producer's compression."),
   MIN_INSYNC_REPLICAS(
       "min.insync.replicas",
-      2,
       range(Unit.COUNT, 1, Integer.MAX_VALUE)
           .byDefault(1)
           .brokerConfig("min.insync.replicas")
@@ -186,22 +167,18 @@ public enum SettingKey {
       "No effect. In a cluster, minikafka.cluster.replicas sets the number of copies."),
   UNCLEAN_LEADER_ELECTION_ENABLE(
       "unclean.leader.election.enable",
-      2,
       flag().brokerConfig("unclean.leader.election.enable").noEffect(),
       "No effect. In a cluster, minikafka.cluster.replicas sets the number of copies."),
   LEADER_REPLICATION_THROTTLED_REPLICAS(
       "leader.replication.throttled.replicas",
-      2,
       range(Unit.REPLICAS, 0, 0).noEffect(),
       "No effect. Only the first 1024 characters are stored."),
   FOLLOWER_REPLICATION_THROTTLED_REPLICAS(
       "follower.replication.throttled.replicas",
-      2,
       range(Unit.REPLICAS, 0, 0).noEffect(),
       "No effect. Only the first 1024 characters are stored."),
   SEGMENT_INDEX_BYTES(
       "segment.index.bytes",
-      2,
       range(Unit.BYTES, 4, Integer.MAX_VALUE)
           .byDefault(10485760)
           .brokerConfig("log.index.size.max.bytes")
@@ -209,24 +186,20 @@ public enum SettingKey {
       "No effect: indexes grow as needed."),
   SEGMENT_JITTER_MS(
       "segment.jitter.ms",
-      2,
       atLeast(Unit.MS, 0).byDefault(0).brokerConfig("log.roll.jitter.ms").noEffect(),
       "No effect."),
-  PREALLOCATE("preallocate", 2, flag().brokerConfig("log.preallocate").noEffect(), "No effect."),
+  PREALLOCATE("preallocate", flag().brokerConfig("log.preallocate").noEffect(), "No effect."),
   FILE_DELETE_DELAY_MS(
       "file.delete.delay.ms",
-      2,
       atLeast(Unit.MS, 0).byDefault(60000).brokerConfig("log.segment.delete.delay.ms").noEffect(),
       "No effect."),
   REMOTE_STORAGE_ENABLE(
       "remote.storage.enable",
-      2,
       flag(),
       "Whether sealed segments move to the bucket; true requires one. With a bucket, the default is"
           + " true unless the topic is compacted. Segments that are already there stay readable."),
   LOCAL_RETENTION_MS(
       "local.retention.ms",
-      3,
       atLeast(Unit.MS, -2)
           .readFrom(s -> s.store().localRetentionMs())
           .brokerConfig("log.local.retention.ms"),
@@ -234,7 +207,6 @@ public enum SettingKey {
           + " delay. -1: no limit by time."),
   LOCAL_RETENTION_BYTES(
       "local.retention.bytes",
-      3,
       atLeast(Unit.BYTES, -2)
           .readFrom(s -> s.store().localRetentionBytes())
           .brokerConfig("log.local.retention.bytes"),
@@ -242,23 +214,19 @@ public enum SettingKey {
           + " bucket. -2: no delay. -1: no limit by size."),
   REMOTE_COPY_LAG_MS(
       "remote.copy.lag.ms",
-      3,
       atLeast(Unit.MS, -1).byDefault(0).brokerConfig("log.remote.copy.lag.ms").noEffect(),
       "No effect."),
   REMOTE_COPY_LAG_BYTES(
       "remote.copy.lag.bytes",
-      3,
       atLeast(Unit.BYTES, -1).byDefault(-1).brokerConfig("log.remote.copy.lag.bytes").noEffect(),
       "No effect."),
   REMOTE_LOG_COPY_DISABLE(
       "remote.log.copy.disable",
-      3,
       flag().imported(Import.NEVER),
       "If true, no further segments move to the bucket."),
-  REMOTE_LOG_DELETE_ON_DISABLE("remote.log.delete.on.disable", 3, flag().noEffect(), "No effect."),
+  REMOTE_LOG_DELETE_ON_DISABLE("remote.log.delete.on.disable", flag().noEffect(), "No effect."),
   COMPRESSION_GZIP_LEVEL(
       "compression.gzip.level",
-      3,
       range(Unit.COUNT, 1, 9)
           .byDefault(-1)
           .orMinusOne()
@@ -267,12 +235,10 @@ public enum SettingKey {
       "No effect."),
   COMPRESSION_LZ4_LEVEL(
       "compression.lz4.level",
-      3,
       range(Unit.COUNT, 1, 17).byDefault(9).brokerConfig("compression.lz4.level").noEffect(),
       "No effect."),
   COMPRESSION_ZSTD_LEVEL(
       "compression.zstd.level",
-      3,
       range(Unit.COUNT, -131_072, 22)
           .byDefault(3)
           .brokerConfig("compression.zstd.level")
@@ -280,7 +246,6 @@ public enum SettingKey {
       "No effect."),
   MAX_DECOMPRESSED_MESSAGE_BYTES(
       "max.decompressed.message.bytes",
-      3,
       range(Unit.BYTES, 1, Integer.MAX_VALUE - 8)
           .byDefault(2147483639)
           .brokerConfig("max.decompressed.message.bytes")
@@ -288,12 +253,10 @@ public enum SettingKey {
       "No effect: a record is limited to 16 MiB."),
   ERRORS_DEADLETTERQUEUE_GROUP_ENABLE(
       "errors.deadletterqueue.group.enable",
-      3,
       flag(),
       "Whether share groups may write their dead letters to this topic."),
   INTERNAL_SEGMENT_BYTES(
       "internal.segment.bytes",
-      3,
       range(Unit.BYTES, Integer.MIN_VALUE, Integer.MAX_VALUE)
           .byDefault(0)
           .noEffect()
@@ -301,32 +264,27 @@ public enum SettingKey {
       "No effect."),
   DELETION_PROTECTION_ENABLE(
       "deletion.protection.enable",
-      5,
       flag().kafka(Kafka.EXTENSION),
       "If true, the topic cannot be deleted. Retention and the deletion of records still apply."),
   KEY_SCHEMA_VALIDATION(
       "confluent.key.schema.validation",
-      5,
       flag().kafka(Kafka.EXTENSION),
       "If true, a key must be null or have a schema ID that is registered under TOPIC-key."),
   VALUE_SCHEMA_VALIDATION(
       "confluent.value.schema.validation",
-      5,
       flag().kafka(Kafka.EXTENSION),
       "If true, a value must be null or have a schema ID that is registered under TOPIC-value."),
   KEY_SUBJECT_NAME_STRATEGY(
       "confluent.key.subject.name.strategy",
-      5,
       choice(List.of(SettingKey.TOPIC_NAME_STRATEGY)).noEffect().kafka(Kafka.EXTENSION),
       "How validation finds the subject of a key. Strategies that use the record name are refused."),
   VALUE_SUBJECT_NAME_STRATEGY(
       "confluent.value.subject.name.strategy",
-      5,
       choice(List.of(SettingKey.TOPIC_NAME_STRATEGY)).noEffect().kafka(Kafka.EXTENSION),
       "How validation finds the subject of a value. Strategies that use the record name are refused."),
   SCHEDULE_TARGET_TOPIC(
       "schedule.target.topic",
-      7,
+      FormatVersion.SCHEDULES,
       range(Unit.TOPIC, 0, 0).imported(Import.NEVER).kafka(Kafka.EXTENSION),
       "Makes a new topic a schedule, which copies each record to this topic at the record's"
           + " timestamp. An empty value pauses a schedule.");
@@ -357,8 +315,13 @@ public enum SettingKey {
   @SuppressWarnings("ImmutableEnumChecker") // Not changed after the declaration.
   private final SettingSpec spec;
 
+  /** A config that all data can hold. A new config needs a version instead. */
+  SettingKey(String key, SettingSpec spec, String doc) {
+    this(key, FormatVersion.BASELINE, spec, doc);
+  }
+
   /**
-   * @param since the {@code FormatVersion} that introduced this config
+   * @param since the {@link FormatVersion} that introduced this config
    */
   SettingKey(String key, int since, SettingSpec spec, String doc) {
     this.key = key;
@@ -401,7 +364,7 @@ public enum SettingKey {
 
   /**
    * Returns the lowest value allowed in the broker's startup settings. For some configs, a topic
-   * may set a lower value, but storing that value needs a data format newer than the initial one.
+   * may set a lower value.
    */
   public long staticMin() {
     return switch (this) {
@@ -436,25 +399,9 @@ public enum SettingKey {
     return this == CLEANUP_POLICY || unit == Unit.REPLICAS;
   }
 
-  /** Returns the lowest {@code FormatVersion} that the data directory needs to store this value. */
-  int formatVersion(String value) {
-    if (this == REMOTE_STORAGE_ENABLE && value.equals("true")) {
-      return 4;
-    }
-    int ofValue =
-        switch (unit) {
-          case BYTES, MS, COUNT -> {
-            long number = Long.parseLong(value);
-            if (!isInRange(number)) {
-              yield 3;
-            }
-            yield number == -1 || number >= staticMin() ? 1 : 2;
-          }
-          case CHOICE -> value.isEmpty() ? 3 : 1;
-          case RATIO -> value.contains("E") ? 2 : 1;
-          case REPLICAS, TOPIC -> 1;
-        };
-    return Math.max(since, ofValue);
+  /** Returns the lowest {@link FormatVersion} that can store this config. */
+  int formatVersion() {
+    return since;
   }
 
   private boolean isInRange(long number) {

@@ -102,7 +102,7 @@ final class TopicCatalog {
     }
     try {
       int format = CatalogFormat.version(next);
-      if (format > 1 && format > CatalogFormat.version(content)) {
+      if (format > CatalogFormat.version(content)) {
         meta.checkRaise(StoredFormat.CATALOG, format);
       }
       if (!operation.replace(VALUE, CatalogFormat.encode(next), version)) {

@@ -1,5 +1,6 @@
 package io.minikafka.topic;
 
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.kafkabatch.TimestampPolicy;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
@@ -134,13 +135,11 @@ public final class TopicSettings {
     return key.readFrom(effective).orElseGet(() -> value(key, effective));
   }
 
-  /**
-   * Returns the lowest {@code FormatVersion} of the data directory that supports these overrides.
-   */
+  /** Returns the lowest {@link FormatVersion} that can store these overrides. */
   int formatVersion() {
-    int version = 1;
-    for (var own : values.entrySet()) {
-      version = Math.max(version, own.getKey().formatVersion(own.getValue()));
+    int version = FormatVersion.BASELINE;
+    for (SettingKey key : values.keySet()) {
+      version = Math.max(version, key.formatVersion());
     }
     return version;
   }

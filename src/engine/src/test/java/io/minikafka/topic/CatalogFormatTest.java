@@ -17,6 +17,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CatalogFormatTest {
   private static final CatalogContent SMALL =
@@ -27,12 +28,8 @@ class CatalogFormatTest {
           .with(entry("b.c", 2, 10_000));
 
   /** These bytes are on the disks of users: they change only together with the version. */
-  private static final String SMALL_BYTES =
-      "4d4b5431" // MKT1
-          + "0100" // version
-          + "0000" // flags
-          + "CRC32C--"
-          + "02000000"
+  private static final String SMALL_BODY =
+      "02000000"
           + "01000000"
           + "61"
           + "00000000000000070000000000000001"
@@ -52,11 +49,24 @@ class CatalogFormatTest {
 
   @Test
   void encodingMatchesTheReleasedBytes() {
-    String body = SMALL_BYTES.substring(SMALL_BYTES.indexOf("CRC32C--") + 8);
+    assertEquals(smallBytes(6), hex(CatalogFormat.encode(SMALL)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+  void everyVersionIsRead(int version) {
+    byte[] stored = HexFormat.of().parseHex(smallBytes(version));
+    assertEquals(SMALL, CatalogFormat.decode(ByteBuffer.wrap(stored)));
+  }
+
+  /** Later versions than 1 end with two lists of defaults. */
+  private static String smallBytes(int version) {
+    String body = SMALL_BODY + (version == 1 ? "" : "00000000" + "00000000");
     CRC32C crc = new CRC32C();
     crc.update(HexFormat.of().parseHex(body));
     String crcBytes = HexFormat.of().toHexDigits(Integer.reverseBytes((int) crc.getValue()));
-    assertEquals(SMALL_BYTES.replace("CRC32C--", crcBytes), hex(CatalogFormat.encode(SMALL)));
+    // The magic MKT1, the version and the flags.
+    return "4d4b5431" + "%02x00".formatted(version) + "0000" + crcBytes + body;
   }
 
   @Test
@@ -75,15 +85,18 @@ class CatalogFormatTest {
   }
 
   @Test
-  void everyFlippedBitIsNoticed() {
+  void noFlippedBitChangesTheContent() {
     byte[] bytes = array(CatalogFormat.encode(SMALL));
     List<Integer> unnoticed = new ArrayList<>();
     for (int bit = 0; bit < bytes.length * 8; bit++) {
       byte[] flipped = bytes.clone();
       flipped[bit / 8] ^= (byte) (1 << bit % 8);
       try {
-        CatalogFormat.decode(ByteBuffer.wrap(flipped));
-        unnoticed.add(bit);
+        CatalogContent read = CatalogFormat.decode(ByteBuffer.wrap(flipped));
+        // The version is outside the checksum, and versions 2 and above have the same layout.
+        if (bit / 8 != CatalogFormat.VERSION_AT || !read.equals(SMALL)) {
+          unnoticed.add(bit);
+        }
       } catch (MalformedException e) {
         // As it should be.
       }
@@ -113,35 +126,27 @@ class CatalogFormatTest {
     assertEquals("it has version 8, but this build supports only versions 1 to 7", refusal(bytes));
   }
 
-  @Test
-  void version4IsWrittenForRemoteStorage() {
-    CatalogContent content =
-        CatalogContent.EMPTY.with(
-            entry("a", 1, 1, SettingChange.set("remote.storage.enable", "true")));
-    assertEquals(4, CatalogFormat.encode(content).getShort(4));
-    assertEquals(content, CatalogFormat.decode(CatalogFormat.encode(content)));
-  }
-
   @ParameterizedTest
   @CsvSource({
-    "local.retention.ms, 1000, true",
-    "remote.storage.enable, false, false",
-    "retention.bytes, -1, false",
-    "max.message.bytes, 62914560, false",
-    "max.message.bytes, 62914561, true",
-    "retention.bytes, -2, true",
-    "index.interval.bytes, 0, true",
-    "cleanup.policy, '', true",
-    "compression.gzip.level, 1, true"
+    "local.retention.ms, 1000, 6",
+    "remote.storage.enable, true, 6",
+    "retention.bytes, -1, 6",
+    "max.message.bytes, 62914561, 6",
+    "retention.bytes, -2, 6",
+    "index.interval.bytes, 0, 6",
+    "cleanup.policy, '', 6",
+    "compression.gzip.level, 1, 6",
+    "deletion.protection.enable, true, 6",
+    "schedule.target.topic, jobs, 7"
   })
-  void version3IsWrittenOnlyForSettingsThatOlderBuildsReject(
-      String key, String value, boolean needed) {
+  void theVersionIsAboveTheBaselineOnlyForSettingsThatNeedIt(
+      String key, String value, int version) {
     TopicEntry topic = entry("a", 1, 1, SettingChange.set(key, value));
     CatalogContent asOverride = CatalogContent.EMPTY.with(topic);
     CatalogContent asDefault =
         CatalogContent.EMPTY.withDefaults(new DynamicDefaults(TopicSettings.NONE, topic.own()));
-    assertEquals(needed ? 3 : 1, CatalogFormat.encode(asOverride).getShort(4));
-    assertEquals(needed ? 3 : 2, CatalogFormat.encode(asDefault).getShort(4));
+    assertEquals(version, CatalogFormat.encode(asOverride).getShort(4));
+    assertEquals(version, CatalogFormat.encode(asDefault).getShort(4));
     assertEquals(asOverride, CatalogFormat.decode(CatalogFormat.encode(asOverride)));
     assertEquals(asDefault, CatalogFormat.decode(CatalogFormat.encode(asDefault)));
   }

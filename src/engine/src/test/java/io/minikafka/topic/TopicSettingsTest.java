@@ -415,17 +415,15 @@ class TopicSettingsTest {
   /** A release cannot open a catalog that has its version and a name that it does not know. */
   @Test
   void newConfigNeedsAnUnreleasedFormatVersion() {
-    List<Integer> released = List.of(12, 16, 12, 0, 5, 0, 1);
+    Map<Integer, Integer> released = Map.of(6, 45, 7, 1);
     List<Integer> versions =
-        Arrays.stream(SettingKey.values())
-            .map(key -> key.formatVersion(key.defaultIn(DEFAULTS)))
-            .toList();
-    for (int version = 1; version <= released.size(); version++) {
-      assertEquals(
-          released.get(version - 1),
-          Collections.frequency(versions, version),
-          "configs of the released version " + version);
-    }
+        Arrays.stream(SettingKey.values()).map(SettingKey::formatVersion).toList();
+    released.forEach(
+        (version, configs) ->
+            assertEquals(
+                configs,
+                Collections.frequency(versions, version),
+                "configs of the released version " + version));
     assertTrue(Collections.max(versions) <= FormatVersion.LATEST, "add the FormatVersion");
   }
 }

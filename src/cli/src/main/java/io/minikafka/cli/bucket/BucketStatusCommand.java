@@ -59,7 +59,6 @@ final class BucketStatusCommand extends AdminCommand {
       facts.row("state", "healthy");
     }
     status.getProblemsList().forEach(problem -> facts.row("problem", problem));
-    status.getWarningsList().forEach(warning -> facts.row("warning", warning));
     if (!held.isEmpty()) {
       facts.row("warning", held);
     }

@@ -31,7 +31,6 @@ final class UpgradeStatusCommand extends AdminCommand {
         new Table("UPGRADE", status.getFinalized() ? "finalized" : "not finalized")
             .row("format", status.getFormatVersion() + " of " + status.getLatestFormatVersion())
             .row("opens with", status.getOldestRelease() + " and later");
-    status.getWarningsList().forEach(warning -> facts.row("warning", warning));
     if (!status.getBlocker().isEmpty()) {
       facts.row("cannot finalize", status.getBlocker());
     }

@@ -4,8 +4,8 @@ import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
 
 /**
- * The stored form of the caller who set a group's dead-letter configs: {@code USER@HOST}. From
- * format 6, a token adds {@code ;?}, which stands for unknown groups.
+ * The stored form of the caller who set a group's dead-letter configs: {@code USER@HOST}. A token
+ * adds {@code ;?}, which stands for unknown groups.
  */
 public final class DeadLetterUser {
   private DeadLetterUser() {}

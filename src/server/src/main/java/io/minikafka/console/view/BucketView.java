@@ -15,7 +15,6 @@ import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** The recovery point, the offload and the requests of the broker's bucket. */
 public final class BucketView {
@@ -37,9 +36,7 @@ public final class BucketView {
               "Start it with --bucket URL to back it up every minute and move old segments off its disk."));
     }
     List<Alert> problems =
-        Stream.concat(bucket.getProblemsList().stream(), bucket.getWarningsList().stream())
-            .map(text -> new Alert(Tone.WARNING, text))
-            .toList();
+        bucket.getProblemsList().stream().map(text -> new Alert(Tone.WARNING, text)).toList();
     return page.refreshing()
         .add(tiles(bucket))
         .add(Region.stack("attention", problems))
