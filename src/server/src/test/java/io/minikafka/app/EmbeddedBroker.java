@@ -86,6 +86,13 @@ public final class EmbeddedBroker implements AutoCloseable {
     return start(broker, settings);
   }
 
+  /** Every write fails until {@link #failWritesForLackOfSpace} is called with another filter. */
+  static EmbeddedBroker startOnAFullDisk(Path directory) {
+    EmbeddedBroker broker = new EmbeddedBroker(directory);
+    broker.failWritesForLackOfSpace(_ -> true);
+    return start(broker);
+  }
+
   /** As the leader of a cluster that also keeps recovery points in a bucket. */
   static EmbeddedBroker lead(Path directory, Disk replicated, Supplier<Bucket> clients) {
     EmbeddedBroker broker = new EmbeddedBroker(directory);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
@@ -58,8 +57,10 @@ public class StoredFormatsIT {
     try (CommandLineRig rig = new CommandLineRig(dir, OPEN)) {
       String expected = Files.readString(fixture.resolveSibling("expected.txt"));
       assertTranscript(rig, expected);
-      int format = fixture.getParent().endsWith("v7") ? 7 : FormatVersion.BASELINE;
-      assertEquals(format, LocalMeta.storedFormat(new LocalDisk(), dir.resolve("data/meta")));
+      assertFormat(rig, fixture);
+      assertEquals(
+          formatAfterStart(fixture),
+          LocalMeta.storedFormat(new LocalDisk(), dir.resolve("data/meta")));
       rig.ok("group", "undo", "audit", "--yes");
       rig.ok("log", "append", "orders", "0", "--value", "after upgrade");
 
@@ -96,6 +97,17 @@ public class StoredFormatsIT {
     }
     return WarmCommands.run(
         "backup", "restore", archive.toString(), "--data-dir", dir.resolve("data").toString());
+  }
+
+  /** A start raises older data to format 6, and leaves other data alone. */
+  private static int formatAfterStart(Path fixture) {
+    String name = fixture.getParent().getFileName().toString();
+    return Math.max(6, Integer.parseInt(name.replaceFirst("v(\\d+).*", "$1")));
+  }
+
+  public static void assertFormat(CommandLineRig rig, Path fixture) throws Exception {
+    assertTranscript(
+        rig, "$ upgrade status\n{\"formatVersion\":%d}".formatted(formatAfterStart(fixture)));
   }
 
   private static void assertOnlyAConfirmedCommandFinalizes(CommandLineRig rig) throws Exception {

@@ -41,6 +41,7 @@ class ClusterStoredFormatsIT {
       String expected = Files.readString(fixture.resolveSibling("expected.txt"));
       // A restore removes the members of groups.
       StoredFormatsIT.assertTranscript(rig, expected.replaceAll("(?<=\"memberCount\":)\\d+", "0"));
+      StoredFormatsIT.assertFormat(rig, fixture);
       rig.ok("group", "undo", "audit", "--yes");
       rig.ok("log", "append", "orders", "0", "--value", "in the cluster");
       assertEquals("in the cluster\n", rig.ok("consume", "orders", "--group", "audit"));
