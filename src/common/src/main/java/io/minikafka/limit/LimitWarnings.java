@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Logs that a limit has refused or evicted something, and names its largest holder. */
+/** Logs that a limit has refused or evicted something, and what fills it. */
 public final class LimitWarnings {
   private static final System.Logger LOG = System.getLogger(LimitWarnings.class.getName());
 

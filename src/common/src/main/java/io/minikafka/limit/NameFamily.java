@@ -146,10 +146,10 @@ public final class NameFamily {
   }
 
   public Holder asHolder(SharedLimit limit, String setting) {
-    return new Holder(limit, setting, label(), members.example, members.count, total);
+    return Holder.largest(limit, setting, label(), members.example, members.count, total);
   }
 
-  private String label() {
+  String label() {
     if (members.count == 1 || !members.prefix.isEmpty()) {
       return "'%s%s'".formatted(Printable.of(members.prefix), members.count == 1 ? "" : "*");
     }

@@ -1,7 +1,6 @@
 /**
- * Finds and names the application that holds the most of a limit that all clients share. When a
- * limit is full, that application is the one that waits or is refused. Each limit enforces this
- * where it is counted.
+ * Describes what fills a limit that all clients share, for the log and {@code doctor}. Each limit
+ * decides where it is counted what to refuse or evict.
  *
  * <p>No threads or clocks of its own. Only {@link io.minikafka.limit.LargestFamily} is not
  * thread-safe.

@@ -64,10 +64,10 @@ class NameFamilyTest {
   @Test
   void weightsDecide() {
     var names = List.of("a-1", "a-2", "large");
-    assertEquals("'a-*'", label(NameFamily.largest(names)));
+    assertEquals("'a-*'", NameFamily.largest(names).label());
     assertEquals(
         "'large'",
-        label(NameFamily.largest(names, name -> name, name -> name.equals("large") ? 3 : 1)));
+        NameFamily.largest(names, name -> name, name -> name.equals("large") ? 3 : 1).label());
   }
 
   @Test
@@ -78,18 +78,14 @@ class NameFamilyTest {
 
   @Test
   void aLabelIsShortAndPrintable() {
-    assertEquals("'a\\n*'", label(NameFamily.largest(List.of("a\n1", "a\n2"))));
-    assertEquals(102, label(NameFamily.largest(List.of("x".repeat(30_000)))).length());
+    assertEquals("'a\\n*'", NameFamily.largest(List.of("a\n1", "a\n2")).label());
+    assertEquals(102, NameFamily.largest(List.of("x".repeat(30_000))).label().length());
   }
 
   @Test
   void withoutNamesTheFamilyIsEmpty() {
     assertFalse(NameFamily.largest(List.of()).contains(""));
     assertTrue(NameFamily.largest(List.of("")).contains(""));
-  }
-
-  private static String label(NameFamily family) {
-    return family.asHolder(SharedLimit.GROUPS, "").label();
   }
 
   private String name(String pattern) {

@@ -64,7 +64,11 @@ public final class TransactionTable {
       new TreeSet<>(
           Comparator.comparingLong((Entry entry) -> entry.deadlineMs)
               .thenComparing(entry -> entry.value.id()));
-  private final NavigableSet<Transaction> finished = new TreeSet<>(TransactionTable::byAge);
+
+  // Each finished id is in one of these.
+  private final NavigableSet<Transaction> usedOnce = new TreeSet<>(TransactionTable::byAge);
+  private final NavigableSet<Transaction> reused = new TreeSet<>(TransactionTable::byAge);
+
   private final LargestFamily largestFamily =
       new LargestFamily(() -> NameFamily.largest(entries.keySet()));
   private final LargestFamily largestOpenFamily =
@@ -93,6 +97,12 @@ public final class TransactionTable {
      */
     boolean unsaved;
 
+    /**
+     * Whether the id was used again after a transaction. A restart forgets this if the log has been
+     * compacted.
+     */
+    private boolean reused;
+
     private long deadlineMs;
 
     Entry(Transaction value) {
@@ -115,6 +125,7 @@ public final class TransactionTable {
     Entry entry = entries.putIfAbsent(value.id(), new Entry(value));
     if (entry != null) {
       unindex(entry.value);
+      entry.reused |= entry.value.startedMs() >= 0 && entry.value.startedMs() != value.startedMs();
       entry.value = value;
       entry.unsaved = false;
     } else {
@@ -130,7 +141,7 @@ public final class TransactionTable {
     if (value.state().isOpen()) {
       open.put(value.id(), value);
     } else {
-      finished.add(value);
+      (entry != null && entry.reused ? reused : usedOnce).add(value);
       finishedBytes += value.heapBytes();
     }
   }
@@ -147,7 +158,7 @@ public final class TransactionTable {
     bytes -= old.heapBytes();
     idBytes -= Transaction.heapBytes(old.id());
     open.remove(old.id());
-    if (finished.remove(old)) {
+    if (usedOnce.remove(old) || reused.remove(old)) {
       finishedBytes -= old.heapBytes();
     }
     for (PendingOffsets pending : old.groups()) {
@@ -189,16 +200,14 @@ public final class TransactionTable {
   }
 
   /**
-   * Chooses the least recently used finished id. If one {@link NameFamily} is dominant, its ids are
-   * chosen before all others.
+   * Chooses the least recently used finished id, but spares reused ids while they are less than a
+   * quarter. If they were always spared, stale ones would leave no room for new ids.
    */
   public Optional<Transaction> nextToEvict() {
-    NameFamily family = largestFamily.get();
-    Stream<Transaction> preferred =
-        family.isDominant()
-            ? finished.stream().filter(one -> family.contains(one.id()))
-            : Stream.empty();
-    return preferred.findFirst().or(() -> finished.stream().findFirst());
+    Stream<Transaction> oldest = usedOnce.stream().limit(1);
+    return usedOnce.size() > 3L * reused.size()
+        ? oldest.findFirst()
+        : Stream.concat(oldest, reused.stream().limit(1)).min(TransactionTable::byAge);
   }
 
   /** The memory of finished ids that groups may claim by evicting them. */
@@ -265,7 +274,7 @@ public final class TransactionTable {
     if (entries.containsKey(id)) {
       return Optional.empty();
     }
-    if (size() >= limits.maxIds() && finished.isEmpty()) {
+    if (size() >= limits.maxIds() && nextToEvict().isEmpty()) {
       return Optional.of(
           "too many open transactions; %s is %d".formatted(MAX_IDS, limits.maxIds()));
     }

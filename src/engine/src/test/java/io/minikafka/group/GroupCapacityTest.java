@@ -236,16 +236,6 @@ class GroupCapacityTest {
   }
 
   @Test
-  void anIdleIdOutlivesTheLargestFamilysNewerOnes() {
-    ProducerEpoch idle = init("billing");
-    fillWithIds();
-    driver.restart();
-    fillWithIds();
-
-    assertEquals(CoordinatorError.NONE, begin("billing", idle));
-  }
-
-  @Test
   void aSmallFamilyIsNotEvictedForNamesThatAreAllDifferent() {
     List<ProducerEpoch> running = new ArrayList<>();
     for (int i = 0; i < 200; i++) {

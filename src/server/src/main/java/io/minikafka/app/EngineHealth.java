@@ -16,7 +16,6 @@ import io.minikafka.broker.logs.LastBackup;
 import io.minikafka.caller.Caller;
 import io.minikafka.limit.LimitUse;
 import io.minikafka.log.LogDirectory;
-import io.minikafka.log.file.FreeSpace;
 import io.minikafka.monitoring.MeterReadings;
 import io.minikafka.net.DataServer;
 import io.minikafka.partition.StorageExhaustedException;
@@ -95,8 +94,7 @@ record EngineHealth(
 
   @Override
   public long reservedBytes(long volumeBytes) {
-    long configured = resources.settings().storage().reservedDiskBytes();
-    return configured < 0 ? FreeSpace.defaultReserve(volumeBytes) : configured;
+    return resources.reservedBytes(volumeBytes);
   }
 
   @Override

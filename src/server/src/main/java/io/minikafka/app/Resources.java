@@ -117,13 +117,18 @@ final class Resources {
 
   /** Its thread ends when it is idle, so it needs no shutdown. */
   Spooler makeSpooler() {
-    long reservedBytes =
-        Math.max(settings.storage().reservedDiskBytes(), FreeSpace.defaultReserve(Long.MAX_VALUE));
+    long volumeBytes = space(dependencies.disk()::totalBytes).orElse(Long.MAX_VALUE);
     return new Spooler(
         // Always the local disk, as for responses.
-        new SpoolFile(dependencies.disk(), directory(), reservedBytes),
+        new SpoolFile(dependencies.disk(), directory(), reservedBytes(volumeBytes)),
         NodeThreads.pool("minikafka-spooler-", 1),
         threads.timers());
+  }
+
+  /** The free space below which a volume of this size refuses produce requests. */
+  long reservedBytes(long volumeBytes) {
+    long configured = settings.storage().reservedDiskBytes();
+    return configured < 0 ? FreeSpace.defaultReserve(volumeBytes) : configured;
   }
 
   /** A standby runs no engine, so its relays get the data port's connections and memory. */

@@ -95,6 +95,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final ConnectionTimeouts timeouts;
   private final SlowFrameTimer slowFrameTimer;
   private final Admission admission;
+  private final Abandonment abandonment = new Abandonment();
   private final Instant openedAt;
 
   // Touched only by the event loop.
@@ -662,7 +663,9 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   private void checkSlot() {
     // Producers that disconnect faster than their quota drains must not lock out other addresses.
-    slot.setIdleMs(Math.max(timeouts.idleMs(), draining ? 1 : 0));
+    if (draining || abandonment.check(session, ageMs, timeouts.idleMs())) {
+      slot.abandon();
+    }
     boolean hasAddress = protocol != null || ageMs > RELAY_HANDSHAKE_MS;
     if (hasAddress && !slot.tryKeep(!mustAuthenticate()) && timeouts.idleMs() > 0) {
       close(CloseReason.TOO_MANY_CONNECTIONS);

@@ -6,57 +6,69 @@ import io.minikafka.limit.LimitWarnings;
 import io.minikafka.limit.SharedLimit;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Limits the data port's connections, so that an application that leaks them locks out only itself.
- * At the limit, a new connection replaces the longest idle one of the address that has the most.
- * The new connections of that address are refused.
+ * Limits the data port's connections, so that an application that leaks them locks out mainly
+ * itself. The largest application is often a healthy one, so only {@linkplain Abandonment
+ * abandoned} connections are replaced. A healthy application has some of those too, such as the
+ * bootstrap connections of Java clients. At the limit:
+ *
+ * <ol>
+ *   <li>Each address may keep an <em>allowance</em> of abandoned connections, an eighth of the
+ *       limit. An address below it replaces one from the address that is furthest above it.
+ *   <li>Otherwise, an address with few connections is served in <em>spare</em> slots beyond the
+ *       limit. One address can take only half of them.
+ * </ol>
  *
  * <p>A connection must not replace another before its login, and a relayed one has its client's
- * address only after a handshake. Until then it has one of a few <em>spare</em> slots beyond the
- * limit. It also stays there, and is served, while the largest address has no idle connection. One
- * address can take only half of the spare slots, so failing logins do not block the others.
+ * address only after a handshake. Until then it also has a spare slot.
  *
  * <p>Thread-safe.
  */
 final class ConnectionLimit {
-  private static final long EVICTED = -1;
+  private static final String SETTING = "minikafka.net.max-connections, capped by memory";
+  private static final int LISTED_ADDRESSES = 3;
 
   private final int limit;
   private final int spareLimit;
+  private final int allowance;
   private final LimitWarnings warnings;
 
-  // Guarded by this. A slot is either regular or spare, and no set of an address is empty.
-  private final Map<String, Set<Slot>> byAddress = new HashMap<>();
-  private final Set<Slot> spares = new HashSet<>();
-  private int regular;
+  // Guarded by this. A slot is either regular or spare, and only regular ones are replaced.
+  private final Slots regular = new Slots();
+  private final Slots replaceable = new Slots();
+  private final Slots spares = new Slots();
 
   ConnectionLimit(int limit, int spareLimit, LongSupplier nanoTime) {
     this.limit = limit;
     this.spareLimit = spareLimit;
+    this.allowance = Math.ceilDiv(limit, 8);
     this.warnings = new LimitWarnings(nanoTime);
   }
 
   /** One connection's share of the limit. Only its event loop calls these methods. */
   final class Slot {
-    /**
-     * 0 while the connection is in use. Its event loop and an evicting thread both change this
-     * atomically, so a connection never starts a request once it is evicted.
-     */
-    private final AtomicLong idleMs = new AtomicLong();
-
     private volatile Runnable close = () -> {};
     private volatile boolean spare;
 
-    /** Guarded by the limit. */
+    /** Only the event loop uses it, so a connection in use takes no lock for a request. */
+    private boolean abandoned;
+
+    // Guarded by the limit.
     private String address;
+    private boolean evicted;
+
+    /** Whether the client was accepted in its spare slot, and may thus be working. */
+    private boolean served;
 
     private Slot(String address) {
       this.address = address;
@@ -67,23 +79,36 @@ final class ConnectionLimit {
       close = action;
     }
 
-    void setIdleMs(long ms) {
-      idleMs.updateAndGet(old -> old == EVICTED ? old : ms);
+    /** Allows an eviction until the next {@link #tryUse}. */
+    void abandon() {
+      if (!abandoned) {
+        abandoned = true;
+        synchronized (ConnectionLimit.this) {
+          if (regular.contains(this)) {
+            replaceable.add(this);
+          }
+        }
+      }
     }
 
-    /** Prevents an eviction until the next {@link #setIdleMs}. False if it is too late. */
+    /** Prevents an eviction. False if it is too late. */
     boolean tryUse() {
-      long idle = idleMs.get();
-      return idle == 0 || (idle != EVICTED && idleMs.compareAndSet(idle, 0));
+      if (abandoned) {
+        synchronized (ConnectionLimit.this) {
+          replaceable.remove(this);
+          abandoned = evicted;
+        }
+      }
+      return !abandoned;
     }
 
     /** Counts the connection under the address of a relay's client. */
     void moveTo(String client) {
       synchronized (ConnectionLimit.this) {
-        boolean wasRegular = removeRegular(this);
-        address = client;
-        if (wasRegular) {
-          addRegular(this);
+        Slots kind = spare ? spares : regular;
+        if (tryUse() && kind.remove(this)) {
+          address = client;
+          kind.add(this);
         }
       }
     }
@@ -100,7 +125,8 @@ final class ConnectionLimit {
     void release() {
       synchronized (ConnectionLimit.this) {
         spares.remove(this);
-        removeRegular(this);
+        regular.remove(this);
+        replaceable.remove(this);
       }
     }
   }
@@ -113,15 +139,12 @@ final class ConnectionLimit {
   synchronized Optional<Slot> admit(String address, boolean needsLogin, boolean mayBeRelay) {
     Slot slot = new Slot(address);
     if (count() < limit) {
-      addRegular(slot);
-      return Optional.of(slot);
-    }
-    boolean hasClaim = hasFewer(address);
-    if ((hasClaim || mayBeRelay) && hasSpareFor(address)) {
+      regular.add(slot);
+    } else if ((mayBeRelay || hasClaim(address)) && hasSpareFor(address)) {
       slot.spare = true;
       spares.add(slot);
-    } else if (hasClaim && !needsLogin && (regular < limit || evictOne())) {
-      addRegular(slot);
+    } else if (!needsLogin && tryMakeRoomFor(address)) {
+      regular.add(slot);
     } else {
       warnOfRefusal(address);
       return Optional.empty();
@@ -133,59 +156,47 @@ final class ConnectionLimit {
     if (!spares.contains(slot)) {
       return true;
     }
-    if (regular >= limit && !hasFewer(slot.address)) {
+    boolean isWorking = slot.served && !slot.abandoned;
+    if (regular.size >= limit && !isWorking && !hasClaim(slot.address)) {
       warnOfRefusal(slot.address);
       return false;
     }
-    if (loggedIn && (regular < limit || evictOne())) {
+    slot.served |= loggedIn;
+    if (loggedIn && tryMakeRoomFor(slot.address)) {
       slot.spare = false;
+      // The next check reports it again, now as a regular slot.
+      slot.abandoned = false;
       spares.remove(slot);
-      addRegular(slot);
+      regular.add(slot);
     }
     return true;
   }
 
-  /** Whether the address has fewer than the largest one even after it has taken a slot from it. */
-  private boolean hasFewer(String address) {
-    return byAddress.getOrDefault(address, Set.of()).size() + 1 < largest().size();
+  private boolean hasClaim(String address) {
+    return 2 * regular.of(address).size() < spareLimit || mayReplace(address);
   }
 
   private boolean hasSpareFor(String address) {
-    return spares.size() < spareLimit
-        && 2 * spares.stream().filter(slot -> slot.address.equals(address)).count() < spareLimit;
+    return spares.size < spareLimit && 2 * spares.of(address).size() < spareLimit;
   }
 
-  private Set<Slot> largest() {
-    return byAddress.values().stream().max(Comparator.comparingInt(Set::size)).orElse(Set.of());
+  /** An address exactly at its allowance neither takes nor loses, so leaks do not take turns. */
+  private boolean mayReplace(String address) {
+    return replaceable.of(address).size() < allowance && replaceable.largest().size() > allowance;
   }
 
-  /** Returns false if the largest address has no idle connection. */
-  private boolean evictOne() {
-    Slot idlest =
-        largest().stream().max(Comparator.comparingLong(slot -> slot.idleMs.get())).orElseThrow();
-    if (idlest.idleMs.getAndUpdate(idle -> idle > 0 ? EVICTED : idle) <= 0) {
+  private boolean tryMakeRoomFor(String address) {
+    if (regular.size < limit) {
+      return true;
+    }
+    if (!mayReplace(address)) {
       return false;
     }
-    warnings.evicted(SharedLimit.CONNECTIONS, "an idle or disconnected client", this::holder);
-    removeRegular(idlest);
-    idlest.close.run();
-    return true;
-  }
-
-  private void addRegular(Slot slot) {
-    byAddress.computeIfAbsent(slot.address, _ -> new HashSet<>()).add(slot);
-    regular++;
-  }
-
-  private boolean removeRegular(Slot slot) {
-    Set<Slot> slots = byAddress.get(slot.address);
-    if (slots == null || !slots.remove(slot)) {
-      return false;
-    }
-    if (slots.isEmpty()) {
-      byAddress.remove(slot.address);
-    }
-    regular--;
+    warnings.evicted(SharedLimit.CONNECTIONS, "an abandoned connection", this::holder);
+    Slot oldest = replaceable.largest().iterator().next();
+    oldest.evicted = true;
+    oldest.release();
+    oldest.close.run();
     return true;
   }
 
@@ -193,19 +204,84 @@ final class ConnectionLimit {
     warnings.refused(SharedLimit.CONNECTIONS, "a connection from " + address, this::holder);
   }
 
+  /** Blames an address only if it is above its allowance. */
   private Holder holder() {
-    Map<String, Long> counts = new HashMap<>();
-    byAddress.forEach((address, slots) -> counts.put(address, (long) slots.size()));
-    return Holder.ofAddresses(
-        SharedLimit.CONNECTIONS, "minikafka.net.max-connections, capped by memory", counts);
+    Set<Slot> most = replaceable.largest();
+    if (most.size() <= allowance) {
+      return new Holder(SharedLimit.CONNECTIONS, SETTING, "", listLargest());
+    }
+    String address = most.iterator().next().address;
+    String words =
+        String.format(
+            Locale.ROOT,
+            "Address %s has abandoned %,d of %,d connections.",
+            address,
+            most.size(),
+            regular.size);
+    return new Holder(SharedLimit.CONNECTIONS, SETTING, address, words);
+  }
+
+  private String listLargest() {
+    List<String> largest =
+        regular.byAddress.keySet().stream()
+            .sorted(Comparator.comparingInt(address -> -regular.of(address).size()))
+            .limit(LISTED_ADDRESSES)
+            .toList();
+    return String.format(
+        Locale.ROOT,
+        "No address stands out. The largest have %,d of %,d connections: %s. In all, %,d are abandoned.",
+        largest.stream().mapToInt(address -> regular.of(address).size()).sum(),
+        regular.size,
+        largest.stream()
+            .map(
+                address ->
+                    String.format(Locale.ROOT, "%s (%,d)", address, regular.of(address).size()))
+            .collect(Collectors.joining(", ")),
+        replaceable.size);
   }
 
   /** Including the spare slots in use. */
   synchronized int count() {
-    return regular + spares.size();
+    return regular.size + spares.size;
   }
 
   synchronized Stream<LimitUse> highUse() {
-    return LimitUse.ifHigh((double) regular / limit, this::holder);
+    return LimitUse.ifHigh((double) regular.size / limit, this::holder);
+  }
+
+  /** Slots by address, oldest first. No set of an address is empty. */
+  private static final class Slots {
+    final Map<String, Set<Slot>> byAddress = new HashMap<>();
+    int size;
+
+    Set<Slot> of(String address) {
+      return byAddress.getOrDefault(address, Set.of());
+    }
+
+    Set<Slot> largest() {
+      return byAddress.values().stream().max(Comparator.comparingInt(Set::size)).orElse(Set.of());
+    }
+
+    boolean contains(Slot slot) {
+      return of(slot.address).contains(slot);
+    }
+
+    void add(Slot slot) {
+      byAddress.computeIfAbsent(slot.address, _ -> new LinkedHashSet<>()).add(slot);
+      size++;
+    }
+
+    boolean remove(Slot slot) {
+      if (!contains(slot)) {
+        return false;
+      }
+      Set<Slot> slots = of(slot.address);
+      slots.remove(slot);
+      if (slots.isEmpty()) {
+        byAddress.remove(slot.address);
+      }
+      size--;
+      return true;
+    }
   }
 }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -142,6 +143,20 @@ public final class EmbeddedBroker implements AutoCloseable {
     stop();
     settings.addAll(List.of(changedSettings));
     engine = bench.started(TestSettings.of(directory, settings.toArray(String[]::new)));
+  }
+
+  /** From now on, the volume reports this size and free space. */
+  public void restartOnVolume(long totalBytes, long usableBytes) {
+    bench.disk.volume = Optional.of(new SteeredDisk.Volume(totalBytes, usableBytes));
+    restart();
+  }
+
+  /** Returns an action that moves the broker's timers a second ahead. */
+  public Runnable restartWithSkippingTimers() {
+    var timers = new AtomicReference<SkippingTimers>();
+    bench.timers = real -> timers.updateAndGet(_ -> new SkippingTimers(real));
+    restart();
+    return () -> timers.get().skip(1_000_000_000);
   }
 
   /** From now on, opening this file fails with an I/O error. */

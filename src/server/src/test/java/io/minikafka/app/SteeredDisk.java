@@ -6,6 +6,7 @@ import io.minikafka.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The real disk, with the test's hand on opening, forcing and locking. */
 final class SteeredDisk extends ForwardingDisk {
@@ -19,8 +20,23 @@ final class SteeredDisk extends ForwardingDisk {
   volatile Hand beforeForce = file -> {};
   volatile Hand beforeWrite = file -> {};
 
+  record Volume(long totalBytes, long usableBytes) {}
+
+  /** Reported instead of the real volume. */
+  volatile Optional<Volume> volume = Optional.empty();
+
   SteeredDisk() {
     super(new LocalDisk());
+  }
+
+  @Override
+  public long totalBytes(Path directory) throws IOException {
+    return volume.isPresent() ? volume.get().totalBytes : super.totalBytes(directory);
+  }
+
+  @Override
+  public long usableBytes(Path directory) throws IOException {
+    return volume.isPresent() ? volume.get().usableBytes : super.usableBytes(directory);
   }
 
   @Override

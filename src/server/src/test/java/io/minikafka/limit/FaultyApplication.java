@@ -24,18 +24,15 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
-import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
@@ -55,7 +52,12 @@ final class FaultyApplication implements AutoCloseable {
   }
 
   private KafkaWire connect() throws IOException {
-    var from = InetAddress.getByName(ADDRESS);
+    return connectFrom(ADDRESS);
+  }
+
+  /** The connection closes with this application. */
+  KafkaWire connectFrom(String address) throws IOException {
+    var from = InetAddress.getByName(address);
     wires.add(new KafkaWire(new Socket(InetAddress.getLoopbackAddress(), broker.port(), from, 0)));
     return wires.getLast();
   }
@@ -64,14 +66,18 @@ final class FaultyApplication implements AutoCloseable {
     return prefix + new UUID(random.nextLong(), random.nextLong());
   }
 
-  void leakConnections(int count) throws IOException {
+  /** Returns how many connections the broker has admitted. */
+  int leakConnections(String address, int count) {
+    int admitted = 0;
     for (int i = 0; i < count; i++) {
       try {
-        connect().call(new ApiVersionsRequestData(), 0);
+        connectFrom(address).call(new ApiVersionsRequestData(), 0);
+        admitted++;
       } catch (IOException _) {
         // The broker has refused it.
       }
     }
+    return admitted;
   }
 
   void leakConsumers(int count) throws IOException {
@@ -116,30 +122,18 @@ final class FaultyApplication implements AutoCloseable {
   void useNewTransactionalIds(String prefix, int count) throws IOException {
     KafkaWire wire = connect();
     for (int i = 0; i < count; i++) {
-      assertEquals(0, initProducer(wire, randomName(prefix)).errorCode());
+      var _ = new WireProducer(wire, randomName(prefix));
     }
   }
 
   /** Stops when the broker refuses one. */
   void abandonTransactions(String prefix) throws IOException {
     KafkaWire wire = connect();
-    short error = 0;
-    while (error == 0) {
+    Errors error = Errors.NONE;
+    while (error == Errors.NONE) {
       String id = randomName(prefix);
-      InitProducerIdResponseData producer = initProducer(wire, id);
-      var begin =
-          new AddOffsetsToTxnRequestData()
-              .setTransactionalId(id)
-              .setProducerId(producer.producerId())
-              .setGroupId("clicks");
-      error = wire.<AddOffsetsToTxnResponseData>call(begin, 3).errorCode();
+      error = new WireProducer(wire, id, WireProducer.init(wire, id).producerId()).begin();
     }
-  }
-
-  private static InitProducerIdResponseData initProducer(KafkaWire wire, String id)
-      throws IOException {
-    return wire.call(
-        new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(60_000), 2);
   }
 
   /** Each new producer writes one batch to every partition. */
@@ -194,17 +188,17 @@ final class FaultyApplication implements AutoCloseable {
           wire.send(commit("clicks", 1, offset), 8);
         }
       }
-      Poll.await(() -> pausedConnections() == connections);
+      Poll.await(() -> connections().filter(ConnectionDescription::held).count() == connections);
       return broker.metrics().get("minikafka.coordinator.mailbox").gauge().value();
     } finally {
       stall.complete(null);
     }
   }
 
-  private long pausedConnections() {
+  /** Those of all applications. */
+  Stream<ConnectionDescription> connections() {
     var listed = broker.controls().broker().connections(1000, 0).join();
-    return ((Result.Done<ConnectionPage>) listed)
-        .value().connections().stream().filter(ConnectionDescription::held).count();
+    return ((Result.Done<ConnectionPage>) listed).value().connections().stream();
   }
 
   @Override

@@ -28,14 +28,20 @@ final class HealthyApplication implements AutoCloseable {
     producer.initTransactions();
   }
 
-  /** Writes a record, which an old group and a new one read and commit. */
+  /** Commits two transactions, whose records an old group and a new one read and commit. */
   void work() throws Exception {
+    List<Long> offsets = List.of(commitRecord(), commitRecord());
+    long offset = offsets.getLast();
+    assertEquals(offsets, consume("prod-billing", offset));
+    assertEquals(sent, consume("prod-report-" + sent, offset).size());
+  }
+
+  private long commitRecord() throws Exception {
     producer.beginTransaction();
     long offset = producer.send(new ProducerRecord<>(TOPIC, new byte[1])).get().offset();
     producer.commitTransaction();
     sent++;
-    assertEquals(List.of(offset), consume("prod-billing", offset));
-    assertEquals(sent, consume("prod-report-" + sent, offset).size());
+    return offset;
   }
 
   private List<Long> consume(String group, long lastOffset) throws Exception {

@@ -15,16 +15,26 @@ import io.minikafka.broker.health.Finding;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
+import io.minikafka.frontend.kafka.DataRequests;
+import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.suite.Poll;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** For each shared limit, an application with a bug that fills it runs beside a healthy one. */
+/**
+ * For each shared limit, an application with a bug that fills it runs beside a healthy one. {@code
+ * LeakedConnectionsTest} has the cases that depend on the speed of a leak.
+ */
 @Timeout(300)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs further loopback addresses")
 class SharedLimitsTest {
@@ -61,12 +74,6 @@ class SharedLimitsTest {
 
   static Stream<Case> cases() {
     return Stream.of(
-        new Case(
-            "connections",
-            List.of("net.max-connections", "40"),
-            faulty -> faulty.leakConnections(50),
-            List.of("minikafka.net.max-connections", "holder is " + FaultyApplication.ADDRESS),
-            true),
         new Case(
             "parked fetches",
             List.of("net.max-parked-fetches", "20"),
@@ -186,6 +193,154 @@ class SharedLimitsTest {
       List<String> parts = List.of("open transactions", "holder is 'webshop-*', with 50 of 50");
       awaitText(log::lines, parts);
       awaitText(this::limitFindings, parts);
+    }
+  }
+
+  @Test
+  void anAddressIsNamedOnlyForItsAbandonedConnections() throws Exception {
+    broker = EmbeddedBroker.start(dir, "net.max-connections", "80");
+    Runnable skipSecond = broker.restartWithSkippingTimers();
+    var topic = DataRequests.create(broker, "jobs", 1);
+    try (var faulty = new FaultyApplication(broker)) {
+      List<WireProducer> large = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        large.add(new WireProducer(faulty.connectFrom("127.0.0.3"), "billing-" + i));
+        assertEquals(Errors.NONE, large.getLast().begin());
+      }
+      // These are as silent as the leaked connections at their address, and older.
+      KafkaWire member = faulty.connectFrom(FaultyApplication.ADDRESS);
+      var heartbeat = new ShareGroupHeartbeatRequestData().setGroupId("workers").setMemberId("a");
+      member.call(heartbeat.setSubscribedTopicNames(List.of(topic.name())), 1);
+      KafkaWire worker = faulty.connectFrom(FaultyApplication.ADDRESS);
+      assertEquals(Errors.NONE, shareFetch(worker, topic, 0));
+      var committer = new WireProducer(faulty.connectFrom(FaultyApplication.ADDRESS), "offsets");
+      assertEquals(Errors.NONE, committer.beginWithOffset(topic.name()));
+      // A finished transaction does not protect its connection.
+      new WireProducer(faulty.connectFrom(FaultyApplication.ADDRESS), "finished").transact();
+
+      assertEquals(26, faulty.leakConnections(FaultyApplication.ADDRESS, 30));
+      List<String> nobody =
+          List.of("No address stands out", "80 of 80 connections: 127.0.0.3 (50), 127.0.0.2 (30)");
+      awaitText(log::lines, nobody);
+      awaitText(this::limitFindings, nobody);
+
+      String named = "Address 127.0.0.2 has abandoned 27 of 80 connections";
+      awaitText(
+          () -> {
+            skipSecond.run();
+            return limitFindings();
+          },
+          List.of("minikafka.net.max-connections", named));
+      // Each address may keep ten.
+      assertEquals(17, faulty.leakConnections("127.0.0.4", 30));
+      awaitText(log::lines, List.of("evicted an abandoned connection", named));
+
+      member.call(new ApiVersionsRequestData(), 0);
+      assertEquals(Errors.NONE, shareFetch(worker, topic, 1));
+      assertEquals(Errors.NONE, committer.commit());
+      for (WireProducer producer : large) {
+        assertEquals(Errors.NONE, producer.commit());
+      }
+    }
+  }
+
+  private static Errors shareFetch(KafkaWire wire, DataRequests topic, int sessionEpoch)
+      throws IOException {
+    var wanted = new ShareFetchRequestData.FetchTopic().setTopicId(topic.id());
+    wanted.partitions().add(new ShareFetchRequestData.FetchPartition());
+    var request = new ShareFetchRequestData().setGroupId("workers").setMemberId("a");
+    request.setShareSessionEpoch(sessionEpoch).setMaxRecords(1).topics().add(wanted);
+    return Errors.forCode(wire.<ShareFetchResponseData>call(request, 1).errorCode());
+  }
+
+  @Test
+  void theLargestFamilyKeepsItsReusedIdsBesideSingleUseIdsOfManyNames() throws Exception {
+    broker = EmbeddedBroker.start(dir, "kafka.max-transactional-ids", "100");
+    try (var faulty = new FaultyApplication(broker)) {
+      List<WireProducer> healthy =
+          startProducers(faulty.connectFrom("127.0.0.1"), "billing-", 20, 2);
+
+      for (char replica = 'g'; replica <= 'z'; replica++) {
+        faulty.useNewTransactionalIds("shop" + replica + "-", 10);
+      }
+
+      healthy.forEach(WireProducer::transact);
+    }
+  }
+
+  @Test
+  void newProducersWorkBesideStaleReusedIds() throws Exception {
+    broker = EmbeddedBroker.start(dir, "kafka.max-transactional-ids", "100");
+    try (var wire = new KafkaWire(broker.port())) {
+      startProducers(wire, "retired-", 100, 2);
+
+      startProducers(wire, "billing-", 15, 0).forEach(WireProducer::transact);
+    }
+  }
+
+  /** Flink's sink takes a new id for each checkpoint, and commits it after a recovery. */
+  @Test
+  void theNewestSingleUseIdsAndIdleProducersSurviveRestarts() throws Exception {
+    broker = EmbeddedBroker.start(dir, "kafka.max-transactional-ids", "100");
+    List<WireProducer> survivors = new ArrayList<>();
+    for (int run = 0; run < 2; run++) {
+      try (var wire = new KafkaWire(broker.port())) {
+        if (run == 0) {
+          survivors.addAll(startProducers(wire, "billing-", 5, 2));
+        }
+        List<WireProducer> sinks = startProducers(wire, "flink-sink-" + run + "-", 110, 1);
+        if (run == 1) {
+          survivors.addAll(sinks.subList(100, 110));
+        }
+      }
+      broker.restart();
+    }
+
+    try (var faulty = new FaultyApplication(broker)) {
+      faulty.useNewTransactionalIds("flink-sink-", 50);
+      KafkaWire wire = faulty.connectFrom("127.0.0.1");
+      survivors.forEach(producer -> producer.over(wire).transact());
+    }
+  }
+
+  private static List<WireProducer> startProducers(
+      KafkaWire wire, String prefix, int count, int transactions) {
+    List<WireProducer> producers = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      producers.add(new WireProducer(wire, prefix + i));
+      for (int done = 0; done < transactions; done++) {
+        producers.getLast().transact();
+      }
+    }
+    return producers;
+  }
+
+  /** Without the request file, the broker would free their memory by closing them. */
+  @Test
+  void slowSendersOnASmallVolumeDelayNobody() throws Exception {
+    broker =
+        EmbeddedBroker.start(
+            dir, "net.max-frame-bytes", "1048576", "net.total-in-flight-bytes", "2097152");
+    broker.restartOnVolume(256 << 20, 230 << 20);
+    var request =
+        DataRequests.create(broker, "uploads", 1, "flush.policy", "none")
+            .produce(1, DataRequests.batch("none", "x".repeat(900_000)));
+    byte[] frame = KafkaWire.frame(request, 13, 0);
+    try (var faulty = new FaultyApplication(broker)) {
+      List<KafkaWire> slow = new ArrayList<>();
+      for (int i = 0; i < 10; i++) {
+        slow.add(faulty.connectFrom(FaultyApplication.ADDRESS));
+        slow.getLast().write(Arrays.copyOf(frame, 20_000));
+      }
+      Poll.await(() -> faulty.connections().filter(one -> one.receivedBytes() > 0).count() == 10);
+
+      KafkaWire fast = faulty.connectFrom("127.0.0.1");
+      assertEquals(Errors.NONE, DataRequests.error(fast.call(request, 13)));
+
+      for (KafkaWire sender : slow) {
+        sender.write(Arrays.copyOfRange(frame, 20_000, frame.length));
+        assertEquals(0, sender.readFrame().getInt(), "the correlation id");
+      }
     }
   }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class ConnectionLimitTest {
   private static final int LIMIT = 10;
   private static final int SPARES = 4;
+  private static final int ALLOWANCE = 2;
 
   private final List<Slot> evicted = new ArrayList<>();
   private ConnectionLimit limit = new ConnectionLimit(LIMIT, SPARES, () -> 0);
@@ -27,10 +28,10 @@ class ConnectionLimitTest {
   }
 
   @Test
-  void theLongestIdleConnectionOfTheLargestAddressIsEvictedOnlyAfterALogin() {
-    fill("quiet", 1).getFirst().setIdleMs(9000);
-    List<Slot> leaked = fill("leak", LIMIT - 1);
-    leaked.get(3).setIdleMs(5000);
+  void theOldestAbandonedConnectionOfTheWorstAddressIsEvictedOnlyAfterALogin() {
+    fill("quiet", ALLOWANCE + 1);
+    List<Slot> leaked = fill("leak", LIMIT - ALLOWANCE - 1);
+    leaked.subList(0, 3).forEach(Slot::tryUse);
     Slot slot = limit.admit("new", true, false).orElseThrow();
 
     assertTrue(slot.tryKeep(false));
@@ -53,8 +54,8 @@ class ConnectionLimitTest {
     assertEquals(List.of(), evicted);
 
     busy.getLast().release();
-    assertEquals(Optional.empty(), limit.admit("leak", false, false));
     assertTrue(slot.tryKeep(true));
+    assertEquals(Optional.empty(), limit.admit("leak", false, false));
     assertEquals(List.of(), evicted);
   }
 
@@ -78,6 +79,42 @@ class ConnectionLimitTest {
   }
 
   @Test
+  void anAddressLosesOnlyWhatExceedsItsAllowance() {
+    limit = new ConnectionLimit(LIMIT, 0, () -> 0);
+    fill("large", LIMIT).subList(ALLOWANCE + 1, LIMIT).forEach(Slot::tryUse);
+    assertTrue(holder().startsWith("Address large has abandoned 3 of 10"), holder());
+
+    assertTrue(limit.admit("new", false, false).isPresent());
+
+    assertEquals(Optional.empty(), limit.admit("new", false, false));
+    assertEquals(1, evicted.size());
+    assertEquals(
+        "No address stands out. The largest have 10 of 10 connections: large (9), new (1)."
+            + " In all, 2 are abandoned.",
+        holder());
+  }
+
+  @Test
+  void aSpareSlotOutlastsTheClaimOfItsAddressUntilItIsAbandoned() {
+    List<Slot> busy = fill("large", LIMIT);
+    busy.forEach(Slot::tryUse);
+    Slot slot = limit.admit("new", false, false).orElseThrow();
+    assertTrue(slot.tryKeep(true));
+    for (Slot leaving : busy.subList(0, SPARES / 2)) {
+      leaving.release();
+      assertTrue(limit.admit("new", false, false).orElseThrow().tryKeep(true));
+    }
+
+    assertTrue(slot.tryKeep(true));
+    slot.abandon();
+    assertFalse(slot.tryKeep(true));
+  }
+
+  private String holder() {
+    return limit.highUse().findAny().orElseThrow().holder().inWords();
+  }
+
+  @Test
   void withoutSpareSlotsOnlyAConnectionThatNeedsNoLoginReplacesAnother() {
     limit = new ConnectionLimit(LIMIT, 0, () -> 0);
     fill("leak", LIMIT);
@@ -94,7 +131,7 @@ class ConnectionLimitTest {
         .count();
   }
 
-  /** Admits idle connections. */
+  /** Admits abandoned connections. */
   private List<Slot> fill(String address, int count) {
     List<Slot> slots =
         Stream.generate(() -> limit.admit(address, false, false).orElseThrow())
@@ -102,7 +139,7 @@ class ConnectionLimitTest {
             .toList();
     for (Slot slot : slots) {
       slot.onEviction(() -> evicted.add(slot));
-      slot.setIdleMs(1000);
+      slot.abandon();
     }
     return slots;
   }

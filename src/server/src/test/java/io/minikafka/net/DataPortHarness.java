@@ -198,6 +198,10 @@ public abstract class DataPortHarness {
     return keep(new WireClient(settings().host(), port, receiveBytes));
   }
 
+  final WireClient connectFrom(String address) throws IOException {
+    return keep(WireClient.from(address, port));
+  }
+
   private WireClient keep(WireClient client) throws IOException {
     if (usesTls()) {
       client.startTls(tls);

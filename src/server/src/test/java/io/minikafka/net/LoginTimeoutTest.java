@@ -2,51 +2,13 @@ package io.minikafka.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.broker.data.DataPlane;
-import io.minikafka.partition.FakeStores;
-import io.minikafka.security.TestSecurity;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
 
 /** A client has ten seconds for its TLS handshake and its login, without the broker's pauses. */
-class LoginTimeoutTest extends DataPortHarness {
-  @Override
-  boolean usesTls() {
-    return true;
-  }
-
-  /** A client certificate would count as a login. */
-  @Override
-  SSLEngine newEngine() {
-    SSLEngine engine = super.newEngine();
-    engine.setWantClientAuth(false);
-    return engine;
-  }
-
-  @Override
-  DataPlane dataPlane() {
-    DataPlane data = broker.data;
-    return new DataPlane(
-        data.topics(),
-        data.coordinator(),
-        data.producerIds(),
-        data.parkedFetches(),
-        data.replays(),
-        data.limits(),
-        data.timers(),
-        data.worker(),
-        data.reader(),
-        data.pool(),
-        data.clients(),
-        TestSecurity.of(true, new FakeStores().meta(), timers),
-        data.observer(),
-        data.leaderEpochs(),
-        data.writes());
-  }
-
+class LoginTimeoutTest extends SecurePortHarness {
   @Test
   void pauseOfTheBrokerDoesNotCountAgainstALogin() throws IOException {
     connectAndGreet();

@@ -58,23 +58,25 @@ class RelayedConnectionLimitTest extends DataPortHarness {
     standby.setOpen(true);
     follow();
     for (int i = 0; i < LIMIT; i++) {
-      assertEquals(0, connectFrom("127.0.0.2").ask(Requests.hello(1)).error());
+      assertEquals(0, relayFrom("127.0.0.2").ask(Requests.hello(1)).error());
     }
-    for (WireClient waiting : relayed.subList(0, LIMIT - 1)) {
+    for (WireClient waiting : relayed.subList(0, LIMIT - 2)) {
       waiting.send(Requests.fetch1(2, 60_000, 1, topic.id(), 0, 0));
     }
-    awaitParked(LIMIT - 1);
-    advanceSeconds(3);
+    awaitParked(LIMIT - 2);
+    advanceSeconds(2);
+    assertEquals(0, relayed.getLast().ask(Requests.hello(2)).error());
+    advanceSeconds(32);
 
     // The standby's probe must work at the limit, and replaces no connection.
     standby.relays().pause();
     follow();
     assertEquals(List.of(), observed.refused);
-    assertThrows(IOException.class, () -> connectFrom("127.0.0.2").ask(Requests.hello(1)));
-    assertEquals(0, connectFrom("127.0.0.3").ask(Requests.hello(1)).error());
+    assertThrows(IOException.class, () -> relayFrom("127.0.0.2").ask(Requests.hello(1)));
+    assertEquals(0, relayFrom("127.0.0.3").ask(Requests.hello(1)).error());
 
-    assertTrue(relayed.get(LIMIT - 1).isClosed());
-    assertEquals(LIMIT - 1, broker.parkedFetches.count());
+    assertTrue(relayed.get(LIMIT - 2).isClosed());
+    assertEquals(LIMIT - 2, broker.parkedFetches.count());
     assertEquals(LIMIT, server.connections());
   }
 
@@ -95,7 +97,7 @@ class RelayedConnectionLimitTest extends DataPortHarness {
     await("the end of the probe", () -> server.connections() == before);
   }
 
-  private WireClient connectFrom(String address) throws IOException {
+  private WireClient relayFrom(String address) throws IOException {
     relayed.add(WireClient.from(address, standby.port(Endpoint.DEFAULT.listener())));
     return relayed.getLast();
   }

@@ -78,6 +78,7 @@ public final class Session {
 
   final NativeDivergence divergence = new NativeDivergence();
 
+  private long recordRequests;
   private int rotation;
   private boolean held;
 
@@ -89,6 +90,9 @@ public final class Session {
 
   /** Written by whichever thread completes a group request. The last write wins. */
   private volatile Optional<ConnectionDescription.Member> member = Optional.empty();
+
+  /** Written by whichever thread sends a transaction's request. */
+  private volatile boolean inTransaction;
 
   /** The requests that wait for the coordinator. Any thread. */
   private final Set<GroupCall<?>> groupCalls = ConcurrentHashMap.newKeySet();
@@ -252,6 +256,7 @@ public final class Session {
    * throttled.
    */
   public int chargeProduce(long bytes) {
+    recordRequests++;
     Throttle throttle = data.security().quotas().produce();
     int delayMs = throttle.charge(caller.principal(), bytes);
     if (delayMs > 0) {
@@ -302,6 +307,7 @@ public final class Session {
    * would only fill memory.
    */
   void read(FetchRun<?> fetch) {
+    recordRequests++;
     reads.add(fetch);
     readAhead.hurry();
     startReads();
@@ -407,6 +413,21 @@ public final class Session {
   /** Returns the group member that last used this connection. Any thread. */
   public Optional<ConnectionDescription.Member> member() {
     return member;
+  }
+
+  /** Grows with each produce and fetch, but not with the metadata requests of an idle client. */
+  public long recordRequests() {
+    return recordRequests;
+  }
+
+  /** Whether the client may have a group membership, share locks or an open transaction. */
+  public boolean isCoordinated() {
+    return inGroups || inTransaction || !shareSessions.isEmpty();
+  }
+
+  /** Records whether the client's latest request may have left a transaction open. Any thread. */
+  public void setInTransaction(boolean open) {
+    inTransaction = open;
   }
 
   /** Returns how many requests wait for records or for the coordinator. */

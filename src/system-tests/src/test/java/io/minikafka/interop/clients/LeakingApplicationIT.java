@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
+import io.minikafka.frontend.kafka.DataRequests;
+import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.smallpod.MemoryCgroup;
@@ -12,6 +14,8 @@ import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Interop;
 import io.minikafka.suite.Poll;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Timeout;
@@ -28,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * In 256 MiB and with default limits, a Kafka Connect worker goes on beside a librdkafka
- * application that leaks connections or groups. librdkafka cannot choose its own address, so that
- * application connects over IPv6.
+ * In 256 MiB and with default limits, healthy applications go on beside one that leaks connections
+ * or groups. Kafka's clients cannot choose their own address, so a second application connects over
+ * IPv6.
  */
 @Interop
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -42,6 +47,7 @@ class LeakingApplicationIT {
   private final int leakPort = FreePorts.next();
   private final ConnectWorker connect = new ConnectWorker();
   private final List<ChildProcess> children = new ArrayList<>();
+  private final List<KafkaWire> leaked = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
   private final List<String> brokerFlags = new ArrayList<>();
   private final List<String> commandFlags = new ArrayList<>();
@@ -56,6 +62,9 @@ class LeakingApplicationIT {
   void stopAll() throws Exception {
     for (ChildProcess child : children) {
       child.kill();
+    }
+    for (KafkaWire wire : leaked) {
+      wire.close();
     }
     if (broker != null) {
       broker.kill();
@@ -75,6 +84,54 @@ class LeakingApplicationIT {
   @ValueSource(booleans = {false, true})
   void leakedGroups(boolean secure) throws Exception {
     restartBesideLeak("groups", secure, "webshop-*");
+  }
+
+  /** The leak uses plain sockets, because it needs many addresses. It opens 50 a second. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void aLargeApplicationIsUndisturbedAndSmallOnesStart(int addresses) throws Exception {
+    Program python = Program.python("python/quiet_application.py", "confluent_kafka");
+    startBroker(false);
+    run("topic", "create", "clicks");
+    run("topic", "create", "reports", "--partitions=2");
+    String bootstrap = "127.0.0.1:" + broker.port();
+    Path stop = dir.resolve("stop");
+    ChildProcess librdkafka = start(python.with(bootstrap, "reports", "20", stop.toString()));
+    await(() -> librdkafka.log().contains("ready"));
+
+    try (var large = new QuietJavaApplication(bootstrap, "orders", 50)) {
+      assertTrue(large.connections() > 100, large.connections() + " connections");
+      for (int second = 1; second <= 55; second++) {
+        for (int i = 0; i < 50; i++) {
+          leakConnection("127.0.1." + (1 + leaked.size() % addresses));
+          large.poll();
+          Thread.sleep(20);
+        }
+        if (second == 15 || second == 55) {
+          // Before and after the first leaked connections count as abandoned.
+          awaitRefusal("connections", 0);
+          large.sendAndRead();
+          new QuietJavaApplication("[::1]:" + leakPort, "small-" + second, 1).close();
+        }
+      }
+      assertDoctorBlamesOnly(addresses == 1 ? "Address 127.0.1.1 has" : "No address stands out");
+      large.sendAndRead();
+      large.assertUndisturbed();
+    }
+    Files.createFile(stop);
+    assertEquals(List.of("ready"), librdkafka.output());
+  }
+
+  private void leakConnection(String address) throws IOException {
+    var from = InetAddress.ofLiteral(address);
+    leaked.add(new KafkaWire(new Socket(InetAddress.getLoopbackAddress(), broker.port(), from, 0)));
+    var clicks = new DataRequests("clicks", Uuid.ZERO_UUID);
+    try {
+      leaked.getLast().call(clicks.produce(1, DataRequests.batch("none", "click")), 9);
+    } catch (IOException _) {
+      // The broker has refused it.
+      leaked.getLast().close();
+    }
   }
 
   private void restartBesideLeak(String bug, boolean secure, String holder) throws Exception {

@@ -39,6 +39,9 @@ public final class TransactionCalls {
     if (id.isEmpty()) {
       return CompletableFuture.completedFuture(new Outcome(Errors.INVALID_REQUEST));
     }
+    boolean leavesNoneOpen =
+        request instanceof TransactionRequest.Init || request instanceof TransactionRequest.End;
+    call.session().setInTransaction(!leavesNoneOpen);
     LongFunction<GroupEvent> event = ticket -> new GroupEvent.Transactional(ticket, id, request);
     var sent =
         request instanceof TransactionRequest.Init init && init.current().equals(ProducerEpoch.NONE)

@@ -97,6 +97,9 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
             request.memberId(), Objects.requireNonNullElse(request.groupInstanceId(), ""));
     var commit = new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets);
     boolean addsGroup = call.version() >= ADDS_GROUP_SINCE;
+    if (addsGroup) {
+      call.session().setInTransaction(true);
+    }
     String group = request.groupId();
     LongFunction<GroupEvent> event =
         ticket ->
