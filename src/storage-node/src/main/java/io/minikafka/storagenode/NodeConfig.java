@@ -49,16 +49,35 @@ record NodeConfig(
     if (flags.httpPort != null && (flags.httpPort < 1 || flags.httpPort > 65_535)) {
       throw new NodeFailure("--http-port is %d, must be 1 to 65535", flags.httpPort);
     }
-    return new NodeConfig(
-        flags.id,
-        peers.get(flags.id - 1),
-        peers.subList(0, VOTERS),
-        Optional.ofNullable(flags.host),
-        Optional.ofNullable(flags.httpPort),
-        flags.dataDir.toAbsolutePath().normalize(),
-        flags.bootstrap,
-        tls(flags),
-        Map.copyOf(flags.overrides));
+    var config =
+        new NodeConfig(
+            flags.id,
+            peers.get(flags.id - 1),
+            peers.subList(0, VOTERS),
+            Optional.ofNullable(flags.host),
+            Optional.ofNullable(flags.httpPort),
+            flags.dataDir.toAbsolutePath().normalize(),
+            flags.bootstrap,
+            tls(flags),
+            Map.copyOf(flags.overrides));
+    if (config.createsOpenCluster()) {
+      throw new NodeFailure(
+          "without TLS, anyone who can reach this node could read and delete all data; add --tls-cert FILE --tls-key FILE --tls-ca FILE (see docs/operate/cluster.md), or accept that on a trusted network with --host %s",
+          config.self.host());
+    }
+    return config;
+  }
+
+  /**
+   * All voters must be on loopback, because Debian maps a machine's own name there. A directory
+   * that already belongs to a cluster gets its own error for {@code --bootstrap}.
+   */
+  private boolean createsOpenCluster() {
+    return bootstrap
+        && tls.isEmpty()
+        && host.isEmpty()
+        && !NodeDirectory.belongsToCluster(dataDir)
+        && !(self.isLoopback() && voters.stream().allMatch(Peer::isLoopback));
   }
 
   private static List<Peer> peers(String text) {

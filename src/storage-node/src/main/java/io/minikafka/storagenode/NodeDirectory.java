@@ -56,9 +56,12 @@ final class NodeDirectory {
     if (lock.tryLock() == null) {
       throw new NodeFailure("the data directory %s is in use by another storage node", root);
     }
-    clusterInstance =
-        Files.exists(root.resolve(IDENTITY)) ? Optional.of(checkIdentity()) : Optional.empty();
+    clusterInstance = belongsToCluster(root) ? Optional.of(checkIdentity()) : Optional.empty();
     restrictAccess();
+  }
+
+  static boolean belongsToCluster(Path root) {
+    return Files.exists(root.resolve(IDENTITY));
   }
 
   /**

@@ -83,7 +83,7 @@ class ShippedImagesIT {
         docker network create --internal $NAME
         for i in 1 2 3; do
           %1$s -d --name $NAME-s$i --network $NAME --network-alias s$i -m 1g %2$s \
-            storage --id $i --peers s1,s2,s3 --data-dir data --bootstrap
+            storage --id $i --peers s1,s2,s3 --host 0.0.0.0 --data-dir data --bootstrap
         done
         %1$s -d --name $NAME --network $NAME --restart unless-stopped %3$s serve --cluster s1,s2,s3
         """

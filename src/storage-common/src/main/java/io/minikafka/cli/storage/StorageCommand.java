@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
       "See docs/operate/cluster.md.",
       "",
       "Examples:",
-      "  minikafka storage --id 1 --peers s1,s2,s3 --data-dir /data --bootstrap",
-      "  minikafka storage --id 4 --peers s1,s2,s3,s4 --data-dir /data"
+      "  minikafka storage --id 1 --peers s1,s2,s3 --data-dir /data --bootstrap --tls-cert s1.crt --tls-key s1.key --tls-ca ca.crt",
+      "  minikafka storage --id 4 --peers s1,s2,s3,s4 --data-dir /data --tls-cert s4.crt --tls-key s4.key --tls-ca ca.crt"
     })
 public final class StorageCommand implements Callable<Integer> {
   @Option(
@@ -52,7 +52,10 @@ public final class StorageCommand implements Callable<Integer> {
       description = "Data directory.")
   public Path dataDir;
 
-  @Option(names = "--bootstrap", description = "Create a new cluster. Only for its first start.")
+  @Option(
+      names = "--bootstrap",
+      description =
+          "Create a new cluster. Only for its first start. Needs TLS, --peers on loopback, or --host.")
   public boolean bootstrap;
 
   @Option(
