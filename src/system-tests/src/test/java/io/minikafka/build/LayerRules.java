@@ -45,6 +45,7 @@ final class LayerRules {
           entry("security", "org.jose4j"),
           entry("frontend.kafka", "org.apache.kafka.common"),
           entry("net", "io.vertx.core io.netty"),
+          entry("app.security", "io.vertx.ext.web"),
           entry("app.tls", "io.netty.buffer io.netty.handler.ssl"),
           entry("admin.v1 frontend.grpc", GRPC + " " + CDI + " io.smallrye"),
           entry("frontend.grpc", "grpc.health.v1 io.vertx"),

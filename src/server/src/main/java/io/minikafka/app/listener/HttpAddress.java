@@ -16,6 +16,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
  * The address of the HTTP port. It is checked before Quarkus boots, because Quarkus opens it during
@@ -41,6 +42,11 @@ public record HttpAddress(String host, int port) {
     } catch (IllegalArgumentException | NoSuchElementException e) {
       return Optional.empty();
     }
+  }
+
+  /** The host that the running broker's HTTP port is bound to. */
+  public static String configuredHost() {
+    return ConfigProvider.getConfig().getValue("quarkus.http.host", String.class);
   }
 
   /** The error if a data port has the same address. */

@@ -18,7 +18,10 @@ public interface ConsoleSettings {
   @WithConverter(TrueOrFalse.class)
   boolean readOnly();
 
-  /** Further host names that it responds to, separated by commas, or {@code *}. */
+  /**
+   * Further [host names](../operate/console.md#host-names) of the HTTP port, separated by commas,
+   * or {@code *}.
+   */
   @Local
   @WithDefault("")
   Optional<String> allowedHosts();

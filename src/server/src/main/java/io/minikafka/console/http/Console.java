@@ -7,6 +7,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.app.security.SsoConfig;
+import io.minikafka.app.settings.AllowedHosts;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ConsoleSettings;
 import io.minikafka.console.ui.Response;
@@ -51,7 +52,7 @@ public final class Console {
   private final LocalChannels channels;
   private final Function<String, Routes> sections;
   private final boolean hasBucket;
-  private final SiteGuard guard;
+  private final AllowedHosts hosts;
   private final Logins logins;
   private final Assets assets = new Assets();
   private final Responder.Shared shared;
@@ -64,12 +65,12 @@ public final class Console {
     this.channels = channels;
     this.sections = sections;
     hasBucket = broker.bucket().url().isPresent();
-    guard = new SiteGuard(broker.advertisedHost() + "," + settings.allowedHosts().orElse(""));
+    hosts = AllowedHosts.of(broker);
     logins =
         new Logins(
             channels,
             Duration.ofMillis(settings.sessionTimeoutMs()),
-            SsoConfig.of(broker).map(config -> new SingleSignOn(config, guard)));
+            SsoConfig.of(broker).map(config -> new SingleSignOn(config, new SiteGuard(hosts))));
     shared = new Responder.Shared(new Templates(), logins, assets.version(), settings.readOnly());
     Thread.ofVirtual().name("minikafka-console").start(shared.templates()::warmUp);
   }
@@ -100,14 +101,8 @@ public final class Console {
   }
 
   private Optional<String> refusal(Exchange exchange) {
-    String authority = exchange.authority();
-    if (!exchange.request.isSSL() && !guard.acceptsHost(authority)) {
-      return Optional.of(
-          "The console does not respond to the name %s. If it is yours, add it to minikafka.console.allowed-hosts.\n"
-              .formatted(SiteGuard.withoutPort(authority)));
-    }
-    return SiteGuard.acceptsSource(exchange.isPost(), authority, exchange::header)
-        ? Optional.empty()
+    return SiteGuard.acceptsSource(exchange.isPost(), exchange.authority(), exchange::header)
+        ? hosts.refusal(exchange.request)
         : Optional.of(
             "The console refuses requests from other sites. A proxy must keep the Host header.\n");
   }

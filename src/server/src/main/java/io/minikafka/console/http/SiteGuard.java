@@ -1,42 +1,20 @@
 package io.minikafka.console.http;
 
 import io.minikafka.app.security.SsoConfig;
-import java.util.HashSet;
-import java.util.Locale;
-import java.util.Set;
+import io.minikafka.app.settings.AllowedHosts;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Keeps other web sites from using a visitor's browser against the console. Immutable. */
 final class SiteGuard {
-  /** Addresses, and names that nobody can register in the public DNS. */
-  private static final Pattern PRIVATE_HOST =
-      Pattern.compile(
-          "[\\w-]+|[\\d.]+|\\[?[\\da-f.]*:[\\da-f:.]+]?|.+\\.(localhost|internal|svc|cluster\\.local)");
-
   private static final Pattern ORIGIN =
       Pattern.compile("https?://([\\w.-]+|\\[[\\da-f:]+])(:\\d{1,5})?");
 
-  private final Set<String> hosts = new HashSet<>();
+  private final AllowedHosts hosts;
 
-  /**
-   * @param allowedHosts separated by commas
-   */
-  SiteGuard(String allowedHosts) {
-    for (String host : allowedHosts.split(",", -1)) {
-      hosts.add(withoutPort(host.strip()));
-    }
-    hosts.remove("");
-  }
-
-  /**
-   * Prevents DNS rebinding, in which a site points its own name at the broker. TLS needs no such
-   * check, because the broker's certificate does not have that name.
-   */
-  boolean acceptsHost(String authority) {
-    String host = withoutPort(authority);
-    return hosts.contains("*") || hosts.contains(host) || PRIVATE_HOST.matcher(host).matches();
+  SiteGuard(AllowedHosts hosts) {
+    this.hosts = hosts;
   }
 
   /**
@@ -46,11 +24,7 @@ final class SiteGuard {
   boolean isOwnOrigin(String origin) {
     Matcher parts = ORIGIN.matcher(origin);
     return parts.matches()
-        && (hosts.contains(parts.group(1)) || SsoConfig.isLoopbackName(parts.group(1)));
-  }
-
-  static String withoutPort(String authority) {
-    return authority.replaceFirst(":\\d+$", "").toLowerCase(Locale.ROOT);
+        && (hosts.lists(parts.group(1)) || SsoConfig.isLoopbackName(parts.group(1)));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.minikafka.FreePorts;
 import io.minikafka.LogLines;
 import io.minikafka.app.security.SsoConfig;
+import io.minikafka.app.settings.AllowedHosts;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.console.sso.Account;
 import io.minikafka.frontend.grpc.Identity;
@@ -31,7 +32,7 @@ class SingleSignOnTest {
             Optional.empty(),
             "sub",
             "groups");
-    var sso = new SingleSignOn(config, new SiteGuard(""));
+    var sso = new SingleSignOn(config, new SiteGuard(new AllowedHosts("")));
     var account =
         new Account(
             "a",

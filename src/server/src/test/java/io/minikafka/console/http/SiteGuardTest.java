@@ -1,36 +1,13 @@
 package io.minikafka.console.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.app.settings.AllowedHosts;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SiteGuardTest {
-  @ParameterizedTest
-  @CsvSource({
-    "localhost:8080, true",
-    "10.0.0.7:8080, true",
-    "[::1]:8080, true",
-    "[::1], true",
-    "minikafka, true",
-    "minikafka.events.svc:8080, true",
-    "minikafka.events.svc.cluster.local, true",
-    "KAFKA.example.org:443, true",
-    "example.org, false",
-    "localhost.example.org, false",
-    "127.0.0.1.example.org:8080, false",
-    "dead.beef:8080, false",
-    "kafka.example.org.example.net, false",
-    "'', false"
-  })
-  void acceptsOnlyHostsThatNoOtherSiteCanHave(String authority, boolean accepted) {
-    assertEquals(
-        accepted, new SiteGuard("a.example.org, kafka.example.org").acceptsHost(authority));
-  }
-
   @ParameterizedTest
   @CsvSource({
     "https://kafka.example.org, true",
@@ -46,12 +23,8 @@ class SiteGuardTest {
     "null, false"
   })
   void aLoginReturnsOnlyToLoopbackOrANamedHost(String origin, boolean accepted) {
-    assertEquals(accepted, new SiteGuard("*, kafka.example.org").isOwnOrigin(origin));
-  }
-
-  @Test
-  void aStarAcceptsEveryHost() {
-    assertTrue(new SiteGuard("*").acceptsHost("example.org"));
+    assertEquals(
+        accepted, new SiteGuard(new AllowedHosts("*, kafka.example.org")).isOwnOrigin(origin));
   }
 
   @ParameterizedTest
