@@ -17,6 +17,7 @@ import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ChangedSettings;
 import io.minikafka.app.settings.TextSettings;
+import io.minikafka.app.settings.reader.DefaultHost;
 import io.minikafka.app.settings.reader.SettingBounds;
 import io.minikafka.app.settings.reader.SettingsFile;
 import io.minikafka.app.settings.reader.SettingsReader;
@@ -33,6 +34,7 @@ import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.monitoring.NodeStatus;
 import io.minikafka.net.http.HttpLimits;
+import io.minikafka.net.loopback.BothLoopbacks;
 import io.minikafka.net.relay.Routing;
 import io.minikafka.text.Printable;
 import io.minikafka.text.output.ProcessOutput;
@@ -177,6 +179,10 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       }
     }
     engine = Optional.of(made);
+    if (kafkaEnv.active()) {
+      // Kafka binds only the first address of a name.
+      BothLoopbacks.disable();
+    }
     HttpLimits.set(made.httpConnections());
     NodeThreads.daemon("minikafka-node", () -> run(made)).start();
   }
@@ -200,8 +206,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
         if (made.listeners().configs().size() > 1 || KafkaEnv.installed().active()) {
           LOG.log(Level.INFO, made.listeners().describe(made::portOf));
         }
-        SecuritySetup.warning(settings, made.listeners())
-            .ifPresent(line -> LOG.log(Level.WARNING, line));
+        SecuritySetup.warning(settings, made.listeners(), HttpAddress.configuredHost())
+            .ifPresentOrElse(line -> LOG.log(Level.WARNING, line), this::logDefaultHost);
         SecuritySetup.superUserWarnings(
                 settings, KafkaEnv.installed().security(), made.controls().orElseThrow().security())
             .forEach(line -> LOG.log(Level.WARNING, line));
@@ -212,6 +218,14 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     } catch (RuntimeException | Error e) {
       LOG.log(Level.ERROR, "Startup failed", e);
       FatalExit.because("startup failed: " + e);
+    }
+  }
+
+  private void logDefaultHost() {
+    if (DefaultHost.isLocalhostByDefault(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class))) {
+      LOG.log(
+          Level.INFO,
+          "Only this machine can connect. To let others in, " + DefaultHost.HOW_TO_OPEN);
     }
   }
 
@@ -269,7 +283,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             made.recovery().orElseThrow(),
             made.groups()));
     if (settings.console().enabled() && isHttpEnabled()) {
-      String host = ConfigProvider.getConfig().getValue("quarkus.http.host", String.class);
+      String host = HttpAddress.configuredHost();
       boolean secure = settings.tls().certFile().isPresent();
       print("Console: " + new HttpAddress(host, httpPort()).consoleUrl(secure));
     }

@@ -3,6 +3,7 @@ package io.minikafka.app;
 import io.minikafka.Timers;
 import io.minikafka.app.cluster.ClusterSetup;
 import io.minikafka.app.listener.AdvertisedAddress;
+import io.minikafka.app.listener.HttpAddress;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.BrokerSettings;
@@ -104,7 +105,8 @@ record EngineHealth(
 
   @Override
   public Optional<String> openAccess() {
-    return SecuritySetup.warning(resources.settings(), resources.listeners());
+    return SecuritySetup.warning(
+        resources.settings(), resources.listeners(), HttpAddress.configuredHost());
   }
 
   @Override

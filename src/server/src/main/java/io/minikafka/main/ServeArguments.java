@@ -10,6 +10,7 @@ import io.minikafka.app.process.EventLoopPool;
 import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.reader.DefaultHost;
 import io.minikafka.app.settings.reader.SettingsReader;
 import io.minikafka.app.tls.TlsSetup;
 import io.minikafka.text.Printable;
@@ -136,6 +137,7 @@ record ServeArguments(
         Optional<HttpAddress> http = HttpAddress.of(config, settings);
         yield http.flatMap(address -> address.clash(settings))
             .or(() -> TlsSetup.error(settings))
+            .or(() -> DefaultHost.error(settings, config))
             .map(problem -> fail(report, problem, ExitCode.USAGE))
             .or(
                 () ->

@@ -28,10 +28,10 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  minikafka serve",
-      "  minikafka serve --data-dir ~/minikafka-data --host 127.0.0.1",
+      "  minikafka serve --data-dir ~/minikafka-data",
       "  minikafka serve --bucket s3://logs/eu",
-      "  minikafka serve --cluster s3://logs/eu",
-      "  minikafka serve --cluster node1,node2,node3",
+      "  minikafka serve --cluster s3://logs/eu --host 10.0.0.5",
+      "  minikafka serve --cluster node1,node2,node3 --host 10.0.0.5",
       "  minikafka serve --port 0 --http-port 0 --flush none -D quarkus.log.level=DEBUG"
     })
 final class ServeCommand implements Callable<Integer> {

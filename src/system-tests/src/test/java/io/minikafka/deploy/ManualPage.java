@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** The files that a page of the manual gives to copy. */
-final class ManualPage {
+public final class ManualPage {
   private ManualPage() {}
 
   static List<String> blocks(String page, String language) throws IOException {
@@ -15,7 +15,7 @@ final class ManualPage {
   }
 
   /** The first block after a heading. */
-  static String block(String page, String heading, String language) throws IOException {
+  public static String block(String page, String heading, String language) throws IOException {
     String text = read(page);
     int start = text.indexOf("# " + heading + "\n");
     if (start < 0) {

@@ -71,7 +71,8 @@ class ShippedUnitsIT {
       var machine = SystemdMachine.boot(docker, "s" + id, archive(BROKER), archive(STORAGE));
       machine.run(steps("install", "A storage node under systemd"));
       machine.run(
-          "sed -i 's/--id 1/--id " + id + "/' /etc/systemd/system/minikafka-storage.service");
+          "sed -i 's/--id 1/--id %1$d --host s%1$d/' /etc/systemd/system/minikafka-storage.service"
+              .formatted(id));
       machine.run(start[0]);
       machines.add(machine);
     }
@@ -81,7 +82,7 @@ class ShippedUnitsIT {
     }
     for (SystemdMachine machine : machines.subList(0, 2)) {
       machine.run(
-          "printf '%s\\n' MINIKAFKA_CLUSTER_PEERS=s1,s2,s3 MINIKAFKA_ADVERTISED_HOST=s1 >/etc/default/minikafka");
+          "printf '%s\\n' MINIKAFKA_CLUSTER_PEERS=s1,s2,s3 MINIKAFKA_HOST=0.0.0.0 MINIKAFKA_ADVERTISED_HOST=s1 >/etc/default/minikafka");
       install(machine, version);
     }
     SystemdMachine leader = machines.getFirst();

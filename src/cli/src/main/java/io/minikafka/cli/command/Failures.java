@@ -62,6 +62,13 @@ public final class Failures {
   private static final Pattern OF_ENVIRONMENT = Pattern.compile("\\$\\{env:(\\w+).*");
   private static final Pattern CLASS_NAME = Pattern.compile(" \\((?:\\w+\\.)+\\w+(?:: .*)?\\)$");
 
+  /** Matches the messages of the data port's and the HTTP port's clients. */
+  private static final Pattern REFUSED_BY_ANOTHER_MACHINE =
+      Pattern.compile("cannot connect to (?!localhost:|127\\.|\\[::1])[^ /]+: Connection refused");
+
+  private static final String LOCALHOST_HINT =
+      "; without security, a broker listens only on localhost unless it has MINIKAFKA_HOST";
+
   private Failures() {}
 
   /** Has a command line, and all commands that were added to it, say it so. */
@@ -198,6 +205,11 @@ public final class Failures {
 
   /** The message of a failure, with a hint at the options that can cause it. */
   public static String words(Exception e) {
+    String words = describe(e);
+    return REFUSED_BY_ANOTHER_MACHINE.matcher(words).lookingAt() ? words + LOCALHOST_HINT : words;
+  }
+
+  private static String describe(Exception e) {
     String message = e.getMessage();
     return switch (e) {
       case NoSuchFileException missing -> "no such file: " + missing.getFile();
@@ -217,7 +229,7 @@ public final class Failures {
       case IOException told when message != null -> message;
       case MinikafkaException told when message != null -> message;
       case UncheckedIOException carrier when carrier.getCause() instanceof IOException cause ->
-          words(cause);
+          describe(cause);
       // What a library of ours says of a wrong argument or call is a sentence.
       case IllegalArgumentException told when message != null -> message;
       case IllegalStateException told when message != null -> message;

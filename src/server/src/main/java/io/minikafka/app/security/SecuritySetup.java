@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Builds the broker's {@link Security} from its settings, at startup. */
 public final class SecuritySetup {
@@ -100,7 +101,8 @@ public final class SecuritySetup {
   }
 
   /** The warning for an open broker that is reachable from the network. */
-  public static Optional<String> warning(BrokerSettings settings, Listeners listeners) {
+  public static Optional<String> warning(
+      BrokerSettings settings, Listeners listeners, String httpHost) {
     List<ListenerConfig> exposed =
         listeners.configs().stream().filter(one -> !isLoopback(one.bind().host())).toList();
     if (settings.security().enabled()) {
@@ -118,11 +120,12 @@ public final class SecuritySetup {
               "Anyone who can connect to the listener %s can read and delete data and manage users without authentication"
                   .formatted(String.join(" or ", open)));
     }
-    return exposed.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
+    return Stream.concat(exposed.stream().map(one -> one.bind().host()), Stream.of(httpHost))
+        .filter(host -> !isLoopback(host))
+        .findFirst()
+        .map(
             "Authentication is disabled and the broker listens on %s: anyone who can connect can read and delete all data. Set minikafka.security.enabled=true or use --host 127.0.0.1"
-                .formatted(exposed.getFirst().bind().host()));
+                ::formatted);
   }
 
   /** May ask the name service. */

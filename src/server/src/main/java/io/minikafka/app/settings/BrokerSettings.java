@@ -22,11 +22,12 @@ public interface BrokerSettings {
   Path dataDir();
 
   /**
-   * Bind address of both ports. {@code 0.0.0.0} and {@code ::} both mean all IPv4 and IPv6
-   * addresses.
+   * [Bind address](../operate/listeners.md#listen-address) of both ports. {@code 0.0.0.0} and
+   * {@code ::} both mean all IPv4 and IPv6 addresses, which is the default with security and in the
+   * images.
    */
   @Local
-  @WithDefault("0.0.0.0")
+  @WithDefault("localhost")
   String host();
 
   /** Data port. 0 picks a free port. */

@@ -115,6 +115,14 @@ public record ListenerConfig(
   private boolean overlaps(Address other) {
     return bind.port() != 0
         && bind.port() == other.port()
-        && (bind.isWildcard() || other.isWildcard() || bind.equals(other));
+        && (bind.isWildcard()
+            || other.isWildcard()
+            || bind.equals(other)
+            || isPartOfLocalhost(bind, other)
+            || isPartOfLocalhost(other, bind));
+  }
+
+  private static boolean isPartOfLocalhost(Address part, Address whole) {
+    return whole.host().equals("localhost") && Set.of("127.0.0.1", "::1").contains(part.host());
   }
 }

@@ -25,7 +25,8 @@ class SecuritySetupTest {
 
   private boolean warns(String... settings) {
     var read = TestSettings.of(dir, settings);
-    return SecuritySetup.warning(read, new Listeners(read, KafkaSecurity.NONE)).isPresent();
+    return SecuritySetup.warning(read, new Listeners(read, KafkaSecurity.NONE), read.host())
+        .isPresent();
   }
 
   @Test

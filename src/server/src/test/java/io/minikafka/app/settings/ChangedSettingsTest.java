@@ -40,7 +40,8 @@ class ChangedSettingsTest {
     System.setProperty("minikafka.host", "127.0.0.1");
     assertEquals(
         List.of(
-            new ChangedSetting("minikafka.host", "127.0.0.1", "0.0.0.0", Source.COMMAND_LINE, "")),
+            new ChangedSetting(
+                "minikafka.host", "127.0.0.1", "localhost", Source.COMMAND_LINE, "")),
         changed(builder -> builder));
   }
 

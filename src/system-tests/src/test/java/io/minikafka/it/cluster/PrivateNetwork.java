@@ -149,6 +149,11 @@ public final class PrivateNetwork implements AutoCloseable {
     return machines.get(node);
   }
 
+  /** The file of a node's network namespace. */
+  public String namespace(String node) {
+    return machine(node).prefix().get(1).replace("--net=", "");
+  }
+
   /** Where the nodes reach the test. */
   public InetAddress clientAddress() {
     return InetAddress.ofLiteral(subnet + 1);

@@ -237,12 +237,19 @@ public final class TestCluster implements AutoCloseable {
     int httpPort = FreePorts.next();
     List<String> flags = new ArrayList<>(brokerFlags);
     flags.addAll(List.of("--cluster", location));
-    flags.add((usesNames ? "-Dminikafka.advertised-host=" : "--host=") + host);
+    flags.addAll(hostFlags(host, usesNames));
     flags.addAll(List.of("--port", "" + dataPort, "--http-port", "" + httpPort));
     flags.addAll(moreFlags);
     brokers.add(
         new Broker(node(name, "serve", flags), host + ":" + dataPort, host + ":" + httpPort));
     return brokers.getLast();
+  }
+
+  /** The flags of a broker that clients reach at {@code host}. */
+  public static List<String> hostFlags(String host, boolean onAllAddresses) {
+    return onAllAddresses
+        ? List.of("--host=0.0.0.0", "-Dminikafka.advertised-host=" + host)
+        : List.of("--host=" + host);
   }
 
   private Node node(String name, String command, List<String> flags) {

@@ -2,10 +2,13 @@ package io.minikafka.it.startup;
 
 import static io.minikafka.it.startup.Podman.ok;
 import static io.minikafka.it.startup.Podman.podman;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.it.cluster.PrivateNetwork;
 import io.minikafka.it.fixture.Launcher.Result;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -89,8 +92,25 @@ class ContainerImageIT {
     ok("exec", "--env", strict, container, "minikafka", "--version");
   }
 
+  @Test
+  void anotherNetworkNamespaceReachesBothPorts() throws Exception {
+    try (var network = new PrivateNetwork(List.of("broker"))) {
+      start(List.of("--network=ns:" + network.namespace("broker")));
+      for (int port : List.of(9092, 8080)) {
+        assertDoesNotThrow(() -> new Socket(network.machine("broker").host(), port).close());
+      }
+    }
+  }
+
   /** A container of the image that is ready, with the one volume. */
   private String start(String... arguments) throws Exception {
+    return start(List.of(), arguments);
+  }
+
+  /**
+   * @param network the option that replaces the usual network, if any
+   */
+  private String start(List<String> network, String... arguments) throws Exception {
     String name = VOLUME + "-" + containers.size();
     containers.add(name);
     List<String> command = new ArrayList<>(List.of("run", "--detach", "--pull=never"));
@@ -98,6 +118,8 @@ class ContainerImageIT {
     command.addAll(List.of("--name", name, "--read-only", "--cap-drop=ALL"));
     command.addAll(List.of("--volume", VOLUME + ":/var/lib/minikafka"));
     command.addAll(Podman.runOptions());
+    command.removeIf(word -> !network.isEmpty() && word.startsWith("--network="));
+    command.addAll(network);
     command.add(IMAGE);
     command.addAll(List.of(arguments));
     ok(command.toArray(String[]::new));

@@ -2,6 +2,7 @@ package io.minikafka.app.settings.reader;
 
 import io.minikafka.TransferLimits;
 import io.minikafka.app.settings.ClusterMode;
+import io.minikafka.app.settings.SecuritySettings;
 import io.minikafka.app.settings.TextSettings;
 import io.minikafka.text.Units;
 import io.minikafka.text.UserPath;
@@ -50,6 +51,11 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
   @Override
   public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
     ConfigValue found = context.proceed(name);
+    if (found != null && followsHost(found)) {
+      // The library expands an expression from the sources, which lack the computed default.
+      String host = text(getValue(context, DefaultHost.SETTING));
+      found = host.isEmpty() ? found : found.withValue(host);
+    }
     if (!name.startsWith(PREFIX)) {
       return found;
     }
@@ -61,6 +67,12 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
     if (name.equals(DATA_DIR) && found != null && isDefault(found)) {
       ConfigValue image = context.proceed(IMAGE_DATA_DIR);
       found = image == null ? found : found.withValue(image.getValue());
+    }
+    if (name.equals(DefaultHost.SETTING) && found != null && isDefault(found)) {
+      boolean secured = Boolean.parseBoolean(text(getValue(context, SecuritySettings.ENABLED)));
+      found =
+          found.withValue(
+              DefaultHost.of(text(context.proceed(DefaultHost.IMAGE_VARIABLE)), secured));
     }
     if (found != null
         && (name.startsWith("minikafka.cluster.") || name.equals(ClusterMode.BUCKET_URL))
@@ -83,6 +95,12 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
                 && ClusterMode.isBucket(text(getValue(context, ClusterMode.PEERS)))
             ? ClusterMode.sessionTimeoutOnBucket(value)
             : value);
+  }
+
+  /** The defaults of the advertised host and the HTTP host. */
+  private static boolean followsHost(ConfigValue value) {
+    return "${minikafka.host}".equals(value.getRawValue())
+        || "${minikafka.host:localhost}".equals(value.getRawValue());
   }
 
   private static String text(@Nullable ConfigValue value) {

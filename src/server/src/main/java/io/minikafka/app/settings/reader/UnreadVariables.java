@@ -30,6 +30,7 @@ public final class UnreadVariables {
       Set.of(
           "KAFKA_HOME",
           SettingNormalizer.IMAGE_DATA_DIR,
+          DefaultHost.IMAGE_VARIABLE,
           "MINIKAFKA_BROKER",
           "MINIKAFKA_ADMIN",
           "MINIKAFKA_TRACE",

@@ -189,9 +189,10 @@ class ClusterFaultsIT {
   void aStorageNodeWhoseNameIsOnLoopbackNamesTheCause() throws Exception {
     try (var cluster = new DocumentedCluster(root)) {
       Node node = cluster.node("s1", "storage --id 1 --peers s1,s2,s3 --bootstrap");
-      node.start().assertRefused(1, "s1 resolves to the loopback address 127.0.1.1");
+      node.start().assertRefused(2, "--host s1");
+      node.start("--host=s1").assertRefused(1, "s1 resolves to the loopback address 127.0.1.1");
       cluster.network.setHostsEntry("s1", cluster.host(node) + " s1");
-      node.start().awaitOutput("to start with --bootstrap");
+      node.start("--host=s1").awaitOutput("to start with --bootstrap");
     }
   }
 
@@ -211,6 +212,11 @@ class ClusterFaultsIT {
       }
       Node broker = cluster.node("b1", "serve --cluster " + peers);
       broker.start().awaitOutput(" serves: ");
+      assertEquals(
+          "localhost:8080",
+          cluster.run("b1", "$0 cluster status | grep -o '^localhost:8080'").strip());
+      broker.terminate();
+      broker.start("--host=0.0.0.0").awaitOutput(" serves: ");
       assertKnownAs("127.0.1.1", cluster.operator(broker));
     }
   }

@@ -5,18 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.bucket.BucketProxy;
 import io.minikafka.bucket.BucketServer;
 import io.minikafka.bucket.Minio;
+import io.minikafka.deploy.ManualPage;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.Operator;
 import io.minikafka.it.cluster.PrivateNetwork;
 import io.minikafka.it.cluster.TestCluster;
+import io.minikafka.it.fixture.Launcher;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -46,15 +48,20 @@ final class DocumentedCluster implements AutoCloseable {
   void install(Backend backend, boolean onlyIpv6, String launcher) throws Exception {
     InetAddress test = onlyIpv6 ? network.useOnlyIpv6() : network.clientAddress();
     String serve;
-    Map<String, String> variables = Map.of();
+    // The manual's alternative to security, because the tests' clients have no credentials.
+    Map<String, String> variables = new HashMap<>(Map.of("MINIKAFKA_HOST", "0.0.0.0"));
     if (backend == Backend.BUCKET) {
       minio = Minio.start(root.resolve("minio"));
       bucket = new BucketProxy(minio, test);
-      variables = network.nameBucket(bucket, test);
+      variables.putAll(network.nameBucket(bucket, test));
       serve = command("bucket-cluster.md", "serve").replace("my-bucket", BucketServer.BUCKET);
     } else {
+      createCertificates();
       for (int id = 1; id <= 3; id++) {
-        String line = command("cluster.md", "storage").replace("--id 1", "--id " + id);
+        String line =
+            command("cluster.md", "storage")
+                .replace("--id 1", "--id " + id)
+                .replace(" s1.", " s" + id + ".");
         Node node = node("s" + id, line.replace(" --data-dir /data --bootstrap", ""));
         storage.add(node.useLauncher(launcher).start("--bootstrap"));
       }
@@ -71,12 +78,18 @@ final class DocumentedCluster implements AutoCloseable {
         .set("brokers.example", brokers.stream().map(b -> InetAddress.ofLiteral(host(b))).toList());
   }
 
+  private void createCertificates() throws Exception {
+    String script = ManualPage.block("operate/cluster", "TLS", "sh");
+    var result =
+        Launcher.runCommand(Map.of(), List.of("env", "-C", "" + root, "sh", "-ec", script));
+    assertEquals(0, result.exitCode(), result.err());
+  }
+
   private static String command(String page, String start) throws IOException {
-    try (Stream<String> lines = Files.lines(Path.of("docs/operate", page))) {
-      String line =
-          lines.filter(one -> one.startsWith("minikafka " + start)).findFirst().orElseThrow();
-      return line.replaceAll("^minikafka | +#.*", "");
-    }
+    String text = Files.readString(Path.of("docs/operate", page)).replaceAll("\\\\\n *", "");
+    String line =
+        text.lines().filter(one -> one.startsWith("minikafka " + start)).findFirst().orElseThrow();
+    return line.replaceAll("^minikafka | +#.*", "");
   }
 
   /** A node that is not started yet. */
@@ -86,7 +99,7 @@ final class DocumentedCluster implements AutoCloseable {
 
   Node node(String host, String name, String arguments) {
     List<String> words = new ArrayList<>(network.machine(host).prefix());
-    words.add(Node.launcher());
+    words.addAll(List.of("env", "-C", root.toString(), Node.launcher()));
     words.addAll(List.of(arguments.split(" ", -1)));
     nodes.add(new Node(root.resolve(name), words));
     return nodes.getLast();
@@ -103,7 +116,11 @@ final class DocumentedCluster implements AutoCloseable {
 
   /** Runs a script on a client's host, with the launcher as $0, and returns its output. */
   String run(String script) throws Exception {
-    List<String> words = new ArrayList<>(network.machine("client").prefix());
+    return run("client", script);
+  }
+
+  String run(String host, String script) throws Exception {
+    List<String> words = new ArrayList<>(network.machine(host).prefix());
     words.addAll(List.of("sh", "-ec", script, Node.launcher()));
     try (Node client = new Node(root.resolve("client"), words).withoutDataDirFlag().start()) {
       assertEquals(0, client.exitCode(), client.output());

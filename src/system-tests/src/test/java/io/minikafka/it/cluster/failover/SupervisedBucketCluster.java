@@ -88,10 +88,10 @@ final class SupervisedBucketCluster implements AutoCloseable {
               Node.launcher(),
               "serve",
               "--cluster=" + server.location(PREFIX),
-              (network.isPresent() ? "-Dminikafka.advertised-host=" : "--host=") + machine.host(),
               "--port=" + port,
               "--http-port=" + httpPort,
               "-Dminikafka.node-id=" + id));
+      command.addAll(TestCluster.hostFlags(machine.host(), network.isPresent()));
       command.addAll(FLAGS);
       // The heap of a 512 MiB container.
       Node node = new Node(root.resolve(name), command).javaOptions("-Xmx128m");
