@@ -65,6 +65,33 @@ class DeploymentIT extends BrokersOnMinio {
   }
 
   @Test
+  @Upgrade
+  void aRunningBrokerOfTheLastReleaseIsReplacedOnlyByATakeover() throws Exception {
+    String busy = "-Dminikafka.bucket.recovery-point-interval-ms=1000";
+    String current = launcher;
+    String previous = System.getProperty("it.previous.launcher");
+    launcher = previous;
+    new Broker("a", "--bucket", busy).serves().produce(5).stop();
+    // This build stores the interval of a broker without a name, which the last release accepts.
+    launcher = current;
+    new Broker("a", "--bucket", busy).serves().stop();
+    launcher = previous;
+    Broker owner = new Broker("a", "--bucket", busy).serves().prints("This broker owns");
+    launcher = current;
+
+    new Broker("b", "--bucket", RESTORE).refuses("another broker is running");
+    String directory = "--data-dir=" + root.resolve("b");
+    String step =
+        run(1, "backup", "restore", "--bucket", URL, directory)
+            .replaceFirst("(?s).*(MINIKAFKA_DEPLOYMENT_TAKE_OVER=\\S+).*", "$1");
+    run(0, "bucket", "status", "--check", owner.admin());
+
+    run(0, PROD, step, "backup", "restore", "--bucket", URL, directory);
+    owner.exits(URL);
+    new Broker("b", "--bucket", PROD).serves().hasAllRecords();
+  }
+
+  @Test
   void onlyTheFirstPodCreatesACluster() throws Exception {
     Broker second = new Broker("b", "--cluster", PROD, "MINIKAFKA_STATEFULSET_POD=events-1");
     await(() -> second.hasPrinted("only pod 0") || second.hasPrinted(" serves: "));
