@@ -34,6 +34,8 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
   @Override
   public void onManifest(Backup.Manifest manifest) {
     this.manifest = manifest;
+    // The wait for a bucket's owner is not part of the download.
+    shownNanos = System.nanoTime();
     // A restore can start again with a newer recovery point.
     bytes = 0;
     problems = 0;
