@@ -65,9 +65,6 @@ class EngineDeploymentTest {
   /** Lets a running owner show itself soon. The waiting copy keeps the default. */
   private static final String BUSY = "bucket.recovery-point-interval-ms=200";
 
-  private static final Consumer<String> NO_WAIT =
-      line -> assertFalse(line.contains("Waiting"), line);
-
   @TempDir Path dir;
   private final List<EmbeddedBroker> brokers = new CopyOnWriteArrayList<>();
   private MemoryBucket objects = new MemoryBucket();
@@ -164,7 +161,10 @@ class EngineDeploymentTest {
     next.stopWithoutRecoveryPoint();
     // The command allows for at least the default interval.
     restoreAs(
-        "", "c", InstantSource.offset(InstantSource.system(), Duration.ofSeconds(75)), NO_WAIT);
+        "",
+        "c",
+        InstantSource.offset(InstantSource.system(), Duration.ofSeconds(75)),
+        EngineDeploymentTest::assertNoWait);
     assertHasTopic(start("c", name));
   }
 
@@ -267,7 +267,7 @@ class EngineDeploymentTest {
     assertTrue(refused.getMessage().contains("is running on"), refused::getMessage);
 
     owner.stop();
-    restoreAs(restoring, "b", InstantSource.system(), NO_WAIT);
+    restoreAs(restoring, "b", InstantSource.system(), EngineDeploymentTest::assertNoWait);
     assertHasTopic(start("b", name));
   }
 
@@ -471,6 +471,10 @@ class EngineDeploymentTest {
 
   private static BucketStatus status(EmbeddedBroker broker) {
     return broker.controls().bucket().orElseThrow().status();
+  }
+
+  private static void assertNoWait(String line) {
+    assertFalse(line.contains("Waiting"), line);
   }
 
   private static void assertHasTopic(EmbeddedBroker broker) {
