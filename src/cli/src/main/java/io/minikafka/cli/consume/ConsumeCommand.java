@@ -1,6 +1,5 @@
 package io.minikafka.cli.consume;
 
-import io.minikafka.Counted;
 import io.minikafka.TopicPartition;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.cli.option.OutputOption;
@@ -46,8 +45,8 @@ import picocli.CommandLine.Spec;
       "Without --follow, the command stops at the end offsets that it found at startup.",
       "",
       "With --group, members share the partitions and commit their start offsets and what they"
-          + " print, so the next run resumes there. Records buffered in a pipe count as printed:"
-          + " use --max instead of head. The command exits when the whole group has committed"
+          + " print, so the next run resumes there. If the reader closes the pipe, as head does,"
+          + " the last 1 MiB of output repeats. The command exits when the whole group has committed"
           + " the end offsets. --from applies only to partitions without a committed offset."
           + " Partitions and matching topics added after the group's first run are read from"
           + " the beginning.",
@@ -110,14 +109,6 @@ public final class ConsumeCommand implements Callable<Integer> {
     try (Consumer consumer = Consumer.open(settings)) {
       consume(consumer, client, member, printer);
     }
-    if (member.isPresent() && printer.writtenCount() > 0 && OutputPipe.isBroken()) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              ("warning: the pipe was closed early; the group committed %s, read or not."
-                      + " Use --max instead of head, and 'minikafka group reset' to go back")
-                  .formatted(Counted.of(printer.writtenCount(), "record")));
-    }
     return 0;
   }
 
@@ -169,14 +160,15 @@ public final class ConsumeCommand implements Callable<Integer> {
             range.starts(selection.from, matching.isPresent()),
             selection.follow ? null : range.ends(),
             new DamagePass(skipDamage, group.group, spec.commandLine().getErr()),
-            printer);
+            printer,
+            new OutputPipe());
     if (member.isEmpty()) {
       loop.assign(existing);
       loop.run(() -> loop.assign(selected(consumer, topics)));
       return;
     }
     range.checkCommitted(member.get().group());
-    try (Interruption _ = new Interruption(consumer)) {
+    try (Interruption _ = new Interruption(loop::stop)) {
       if (matching.isPresent()) {
         consumer.subscribe(matching.get(), member.get(), loop);
       } else {
@@ -188,6 +180,13 @@ public final class ConsumeCommand implements Callable<Integer> {
     } catch (OffsetOutOfRangeException e) {
       throw ConsumeRange.committedOutOfRange(
           member.get().group(), e.partition(), e.position(), e.logStart(), e.highWatermark());
+    }
+    if (loop.repeats()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "note: the pipe was closed, so the next run repeats the last 1 MiB of output;"
+                  + " use --max to consume only some records");
     }
   }
 

@@ -1,7 +1,6 @@
 package io.minikafka.cli.consume;
 
 import io.minikafka.TopicPartition;
-import io.minikafka.cli.output.StandardOutput;
 import io.minikafka.client.CommitRefusedException;
 import io.minikafka.client.CommittedOffset;
 import io.minikafka.client.ConnectionException;
@@ -24,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The poll loop of {@code consume}. In a group it commits each partition's start position and then
- * whatever has been flushed to the output.
+ * whatever has been flushed to the output. If the reader closes the pipe, the run ends, and commits
+ * the start of the {@link OutputTail} instead, in the partitions that it still owns.
  *
  * <p>A bounded run ends when every partition has reached its end offset. In a group that is judged
  * by committed offsets, including other members', so the run takes over from a member that dies.
  *
- * <p>One thread; {@link Consumer#wakeup} stops it from another.
+ * <p>One thread; {@link #stop} ends it from another.
  */
 final class ConsumeLoop implements RebalanceListener {
   private static final Duration POLL = Duration.ofMillis(250);
@@ -39,6 +39,7 @@ final class ConsumeLoop implements RebalanceListener {
   private final boolean inGroup;
   private final DamagePass damage;
   private final RecordPrinter printer;
+  private final OutputPipe pipe;
 
   /** The next offset to print. Kept for lost partitions, so that a rejoin prints nothing twice. */
   private final Map<TopicPartition, Long> positions;
@@ -49,6 +50,7 @@ final class ConsumeLoop implements RebalanceListener {
   private final Set<TopicPartition> owned = new LinkedHashSet<>();
   private @Nullable Map<TopicPartition, Long> ends;
   private boolean joined;
+  private boolean repeats;
   private long nextLookupNanos = System.nanoTime();
 
   /**
@@ -62,13 +64,15 @@ final class ConsumeLoop implements RebalanceListener {
       Map<TopicPartition, Long> starts,
       @Nullable Map<TopicPartition, Long> ends,
       DamagePass damage,
-      RecordPrinter printer) {
+      RecordPrinter printer,
+      OutputPipe pipe) {
     this.consumer = consumer;
     this.inGroup = inGroup;
     this.positions = new HashMap<>(starts);
     this.ends = ends;
     this.damage = damage;
     this.printer = printer;
+    this.pipe = pipe;
   }
 
   /** Without a group: reads these partitions in addition. */
@@ -86,7 +90,7 @@ final class ConsumeLoop implements RebalanceListener {
    */
   void run(Runnable discover) throws IOException {
     try {
-      while (!isDone()) {
+      while (!isDone() && !(inGroup && pipe.isClosed())) {
         if (ends == null && isLookupDue()) {
           discover.run();
         }
@@ -96,10 +100,13 @@ final class ConsumeLoop implements RebalanceListener {
     } catch (WakeupException e) {
       // A signal ends the run after the commit below.
     } catch (IOException e) {
-      if (!StandardOutput.isBrokenPipe(e)) {
+      if (!pipe.explains(e)) {
         commitUnlessLost();
         throw e;
       }
+    }
+    if (inGroup && printer.writtenCount() > 0) {
+      pipe.awaitReader();
     }
     try {
       commit();
@@ -107,6 +114,16 @@ final class ConsumeLoop implements RebalanceListener {
       // The signal arrived during the commit; repeat it to learn the outcome.
       commit();
     }
+  }
+
+  void stop() {
+    pipe.stopWaiting();
+    consumer.wakeup();
+  }
+
+  /** Whether the reader has closed the pipe, so that the next run repeats records. */
+  boolean repeats() {
+    return repeats;
   }
 
   private void print(List<ConsumerRecord> records) throws IOException {
@@ -197,12 +214,27 @@ final class ConsumeLoop implements RebalanceListener {
 
   private void commit() {
     if (inGroup) {
+      if (pipe.isClosed()) {
+        rewind();
+      }
       Map<TopicPartition, Long> offsets = uncommitted();
       Map<TopicPartition, CommittedOffset> request = new HashMap<>();
       offsets.forEach((partition, offset) -> request.put(partition, CommittedOffset.of(offset)));
       consumer.commitSync(request);
       committed.putAll(offsets);
     }
+  }
+
+  /** Another member's partitions are left alone, because it may have printed further. */
+  private void rewind() {
+    Map<TopicPartition, Long> tail = printer.tail().firstOffsets();
+    tail.keySet().retainAll(owned);
+    // The next run would reject an offset that retention has deleted meanwhile.
+    consumer
+        .beginningOffsets(tail.keySet())
+        .forEach((partition, start) -> tail.merge(partition, start, Math::max));
+    positions.putAll(tail);
+    repeats |= !tail.isEmpty();
   }
 
   private void commitUnlessLost() {
@@ -236,6 +268,7 @@ final class ConsumeLoop implements RebalanceListener {
       // An offset that changed elsewhere, or is gone with its topic, overrides the local position.
       if (!Objects.equals(offsets.get(partition), committed.remove(partition))) {
         positions.remove(partition);
+        printer.tail().forget(partition);
       }
     }
     committed.putAll(offsets);

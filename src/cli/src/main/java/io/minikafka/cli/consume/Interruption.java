@@ -1,6 +1,5 @@
 package io.minikafka.cli.consume;
 
-import io.minikafka.client.Consumer;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -12,20 +11,20 @@ final class Interruption implements AutoCloseable {
   private static final int PATIENCE_S = 10;
 
   private final CountDownLatch ended = new CountDownLatch(1);
-  private final Consumer consumer;
+  private final Runnable stop;
   private final Thread hook;
   private volatile boolean come;
 
   /** From now on the end of the process waits for {@link #close}. */
-  Interruption(Consumer consumer) {
-    this.consumer = consumer;
+  Interruption(Runnable stop) {
+    this.stop = stop;
     this.hook = new Thread(this::interrupt, "interrupted");
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
   private void interrupt() {
     come = true;
-    consumer.wakeup();
+    stop.run();
     try {
       boolean inOrder = ended.await(PATIENCE_S, TimeUnit.SECONDS);
       if (!inOrder) {

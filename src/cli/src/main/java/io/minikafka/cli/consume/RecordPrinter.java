@@ -16,6 +16,7 @@ final class RecordPrinter {
   private final RecordOutput out;
   private final @Nullable Long max;
   private final ArrayDeque<Printed> printed = new ArrayDeque<>();
+  private final OutputTail tail = new OutputTail();
   private long count;
 
   /**
@@ -30,7 +31,7 @@ final class RecordPrinter {
   /**
    * @param endBytes of the output, behind the record
    */
-  private record Printed(TopicPartition partition, long nextOffset, long endBytes) {}
+  private record Printed(TopicPartition partition, long offset, long endBytes) {}
 
   /** Whether as many were printed as were wanted. */
   boolean isFull() {
@@ -40,7 +41,7 @@ final class RecordPrinter {
   void print(ConsumerRecord record) throws IOException {
     layout.write(PrintedRecord.of(record), out);
     count++;
-    printed.add(new Printed(record.source(), record.offset() + 1, out.putBytes()));
+    printed.add(new Printed(record.source(), record.offset(), out.putBytes()));
   }
 
   void flush() throws IOException {
@@ -52,9 +53,15 @@ final class RecordPrinter {
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
     while (!printed.isEmpty() && printed.peek().endBytes() <= out.goneBytes()) {
       Printed next = printed.remove();
-      offsets.put(next.partition(), next.nextOffset());
+      offsets.put(next.partition(), next.offset() + 1);
+      tail.add(next.partition(), next.offset(), next.endBytes());
     }
     return offsets;
+  }
+
+  /** The end of what {@link #takeOut} has covered. */
+  OutputTail tail() {
+    return tail;
   }
 
   /** The number of records that {@link #takeOut} has covered. */

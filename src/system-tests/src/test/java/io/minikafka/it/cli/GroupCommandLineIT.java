@@ -121,11 +121,8 @@ public class GroupCommandLineIT {
 
     assertEquals(0, result.exitCode(), result::err);
     assertEquals(lines(0, 3), Files.readString(dir.resolve("head")));
-    String rest = rig.ok("consume", "t", "--group", "g");
-    long next = Long.parseLong(rest.substring(0, rest.indexOf('\n')));
-    // What the pipe took is committed: some dozens of thousands of bytes, not all.
-    assertTrue(next >= 3 && next < 99_999, () -> "goes on at " + next);
-    assertEquals(lines((int) next, 100_000), rest);
+    // The pipe took less than 1 MiB, so all of it repeats.
+    assertEquals(lines(0, 100_000), rig.ok("consume", "t", "--group", "g"));
   }
 
   @Test
