@@ -9,6 +9,7 @@ services:
       KAFKA_LISTENERS: HOST://:9092,SERVICES://:19092
       KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,SERVICES://kafka:19092
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:PLAINTEXT,SERVICES:PLAINTEXT
+      KAFKA_LOG_RETENTION_HOURS: "-1" # keep records for ever; Kafka's default is seven days
       MINIKAFKA_TOPICS: orders:3
     volumes:
       - kafka-data:/var/lib/kafka/data

@@ -26,6 +26,20 @@ public record Cleanup(
     this(policy, deleteRetentionMs, minDirtyRatio, minLagMs, Long.MAX_VALUE);
   }
 
+  public Cleanup withPolicy(CleanupPolicy changed) {
+    return new Cleanup(changed, deleteRetentionMs, minDirtyRatio, minLagMs, maxLagMs);
+  }
+
+  /** Returns a copy whose compaction spares records and tombstones for at least these times. */
+  public Cleanup keepingAtLeast(long recordsMs, long tombstonesMs) {
+    return new Cleanup(
+        policy,
+        Math.max(deleteRetentionMs, tombstonesMs),
+        minDirtyRatio,
+        Math.max(minLagMs, recordsMs),
+        maxLagMs);
+  }
+
   public boolean deletes() {
     return policy.deletes();
   }

@@ -36,6 +36,13 @@ public enum CleanupPolicy {
     return this == COMPACT || this == COMPACT_DELETE;
   }
 
+  public static CleanupPolicy of(boolean deletes, boolean compacts) {
+    if (compacts) {
+      return deletes ? COMPACT_DELETE : COMPACT;
+    }
+    return deletes ? DELETE : NONE;
+  }
+
   /** Parses a config value, whose comma-separated words may be in any order. */
   public static Optional<CleanupPolicy> of(String text) {
     List<String> words = words(text);

@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -277,8 +278,12 @@ public final class Topics {
    * commit}, regardless of the broker's settings.
    */
   private PartitionSettings defaultsOf(TopicEntry entry) {
+    return defaultsOf(entry, defaults);
+  }
+
+  private PartitionSettings defaultsOf(TopicEntry entry, PartitionSettings startup) {
     if (!entry.isInternal()) {
-      return dynamicDefaults.over(defaults);
+      return dynamicDefaults.over(startup);
     }
     StoreSettings store = defaults.store();
     return new PartitionSettings(
@@ -296,12 +301,10 @@ public final class Topics {
   }
 
   /** See {@link io.minikafka.partition.DefaultRetention}. */
-  public Optional<StoreSettings> settingsUnder(UUID id, long retentionMs, long retentionBytes) {
-    var startup =
-        new PartitionSettings(
-            defaults.store().withRetention(retentionMs, retentionBytes),
-            defaults.maxMessageBytes());
-    return topic(id).map(topic -> topic.entry().own().over(dynamicDefaults.over(startup)).store());
+  public Optional<StoreSettings> settingsUnder(UUID id, UnaryOperator<StoreSettings> change) {
+    var startup = new PartitionSettings(change.apply(defaults.store()), defaults.maxMessageBytes());
+    return topic(id)
+        .map(topic -> topic.entry().own().over(defaultsOf(topic.entry(), startup)).store());
   }
 
   /** The topic defaults that the broker was started with. */

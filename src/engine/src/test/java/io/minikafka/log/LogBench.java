@@ -151,8 +151,8 @@ public final class LogBench implements AutoCloseable {
     directory
         .retention()
         .start(
-            new RetentionMonitor.Settings(storeSettings(), false, historyMs),
-            (_, _, _) -> Optional.empty(),
+            new RetentionMonitor.Settings(storeSettings(), historyMs),
+            (_, _) -> Optional.empty(),
             _ -> Optional.of("topic"));
   }
 

@@ -312,7 +312,6 @@ final class Assembly {
         .start(
             new RetentionMonitor.Settings(
                 topics.startupDefaults().store(),
-                settings.storage().holdLoweredRetention(),
                 resources.bucket() == null
                     ? OptionalLong.empty()
                     : OptionalLong.of(settings.bucket().historyMs())),

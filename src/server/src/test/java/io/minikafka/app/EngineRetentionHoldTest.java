@@ -24,15 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class EngineRetentionHoldTest {
-  private static final String[] CHART = {
-    "storage.hold-lowered-retention", "true", "storage.retention-check-interval-ms", "50"
-  };
+  private static final String[] OFTEN = {"storage.retention-check-interval-ms", "50"};
 
   @TempDir Path root;
 
   @Test
   void aTopicCanBeExemptedAfterTheDefaultWasLowered() throws Exception {
-    try (var broker = EmbeddedBroker.start(root, CHART)) {
+    try (var broker = EmbeddedBroker.start(root, OFTEN)) {
       fill(broker, "ledger");
       fill(broker, "clicks");
       broker.restart("log.retention-ms", "1");
@@ -66,7 +64,7 @@ class EngineRetentionHoldTest {
   @Test
   void holdsContinueOnAnEmptyVolume() throws Exception {
     Path data = root.resolve("data");
-    try (var broker = EmbeddedBroker.start(data, new MemoryBucket()::newClient, CHART)) {
+    try (var broker = EmbeddedBroker.start(data, new MemoryBucket()::newClient, OFTEN)) {
       fill(broker, "ledger");
       broker.restart("log.retention-ms", "1", "bucket.history-ms", "30", "bucket.restore", "true");
       broker.moveClock(86_400_000);

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,9 @@ class ComposeIT {
       Node broker = admin.describeCluster().nodes().get().iterator().next();
       assertEquals(bootstrap, broker.host() + ":" + broker.port());
       assertEquals(Set.of("orders"), admin.listTopics().names().get());
+      var orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+      Config config = admin.describeConfigs(Set.of(orders)).all().get().get(orders);
+      assertEquals("-1", config.get("retention.ms").value());
       assertEquals("[]", process.body("/subjects"));
     }
   }

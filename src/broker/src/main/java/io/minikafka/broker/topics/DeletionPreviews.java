@@ -58,7 +58,7 @@ public final class DeletionPreviews {
     this.wallClock = wallClock;
   }
 
-  /** The function adds the limits that a retention hold keeps to the startup defaults. */
+  /** The function turns the startup defaults into those that a retention hold keeps. */
   public void useHeldDefaults(UnaryOperator<StoreSettings> held) {
     heldDefaults = held;
   }

@@ -84,7 +84,7 @@ final class Compaction {
       CompactionBuffers buffers) {
     this.log = log;
     this.buffers = buffers;
-    this.cleanup = log.settings().cleanup();
+    this.cleanup = log.heldSettings().cleanup();
     this.history = history;
     this.segments = segments;
     this.transactions = new TransactionCleaning(log.transactions());
@@ -94,7 +94,7 @@ final class Compaction {
   /** Returns a compaction if the dirty ratio, expired tombstones or the maximum lag require one. */
   static Optional<Compaction> ifDue(
       OpenLog log, CompactionHistory history, CompactionBuffers buffers) throws IOException {
-    Cleanup cleanup = log.settings().cleanup();
+    Cleanup cleanup = log.heldSettings().cleanup();
     if (!cleanup.compacts() || log.isClosed() || log.state().isOffline()) {
       return Optional.empty();
     }

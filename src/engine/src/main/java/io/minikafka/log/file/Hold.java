@@ -23,7 +23,32 @@ public record Hold(Cause cause, long value, long sinceMs, long remainingMs) {
     CLOCK,
     RETENTION_MS,
     RETENTION_BYTES,
-    HISTORY
+    HISTORY,
+    /** The default cleanup policy has gained {@code delete}. */
+    DELETE_POLICY,
+    /** The default cleanup policy has gained {@code compact}. */
+    COMPACT_POLICY,
+    MIN_COMPACTION_LAG,
+    DELETE_RETENTION;
+
+    /** Whether this is a default of topics' configs. */
+    public boolean isTopicDefault() {
+      return this != CLOCK && this != HISTORY;
+    }
+
+    /** Whether this is the default {@code retention.ms} or {@code retention.bytes}. */
+    public boolean isLimit() {
+      return this == RETENTION_MS || this == RETENTION_BYTES;
+    }
+
+    public boolean isPolicy() {
+      return this == DELETE_POLICY || this == COMPACT_POLICY;
+    }
+
+    /** Whether this is the default cleanup policy or a default of compaction. */
+    public boolean isCleanup() {
+      return isTopicDefault() && !isLimit();
+    }
   }
 
   public static Hold begin(Cause cause, long value, long wallMs) {

@@ -24,7 +24,7 @@ record DueRecords(long records, long bytes, long localBytes) {
     StoreSettings settings = log.settings();
     StoreSettings held =
         log.context().retentionPause().isPaused()
-            ? settings.withRetention(-1, -1)
+            ? log.heldSettings().withRetention(-1, -1)
             : log.heldSettings();
     boolean lowered = Retention.of(settings).isLowerThan(Retention.of(held));
     if (settings.internal() || state.isOffline() || (!lowered && time.jumps().isEmpty())) {
@@ -34,8 +34,9 @@ record DueRecords(long records, long bytes, long localBytes) {
     if (settings.cleanup().deletes()) {
       due = of(log, state, settings, time.released()).minus(of(log, state, held, time));
     }
-    if (settings.cleanup().compacts() && !time.jumps().isEmpty()) {
-      due = due.max(heldFromCompaction(retained, state, time));
+    if (settings.cleanup().compacts()
+        && (!time.jumps().isEmpty() || !held.cleanup().equals(settings.cleanup()))) {
+      due = due.max(heldFromCompaction(retained, state, held.cleanup(), time));
     }
     return due;
   }
@@ -45,7 +46,9 @@ record DueRecords(long records, long bytes, long localBytes) {
     LogState state = log.state();
     StoreSettings settings = log.settings();
     StoreSettings held = log.heldSettings();
-    if (state.isOffline() || !Retention.of(settings).isLowerThan(Retention.of(held))) {
+    if (state.isOffline()
+        || !settings.cleanup().deletes()
+        || !Retention.of(settings).isLowerThan(Retention.of(held))) {
       return false;
     }
     long limitBytes = settings.retentionBytes();
@@ -57,6 +60,18 @@ record DueRecords(long records, long bytes, long localBytes) {
     var time = new RetentionTime(stopMs, List.of());
     return of(log, state, settings.withRetention(settings.retentionMs(), limitBytes), time).records
         > of(log, state, held, time).records;
+  }
+
+  /** Whether only a hold keeps a log that was never compacted from it. May block. */
+  static boolean awaitFirstCompaction(RetainedLog retained, long nowMs) throws IOException {
+    OpenLog log = retained.openLog();
+    Cleanup cleanup = log.settings().cleanup();
+    List<SealedSegment> sealed = log.state().content().sealed();
+    return cleanup.compacts()
+        && log.heldSettings().cleanup().minLagMs() > cleanup.minLagMs()
+        && !sealed.isEmpty()
+        && sealed.getFirst().lastAppendTime() <= nowMs - cleanup.minLagMs()
+        && retained.compactions().cleanTo() == 0;
   }
 
   /** The size of the segments that were written to after this time. */
@@ -71,23 +86,28 @@ record DueRecords(long records, long bytes, long localBytes) {
     return bytes;
   }
 
-  /** The tombstones that a jump expires, or the records that it takes past the minimum lag. */
+  /**
+   * The tombstones that only a hold keeps, or the records that only a hold keeps within the minimum
+   * lag. The latter is an upper bound, because compaction keeps the newest record of each key.
+   */
   private static DueRecords heldFromCompaction(
-      RetainedLog retained, LogState state, RetentionTime time) throws IOException {
+      RetainedLog retained, LogState state, Cleanup held, RetentionTime time) throws IOException {
     OpenLog log = retained.openLog();
     Cleanup cleanup = log.settings().cleanup();
     CompactionHistory history = retained.compactions();
     var tombstones =
         new DueRecords(
             history.dueTombstones(time.wallMs(), cleanup.deleteRetentionMs())
-                - history.dueTombstones(time.heldMs(), cleanup.deleteRetentionMs()),
+                - history.dueTombstones(time.heldMs(), held.deleteRetentionMs()),
             0,
             0);
-    if (cleanup.minLagMs() == 0) {
+    if (held.minLagMs() == 0) {
       return tombstones;
     }
     StoreSettings lag = log.settings().withRetention(cleanup.minLagMs(), -1);
-    return tombstones.max(of(log, state, lag, time.released()).minus(of(log, state, lag, time)));
+    StoreSettings heldLag = log.settings().withRetention(held.minLagMs(), -1);
+    return tombstones.max(
+        of(log, state, lag, time.released()).minus(of(log, state, heldLag, time)));
   }
 
   private static DueRecords of(

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Decides which holds a process starts with, and words their reasons. */
 final class HoldRules {
@@ -16,15 +18,10 @@ final class HoldRules {
   private HoldRules() {}
 
   /**
-   * @param holdsDefaults whether a lower default retention begins a hold
    * @param lastAppendMs the newest append time that is not in the future
    */
   static List<Hold> atStart(
-      Optional<HoldState> stored,
-      RetentionLimits limits,
-      boolean holdsDefaults,
-      OptionalLong lastAppendMs,
-      long wallMs) {
+      Optional<HoldState> stored, RetentionLimits limits, OptionalLong lastAppendMs, long wallMs) {
     long appendMs = lastAppendMs.orElse(Long.MIN_VALUE);
     // Then a release without holds has written the logs, under settings that it did not store.
     boolean outdated =
@@ -48,12 +45,26 @@ final class HoldRules {
         // The first round begins it again if the history is still too short for its points.
         holds.removeIf(hold -> hold.cause() == cause && hold.value() == Hold.UNKNOWN);
       }
-      if (cause == Cause.HISTORY || holdsDefaults) {
-        holds.add(
-            Hold.begin(cause, outdated && cause != Cause.HISTORY ? Hold.UNKNOWN : before, wallMs));
+      holds.add(Hold.begin(cause, outdated && cause.isLimit() ? Hold.UNKNOWN : before, wallMs));
+    }
+    Predicate<Hold> notLowered = hold -> hold.value() <= limits.of(hold.cause());
+    // Putting the earlier policy back looks like another change, but must end the hold.
+    boolean policyRestored =
+        holds.stream().filter(notLowered).anyMatch(hold -> hold.cause().isPolicy());
+    holds.removeIf(notLowered);
+    if (stored.filter(HoldState::hasCleanup).isPresent()) {
+      Stream.of(Cause.values())
+          .filter(cause -> cause.isCleanup() && !(cause.isPolicy() && policyRestored))
+          .forEach(cause -> holds.add(Hold.begin(cause, stored.get().limits().of(cause), wallMs)));
+    } else if (lastAppendMs.isPresent()) {
+      // The earlier policy is unknown. The monitor ends these holds if the logs show no change.
+      holds.add(Hold.begin(Cause.COMPACT_POLICY, Hold.UNKNOWN, wallMs));
+      // A lowered limit would explain overdue records just as well, and holds them already.
+      if (stored.isPresent() && holds.stream().noneMatch(hold -> hold.cause().isLimit())) {
+        holds.add(Hold.begin(Cause.DELETE_POLICY, Hold.UNKNOWN, wallMs));
       }
     }
-    holds.removeIf(hold -> hold.value() <= limits.of(hold.cause()));
+    holds.removeIf(notLowered);
     return holds;
   }
 
@@ -66,7 +77,17 @@ final class HoldRules {
       case RETENTION_MS -> lowered("minikafka.log.retention-ms", hold.value(), now, " ms");
       case RETENTION_BYTES -> lowered("minikafka.log.retention-bytes", hold.value(), now, " bytes");
       case HISTORY -> lowered("minikafka.bucket.history-ms", hold.value(), now, " ms");
+      case DELETE_POLICY -> policyGained("delete", hold);
+      case COMPACT_POLICY -> policyGained("compact", hold);
+      case MIN_COMPACTION_LAG ->
+          lowered("the default min.compaction.lag.ms", hold.value(), now, " ms");
+      case DELETE_RETENTION -> lowered("the default delete.retention.ms", hold.value(), now, " ms");
     };
+  }
+
+  private static String policyGained(String word, Hold hold) {
+    return "the default cleanup.policy %s changed to include %s"
+        .formatted(hold.value() == Hold.UNKNOWN ? "may have been" : "was", word);
   }
 
   private static String lowered(String setting, long before, long now, String unit) {

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the next process needs to continue the holds, and to notice a change.
@@ -37,7 +38,7 @@ record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<App
 
   private static final Codec<RetentionLimits> LIMITS =
       Messages.of(
-          RetentionLimits::new,
+          (ms, bytes, historyMs) -> new RetentionLimits(ms, bytes, historyMs, Optional.empty()),
           field("retentionMs", Codecs.I64, RetentionLimits::retentionMs),
           field("retentionBytes", Codecs.I64, RetentionLimits::retentionBytes),
           field("historyMs", Codecs.I64, RetentionLimits::historyMs));
@@ -48,7 +49,11 @@ record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<App
           Hold.Cause.CLOCK,
           Hold.Cause.RETENTION_MS,
           Hold.Cause.RETENTION_BYTES,
-          Hold.Cause.HISTORY);
+          Hold.Cause.HISTORY,
+          Hold.Cause.DELETE_POLICY,
+          Hold.Cause.COMPACT_POLICY,
+          Hold.Cause.MIN_COMPACTION_LAG,
+          Hold.Cause.DELETE_RETENTION);
 
   private static final Codec<Hold> HOLD =
       Messages.of(
@@ -68,13 +73,50 @@ record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<App
           field("offset", Codecs.I64, AppendMark::offset),
           field("wallMs", Codecs.I64, AppendMark::wallMs));
 
+  /** The fields that release 0.11.0 reads. It rejects the causes that it does not know. */
   private static final Codec<HoldState> CODEC =
       Messages.of(
           HoldState::new,
           field("wallMs", Codecs.I64, HoldState::wallMs),
           field("limits", LIMITS, HoldState::limits),
-          field("holds", Codecs.list(HOLD), HoldState::holds),
+          field("holds", Codecs.list(HOLD), (HoldState state) -> state.holdsOfCleanup(false)),
           field("marks", Codecs.list(MARK), HoldState::marks));
+
+  private static final Codec<CleanupLimits> CLEANUP =
+      Messages.of(
+          CleanupLimits::new,
+          field("deletes", Codecs.BOOL, CleanupLimits::deletes),
+          field("compacts", Codecs.BOOL, CleanupLimits::compacts),
+          field("minLagMs", Codecs.I64, CleanupLimits::minLagMs),
+          field("deleteRetentionMs", Codecs.I64, CleanupLimits::deleteRetentionMs));
+
+  private static final Codec<HoldState> WITH_CLEANUP =
+      Messages.of(
+          HoldState::withCleanup,
+          field("state", CODEC, (HoldState state) -> state),
+          field("cleanup", CLEANUP, (HoldState state) -> state.limits.cleanup().orElseThrow()),
+          field(
+              "cleanupHolds", Codecs.list(HOLD), (HoldState state) -> state.holdsOfCleanup(true)));
+
+  private List<Hold> holdsOfCleanup(boolean isCleanup) {
+    return holds.stream().filter(hold -> hold.cause().isCleanup() == isCleanup).toList();
+  }
+
+  private HoldState withCleanup(CleanupLimits cleanup, List<Hold> cleanupHolds) {
+    return new HoldState(
+        wallMs,
+        new RetentionLimits(
+            limits.retentionMs(),
+            limits.retentionBytes(),
+            limits.historyMs(),
+            Optional.of(cleanup)),
+        Stream.concat(holds.stream(), cleanupHolds.stream()).toList(),
+        marks);
+  }
+
+  boolean hasCleanup() {
+    return limits.cleanup().isPresent();
+  }
 
   private static Hold.Cause cause(int code) {
     if (code >= CAUSES.size()) {
@@ -91,12 +133,14 @@ record HoldState(long wallMs, RetentionLimits limits, List<Hold> holds, List<App
   }
 
   ByteBuffer encode() {
-    return BufferSink.encode(CODEC, this);
+    return BufferSink.encode(hasCleanup() ? WITH_CLEANUP : CODEC, this);
   }
 
   /** A later release may add fields at the end. */
   static HoldState decode(ByteBuffer value) {
-    return CODEC.read(value.slice().order(ByteOrder.LITTLE_ENDIAN));
+    ByteBuffer in = value.slice().order(ByteOrder.LITTLE_ENDIAN);
+    HoldState state = CODEC.read(in);
+    return in.hasRemaining() ? WITH_CLEANUP.read(in.rewind()) : state;
   }
 
   /**

@@ -63,7 +63,8 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
   private volatile boolean alerting;
 
   // Guarded by this.
-  private RetentionLimits limits = new RetentionLimits(Hold.UNLIMITED, Hold.UNLIMITED, 0);
+  private RetentionLimits limits =
+      new RetentionLimits(Hold.UNLIMITED, Hold.UNLIMITED, 0, Optional.empty());
   private Function<UUID, Optional<String>> names = _ -> Optional.empty();
   private Optional<HoldState> saved = Optional.empty();
   private List<String> loggedReasons = List.of();
@@ -75,10 +76,9 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
 
   /**
    * @param defaults of topics, from the startup settings
-   * @param holdsDefaults whether lowering their retention begins a hold
    * @param historyMs empty without a bucket
    */
-  public record Settings(StoreSettings defaults, boolean holdsDefaults, OptionalLong historyMs) {}
+  public record Settings(StoreSettings defaults, OptionalLong historyMs) {}
 
   /**
    * @param logs a live view
@@ -103,18 +103,23 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
       Settings settings, DefaultRetention topics, Function<UUID, Optional<String>> topicNames) {
     // A topic with its own cleanup policy still inherits the limits.
     var defaults = Retention.of(settings.defaults.withCleanup(Cleanup.DEFAULT));
-    limits = new RetentionLimits(defaults.ms(), defaults.bytes(), settings.historyMs.orElse(0));
+    limits =
+        new RetentionLimits(
+            defaults.ms(),
+            defaults.bytes(),
+            settings.historyMs.orElse(0),
+            Optional.of(CleanupLimits.of(settings.defaults.cleanup())));
     names = topicNames;
     context.segmentLimit().recount(logs.stream().map(RetainedLog::openLog));
     saved = HoldState.load(meta);
     saved.ifPresent(this::restoreMarks);
     long wallMs = context.wallClock().millis();
-    holds.start(
-        HoldRules.atStart(saved, limits, settings.holdsDefaults, lastAppendMs(wallMs), wallMs),
-        wallMs,
-        topics);
+    holds.start(HoldRules.atStart(saved, limits, lastAppendMs(wallMs), wallMs), wallMs, topics);
     if (settings.historyMs.isEmpty()) {
       holds.end(hold -> hold.cause() == Cause.HISTORY);
+    }
+    if (saved.filter(HoldState::hasCleanup).isEmpty() && !policyLooksChanged(wallMs)) {
+      holds.end(hold -> hold.cause().isCleanup());
     }
     defaultsLookUnchanged = nothingWasDueBeforeUpgrade(holds.snapshot());
     running = true;
@@ -298,6 +303,7 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
           isFromUpgrade(hold) && defaultsLookUnchanged && limits.retentionMs() > Hold.DURATION_MS;
       case RETENTION_BYTES -> isFromUpgrade(hold) && defaultsLookUnchanged;
       case HISTORY -> heldPoints == 0;
+      case DELETE_POLICY, COMPACT_POLICY, MIN_COMPACTION_LAG, DELETE_RETENTION -> false;
     };
   }
 
@@ -306,7 +312,7 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
   }
 
   private static boolean isFromUpgrade(Hold hold) {
-    return hold.value() == Hold.UNKNOWN && hold.cause() != Cause.HISTORY;
+    return hold.value() == Hold.UNKNOWN && hold.cause().isLimit();
   }
 
   /** A release that did not store its defaults, but had the same, has deleted all that was due. */
@@ -326,6 +332,29 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
       return true;
     } catch (IOException unreadable) {
       return false;
+    }
+  }
+
+  /**
+   * For a release that did not store the default cleanup policy. Under today's policy, it would
+   * have compacted the sealed segments, and deleted what was due when it last stored its state.
+   */
+  private boolean policyLooksChanged(long wallMs) {
+    boolean mayDelete = holds.earlier(Cause.DELETE_POLICY) > 0;
+    boolean mayCompact = holds.earlier(Cause.COMPACT_POLICY) > 0;
+    long runMs = saved.map(HoldState::wallMs).orElse(wallMs) - RetentionHolds.MAX_CLOCK_STEP_MS;
+    try {
+      for (RetainedLog log : logs) {
+        // Retention in the bucket lags by design, and a compacted topic is not there by default.
+        boolean isLocal = log.openLog().state().content().remoteCount() == 0;
+        if ((mayDelete && isLocal && DueRecords.wereDueAtStop(log.openLog(), runMs, runMs))
+            || (mayCompact && DueRecords.awaitFirstCompaction(log, wallMs))) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException unreadable) {
+      return true;
     }
   }
 

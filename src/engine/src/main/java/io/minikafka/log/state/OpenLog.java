@@ -146,9 +146,8 @@ public final class OpenLog {
   }
 
   /**
-   * Returns the settings that retention applies. If an operator lowers a default retention limit,
-   * the old limit stays for a while, so that a mistake can be undone; see {@link
-   * RetentionHolds#apply}.
+   * Returns the settings that retention and compaction apply. If an operator lowers a default, the
+   * old one stays for a while, so that a mistake can be undone; see {@link RetentionHolds#apply}.
    */
   public StoreSettings heldSettings() {
     return context.holds().apply(id, settings);

@@ -6,6 +6,8 @@ import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.log.file.Hold;
 import io.minikafka.log.file.Hold.Cause;
+import io.minikafka.partition.Cleanup;
+import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.DefaultRetention;
 import io.minikafka.partition.StoreSettings;
 import java.time.InstantSource;
@@ -177,39 +179,63 @@ public final class RetentionHolds {
   }
 
   /**
-   * Returns the settings that retention must use. If the log inherits a default limit that was
-   * lowered and is on hold, the earlier limit applies.
+   * Returns the settings that retention and compaction must use. If the log inherits a default that
+   * was lowered and is on hold, the earlier default applies.
    */
   public StoreSettings apply(PartitionId id, StoreSettings settings) {
     if (recovering) {
-      return settings.withRetention(-1, -1);
+      return keepingAll(settings);
     }
     DefaultRetention defaults = topics;
-    if (holds.isEmpty() || defaults == null) {
+    if (holds.isEmpty()
+        || defaults == null
+        || holds.stream().noneMatch(hold -> hold.cause().isTopicDefault())) {
       return settings;
     }
-    long ms = earlier(Cause.RETENTION_MS);
-    long bytes = earlier(Cause.RETENTION_BYTES);
-    if (ms == 0 && bytes == 0) {
-      return settings;
-    }
-    // Use the higher of the topic's limit and the log's, because a topic's new settings reach its
-    // logs a moment later.
     return defaults
-        .settingsUnder(id.topicId(), ms, bytes)
-        .map(
-            held ->
-                settings.withRetention(
-                    higher(held.retentionMs(), settings.retentionMs()),
-                    higher(held.retentionBytes(), settings.retentionBytes())))
-        .orElseGet(() -> settings.withRetention(-1, -1));
+        .settingsUnder(id.topicId(), this::heldDefaults)
+        .map(held -> keepingAtLeast(settings, held))
+        .orElseGet(() -> keepingAll(settings));
   }
 
-  /** Returns the topic defaults, with each limit that is on hold raised to its earlier value. */
+  /** Returns the topic defaults, with each one that is on hold at its earlier value. */
   public StoreSettings heldDefaults(StoreSettings defaults) {
-    return defaults.withRetention(
-        higher(earlier(Cause.RETENTION_MS), defaults.retentionMs()),
-        higher(earlier(Cause.RETENTION_BYTES), defaults.retentionBytes()));
+    Cleanup cleanup = defaults.cleanup();
+    return defaults
+        .withRetention(
+            higher(earlier(Cause.RETENTION_MS), defaults.retentionMs()),
+            higher(earlier(Cause.RETENTION_BYTES), defaults.retentionBytes()))
+        .withCleanup(
+            cleanup
+                .withPolicy(
+                    CleanupPolicy.of(
+                        cleanup.deletes() && earlier(Cause.DELETE_POLICY) == 0,
+                        cleanup.compacts() && earlier(Cause.COMPACT_POLICY) == 0))
+                .keepingAtLeast(
+                    earlier(Cause.MIN_COMPACTION_LAG), earlier(Cause.DELETE_RETENTION)));
+  }
+
+  private static StoreSettings keepingAll(StoreSettings settings) {
+    return keepingAtLeast(
+        settings, settings.withCleanup(settings.cleanup().withPolicy(CleanupPolicy.NONE)));
+  }
+
+  /**
+   * Takes the higher of each pair of limits, because a topic's new settings reach its logs a moment
+   * later. The policy stays: a part of it that {@code held} lacks gets limits that nothing reaches.
+   */
+  private static StoreSettings keepingAtLeast(StoreSettings settings, StoreSettings held) {
+    Cleanup kept = held.cleanup();
+    StoreSettings retained =
+        kept.deletes()
+            ? settings.withRetention(
+                higher(held.retentionMs(), settings.retentionMs()),
+                higher(held.retentionBytes(), settings.retentionBytes()))
+            : settings.withRetention(-1, -1);
+    long minLagMs = kept.compacts() ? kept.minLagMs() : Long.MAX_VALUE;
+    return retained
+        .withCleanup(settings.cleanup().keepingAtLeast(minLagMs, kept.deleteRetentionMs()))
+        .withTiering(settings.tiering());
   }
 
   private static long higher(long held, long current) {

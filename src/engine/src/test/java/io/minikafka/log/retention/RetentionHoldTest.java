@@ -6,12 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Counted;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.golden.HexText;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.file.AppendMark;
 import io.minikafka.log.file.Hold;
+import io.minikafka.partition.Cleanup;
+import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.record.BatchBuilder;
+import io.minikafka.record.RecordReader;
+import io.minikafka.record.RecordView;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,12 +37,13 @@ class RetentionHoldTest {
   private static final long HOUR = 60 * MINUTE;
   private static final long DAY = 24 * HOUR;
   private static final long YEAR = 365 * DAY;
+  private static final Cleanup COMPACT = Cleanup.DEFAULT.withPolicy(CleanupPolicy.COMPACT);
   private static final Path FILE = Path.of("/data/meta/retention-hold");
 
   private final SimDisk disk = new SimDisk(1);
   private LogBench bench;
   private PartitionStore store;
-  private boolean holdsDefaults = true;
+  private Cleanup cleanup = Cleanup.DEFAULT;
   private long retentionBytes = -1;
 
   @BeforeEach
@@ -52,15 +60,16 @@ class RetentionHoldTest {
 
   private void start(long retentionMs) throws IOException {
     stop();
-    StoreSettings defaults = LogBench.retention(2000, retentionBytes, retentionMs);
+    StoreSettings defaults =
+        LogBench.retention(2000, retentionBytes, retentionMs).withCleanup(cleanup);
     monitor().awaitStart();
     store = bench.open(defaults);
     // The housekeeper runs while other logs are still being recovered.
     bench.runMs(2_000);
     monitor()
         .start(
-            new RetentionMonitor.Settings(defaults, holdsDefaults, OptionalLong.empty()),
-            (_, ms, bytes) -> Optional.of(defaults.withRetention(ms, bytes)),
+            new RetentionMonitor.Settings(defaults, OptionalLong.empty()),
+            (_, change) -> Optional.of(change.apply(defaults)),
             _ -> Optional.of("ledger"));
     bench.runMs(2_000);
   }
@@ -115,12 +124,157 @@ class RetentionHoldTest {
   }
 
   @Test
-  void withoutTheSwitchALowerDefaultAppliesAtOnceAlsoAfterAnIdleDay() throws IOException {
-    holdsDefaults = false;
+  void aLowerDefaultIsHeldAlsoAfterAnIdleDay() throws IOException {
     fill(-1);
     bench.runMs(DAY);
     start(1_000);
-    assertEquals(0, recordsAfter(MINUTE));
+    assertEquals(100, recordsAfter(MINUTE));
+  }
+
+  /** Ten versions of one key in sealed segments, and one more in the active segment. */
+  private void writeVersions(boolean endsWithTombstone) throws IOException {
+    for (int i = 0; i < 11; i++) {
+      byte[] value = i == 9 && endsWithTombstone ? null : new byte[1500];
+      byte[] key = (i < 10 ? "key" : "active" + "-".repeat(500)).getBytes(UTF_8);
+      var batch = new BatchBuilder(64);
+      batch.append(bench.millis, key, value, List.of());
+      store.append(List.of(bench.stamped(store, store.snapshot().end(), batch)));
+      store.flush(1);
+    }
+    bench.runMs(10 * MINUTE);
+  }
+
+  private int versionsAfter(long ms) throws IOException {
+    bench.runMs(ms);
+    int versions = 0;
+    long end = store.snapshot().end();
+    for (long next = store.snapshot().start(); next < end; ) {
+      var entries = (ReadResult.Entries) store.read(next, LogBench.MIB, true, end);
+      var reader = new RecordReader(LogBench.bytes(entries), next);
+      for (RecordView record = reader.next(); record != null; record = reader.next()) {
+        versions += record.offset() < 10 ? 1 : 0;
+      }
+      next = entries.nextOffset();
+    }
+    return versions;
+  }
+
+  /** Stops, and leaves the state as release 0.11.0 stores it. */
+  private void stopAsLastRelease() throws IOException {
+    stop();
+    MetaStore meta = bench.directory.meta();
+    HoldState state = HoldState.load(meta).orElseThrow();
+    RetentionLimits limits = state.limits();
+    var known =
+        new RetentionLimits(limits.retentionMs(), limits.retentionBytes(), 0, Optional.empty());
+    meta.replace(
+        HoldState.NAME,
+        new HoldState(state.wallMs(), known, state.holds(), state.marks()).encode(),
+        meta.read(HoldState.NAME).orElseThrow().version());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDefaultPolicyThatBeginsToCompactIsHeld(boolean upgrades) throws IOException {
+    start(-1);
+    writeVersions(false);
+    if (upgrades) {
+      stopAsLastRelease();
+    }
+    cleanup = COMPACT;
+    start(-1);
+    assertEquals(10, versionsAfter(30 * MINUTE));
+    start(-1);
+    assertEquals(10, versionsAfter(29 * MINUTE));
+    assertTrue(monitor().isAlerting());
+    assertTrue(monitor().held().orElseThrow().summary().endsWith("changed to include compact"));
+    assertEquals(1, versionsAfter(4 * MINUTE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDefaultPolicyThatBeginsToDeleteIsHeld(boolean upgrades) throws IOException {
+    cleanup = COMPACT;
+    start(1_000);
+    writeVersions(false);
+    bench.runMs(HOUR);
+    if (upgrades) {
+      stopAsLastRelease();
+    }
+    cleanup = Cleanup.DEFAULT;
+    start(1_000);
+    assertEquals(1, versionsAfter(59 * MINUTE));
+    assertTrue(monitor().isAlerting());
+    assertEquals(0, recordsAfter(4 * MINUTE));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DELETE,false",
+    "DELETE,true",
+    "COMPACT,false",
+    "COMPACT,true",
+    "COMPACT_DELETE,true"
+  })
+  void anUnchangedPolicyHoldsNothing(CleanupPolicy policy, boolean upgrades) throws IOException {
+    cleanup = Cleanup.DEFAULT.withPolicy(policy);
+    start(30 * MINUTE);
+    writeVersions(false);
+    if (upgrades) {
+      stopAsLastRelease();
+    }
+    // The records expire during the stop.
+    bench.millis += 40 * MINUTE;
+    start(30 * MINUTE);
+    assertEquals(Optional.empty(), monitor().held());
+  }
+
+  @Test
+  void puttingThePolicyBackEndsTheHold() throws IOException {
+    start(-1);
+    writeVersions(false);
+    cleanup = COMPACT;
+    start(-1);
+    cleanup = Cleanup.DEFAULT;
+    start(-1);
+    assertEquals(Optional.empty(), monitor().held());
+    assertEquals(10, versionsAfter(2 * HOUR));
+  }
+
+  @Test
+  void aFillingDiskEndsTheHoldOfAPolicy() throws IOException {
+    start(-1);
+    writeVersions(false);
+    cleanup = COMPACT;
+    start(-1);
+    assertTrue(monitor().held().isPresent());
+    disk.limitFreeBytes(disk.usedBytes() / 20);
+    bench.runMs(3_000);
+    assertEquals(Optional.empty(), monitor().held());
+  }
+
+  @Test
+  void aLowerDefaultCompactionLagIsHeld() throws IOException {
+    cleanup = COMPACT.keepingAtLeast(DAY, 0);
+    start(-1);
+    writeVersions(false);
+    cleanup = COMPACT;
+    start(-1);
+    assertEquals(10, versionsAfter(59 * MINUTE));
+    assertTrue(monitor().isAlerting());
+    assertEquals(1, versionsAfter(4 * MINUTE));
+  }
+
+  @Test
+  void aLowerDefaultRetentionOfTombstonesIsHeld() throws IOException {
+    cleanup = COMPACT;
+    start(-1);
+    writeVersions(true);
+    cleanup = new Cleanup(CleanupPolicy.COMPACT, 1, 0.5, 0);
+    start(-1);
+    assertEquals(1, versionsAfter(59 * MINUTE));
+    assertTrue(monitor().isAlerting());
+    assertEquals(0, versionsAfter(4 * MINUTE));
   }
 
   @ParameterizedTest
@@ -294,7 +448,6 @@ class RetentionHoldTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aJumpIsHeldForAnHour(boolean stopped) throws IOException {
-    holdsDefaults = false;
     fill(DAY);
     moveClock(YEAR, stopped);
     assertEquals(100, recordsAfter(30 * MINUTE));
@@ -359,10 +512,24 @@ class RetentionHoldTest {
     var state =
         new HoldState(
             1,
-            new RetentionLimits(2, Hold.UNLIMITED, 3),
+            new RetentionLimits(2, Hold.UNLIMITED, 3, Optional.empty()),
             List.of(new Hold(Hold.Cause.HISTORY, Hold.UNKNOWN, 4, 5)),
             List.of(new AppendMark(LogBench.ID, 9, 10)));
     ByteBuffer golden = ByteBuffer.wrap(HexText.golden("retention-hold"));
+    assertEquals(golden, state.encode());
+    assertEquals(state, HoldState.decode(golden));
+  }
+
+  @Test
+  void cleanupDefaultsFollowTheFieldsThatTheLastReleaseReads() throws IOException {
+    var state =
+        new HoldState(
+            1,
+            new RetentionLimits(
+                2, Hold.UNLIMITED, 3, Optional.of(new CleanupLimits(false, true, 6, 7))),
+            List.of(new Hold(Hold.Cause.COMPACT_POLICY, Hold.UNLIMITED, 4, 5)),
+            List.of());
+    ByteBuffer golden = ByteBuffer.wrap(HexText.golden("retention-hold-cleanup"));
     assertEquals(golden, state.encode());
     assertEquals(state, HoldState.decode(golden));
   }

@@ -55,15 +55,6 @@ public interface StorageSettings {
   long retentionCheckIntervalMs();
 
   /**
-   * Whether a start with a lower default retention holds its deletions for an hour. The Helm chart
-   * turns it on.
-   */
-  @Local
-  @WithDefault("false")
-  @WithConverter(TrueOrFalse.class)
-  boolean holdLoweredRetention();
-
-  /**
    * Idle time after which a partition forgets an idempotent producer. The producer can continue,
    * but retries of its earlier batches are no longer recognized.
    */

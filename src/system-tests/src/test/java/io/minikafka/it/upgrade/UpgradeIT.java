@@ -132,9 +132,8 @@ class UpgradeIT {
   /** Each release must get to roll, compact and offload segments, and to take snapshots. */
   private Broker newBroker() throws IOException {
     List<String> flags = new ArrayList<>();
-    // The charts of both releases set these three.
+    // The charts of both releases set these two.
     Path fingerprint = Files.writeString(root.resolve("ca.crt"), "the Kubernetes cluster's CA");
-    flags.add("-Dminikafka.storage.hold-lowered-retention=true");
     flags.add("-Dminikafka.deployment.name=events/minikafka");
     flags.add("-Dminikafka.deployment.fingerprint-file=" + fingerprint);
     flags.add("-Dminikafka.log.segment-bytes=" + (isCluster() ? "64KiB" : "16KiB"));
