@@ -17,7 +17,7 @@ import picocli.CommandLine.Help.Ansi;
  * must be listed here with its decision. {@code ConfirmationIT} checks the refusals.
  */
 class ConsentRuleTest {
-  private enum Decision {
+  enum Decision {
     /** It deletes data, removes access or cannot be undone. */
     NEEDS_YES,
     /** It needs {@code --yes} only if this use of it deletes records or removes access. */
@@ -29,7 +29,7 @@ class ConsentRuleTest {
     READ_ONLY
   }
 
-  private record Row(Decision decision, List<String> commands) {
+  record Row(Decision decision, List<String> commands) {
     Row(Decision decision, String commands) {
       this(decision, List.of(commands.split(", ")));
     }
@@ -95,7 +95,7 @@ class ConsentRuleTest {
     boolean asks = row.decision != Decision.HARMLESS && row.decision != Decision.READ_ONLY;
     for (String command : row.commands) {
       CommandLine found = root;
-      for (String word : command.split(" ")) {
+      for (String word : command.split(" ", -1)) {
         found = found.getSubcommands().get(word);
       }
       assertEquals(asks, found.getCommandSpec().findOption("--yes") != null, command);

@@ -3,6 +3,7 @@ package io.minikafka.cli.option;
 import io.minikafka.cli.output.StandardOutput;
 import io.minikafka.text.Printable;
 import java.io.IOException;
+import java.util.Objects;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -45,7 +46,8 @@ public final class ConsentOption {
           spec.commandLine(), "no changes made: without a terminal, add --yes to " + action);
     }
     String question = Character.toUpperCase(action.charAt(0)) + action.substring(1);
-    String answer = System.console().readLine("%s? [y/N] ", Printable.of(question));
+    String answer =
+        Objects.requireNonNull(System.console()).readLine("%s? [y/N] ", Printable.of(question));
     boolean given = "y".equalsIgnoreCase(answer) || "yes".equalsIgnoreCase(answer);
     if (!given) {
       spec.commandLine().getErr().println("no changes made");

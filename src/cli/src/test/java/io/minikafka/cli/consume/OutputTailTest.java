@@ -18,7 +18,7 @@ class OutputTailTest {
   @ParameterizedTest
   @ValueSource(ints = {7, 1000, 1 << 15, 3 << 20})
   void coversTheLastMebibyteAndLittleMore(int recordBytes) {
-    long count = (10 << 20) / recordBytes;
+    long count = (10L << 20) / recordBytes;
     for (long offset = 0; offset < count; offset++) {
       tail.add(FIRST, offset, (offset + 1) * recordBytes);
     }
