@@ -11,6 +11,7 @@ import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.Operator;
 import io.minikafka.it.cluster.TestCluster;
 import io.minikafka.it.cluster.TestCluster.Broker;
+import io.minikafka.it.fixture.Launcher;
 import io.minikafka.suite.Chaos;
 import io.minikafka.suite.Upgrade;
 import java.nio.file.Files;
@@ -48,11 +49,17 @@ class OldFormatUpgradeIT {
   void onABucket() throws Exception {
     try (var server = Minio.start(root.resolve("minio"));
         var proxy = new BucketProxy(server);
-        var cluster = new TestCluster(root).patient().useLauncher(previous).bucket(proxy)) {
+        var cluster = new TestCluster(root).useLauncher(previous)) {
       String url = S3Server.url("cluster");
       restore(S3Server.env(proxy.environment()), url);
+      var flags =
+          List.of("-Dminikafka.cluster.session-timeout-ms=" + TestCluster.PATIENT_SESSION_MS);
+      Broker first = cluster.addBrokerOn(url, flags);
+      Broker second = cluster.addBrokerOn(url, flags);
+      first.node().environment(proxy.environment());
+      second.node().environment(proxy.environment());
       // The previous release raises a cluster on a bucket to format 5.
-      rollThereAndBack(cluster.addBrokerOn(url, List.of()), cluster.addBrokerOn(url, List.of()), 5);
+      rollThereAndBack(first, second, 5);
     }
   }
 
@@ -70,7 +77,7 @@ class OldFormatUpgradeIT {
 
   private void rollThereAndBack(Broker first, Broker second, int oldFormat) throws Exception {
     first.node().start().awaitOutput(" serves: ");
-    String records = run(first, "consume orders --partition 0");
+    String records = orders(first);
     assertTrue(records.contains("order 2"), records);
 
     second.node().useLauncher(Node.launcher()).start().awaitOutput(" stands by: ");
@@ -82,11 +89,11 @@ class OldFormatUpgradeIT {
     first.node().start().awaitOutput(" stands by: ");
     run(second, "topic create new");
     run(second, "log append orders 0 --value raised");
-    assertEquals(records + "raised\n", run(second, "consume orders --partition 0"));
+    assertEquals(records + "raised\n", orders(second));
 
     handOver(second, first);
     assertFormat(first, 6);
-    assertEquals(records + "raised\n", run(first, "consume orders --partition 0"));
+    assertEquals(records + "raised\n", orders(first));
     run(first, "log append new 0 --value returned");
     run(first, "log verify");
   }
@@ -99,6 +106,13 @@ class OldFormatUpgradeIT {
   private static void assertFormat(Broker leader, int format) throws Exception {
     String status = run(leader, "upgrade status");
     assertTrue(status.contains(" %d of ".formatted(format)), status);
+  }
+
+  private static String orders(Broker leader) throws Exception {
+    var result =
+        Launcher.run("consume", "orders", "--partition=0", "--broker=" + leader.dataAddress());
+    assertEquals(0, result.exitCode(), result::err);
+    return result.out();
   }
 
   private static String run(Broker leader, String command) throws Exception {
