@@ -20,10 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -348,7 +346,7 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
       written(round, ended);
     } else {
       round.bytes = log.gatheredBytes();
-      var _ = append(round, round.flushed::complete).thenRun(() -> written(round, ended));
+      var _ = openLog().append(round.flushed::complete).thenRun(() -> written(round, ended));
     }
   }
 
@@ -405,10 +403,6 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
         release(round);
       }
     }
-  }
-
-  private CompletableFuture<Void> append(Round round, Consumer<Optional<Failed>> done) {
-    return openLog().append(done);
   }
 
   private void release(Round round) {
