@@ -1,12 +1,9 @@
 package io.minikafka.net;
 
-import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.Reservation;
-import io.minikafka.security.Authentication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * waits while the connection has too much in flight, or no memory is free. Event loop only.
  */
 final class Admission implements FrameGate {
-  private final NetSettings settings;
   private final NetMemory memory;
   private final Spooler spooler;
   private final Client client;
@@ -35,65 +31,27 @@ final class Admission implements FrameGate {
 
   /** The connection. */
   interface Client extends Executor {
-    /** Whether the connection accepts no frame now, even if memory is free. */
-    boolean takesNone();
-
-    /** See {@link FrameGate#maySpool}. */
-    boolean maySpool(ByteBuffer frame);
-
-    /**
-     * Closes the connection and returns true if the client has yet to authenticate and the frame is
-     * too large for that stage.
-     */
-    boolean refusesUnauthenticated(int frameBytes);
-
-    /** Returns the bytes of in-flight requests and unsent responses. */
-    long busyBytes();
+    /** Whether the connection accepts a frame of this size now, if memory is free. */
+    boolean accepts(long frameBytes);
 
     /** Called when reading is paused or resumed. */
     void held(boolean held);
-
-    void close(CloseReason reason);
-
-    /** See {@link FrameGate#framing}. */
-    @Nullable Framing framing(int firstFour, int fifth);
-
-    /** See {@link WireProtocol#oversizedFrameFilter}. */
-    FrameFilter oversizedFrameFilter();
-
-    /** Logs that a frame exceeds the limit. */
-    void logOversized(long frameBytes);
 
     /** Lets the decoder ask again. */
     void resumeLater();
   }
 
-  Admission(NetSettings settings, NetMemory memory, Spooler spooler, Client client) {
-    this.settings = settings;
+  Admission(NetMemory memory, Spooler spooler, Client client) {
     this.memory = memory;
     this.spooler = spooler;
     this.client = client;
   }
 
   @Override
-  public @Nullable Framing framing(int firstFour, int fifth) {
-    return client.framing(firstFour, fifth);
-  }
-
-  @Override
-  public boolean refuses(int frameBytes) {
-    // Do not refuse the frame while the connection is paused: an earlier request may still
-    // authenticate the client.
-    return frameBytes > Authentication.MAX_FRAME_BYTES
-        && !client.takesNone()
-        && client.refusesUnauthenticated(frameBytes);
-  }
-
-  @Override
   public boolean admit(int frameBytes, boolean complete) {
-    if (reservation == null && hasRoomFor(frameBytes)) {
+    long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;
+    if (reservation == null && client.accepts(bytes)) {
       arrival = arrival == 0 ? memory.nextArrival() : arrival;
-      long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;
       reservation = new Reservation(bytes, arrival, onGranted(granted));
       if (memory.reserve(reservation, complete)) {
         return hold(true);
@@ -131,15 +89,6 @@ final class Admission implements FrameGate {
     hold(true);
   }
 
-  private boolean hasRoomFor(int frameBytes) {
-    long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;
-    long used = client.busyBytes();
-    long limit = settings.connectionInFlightBytes();
-    // A nearly idle connection may exceed the limit. Otherwise a frame larger than the limit would
-    // never be admitted.
-    return !client.takesNone() && (used + bytes <= limit || used <= limit / 16);
-  }
-
   @Override
   public ByteBuf allocate(ByteBufAllocator forSmall, int bytes) {
     return memory.allocate(forSmall, bytes);
@@ -155,18 +104,8 @@ final class Admission implements FrameGate {
   }
 
   @Override
-  public boolean maySpool(ByteBuffer frame) {
-    return client.maySpool(frame);
-  }
-
-  @Override
   public SpooledFrame newSpooledFrame(int bufferBytes, int totalBytes) {
     return new SpooledFrame(spooler, client, bufferBytes, totalBytes);
-  }
-
-  @Override
-  public void spoolFailed() {
-    client.close(CloseReason.FAILED);
   }
 
   @Override
@@ -182,20 +121,5 @@ final class Admission implements FrameGate {
   @Override
   public boolean othersWait() {
     return memory.isContended();
-  }
-
-  @Override
-  public FrameFilter oversizedFrameFilter() {
-    return client.oversizedFrameFilter();
-  }
-
-  @Override
-  public void badLength(int frameBytes) {
-    if (frameBytes < 0 || frameBytes > settings.maxFrameBytes()) {
-      client.logOversized(Integer.toUnsignedLong(frameBytes));
-      client.close(CloseReason.FRAME_TOO_LONG);
-    } else {
-      client.close(CloseReason.FRAME_TOO_SHORT);
-    }
   }
 }

@@ -1,5 +1,7 @@
 package io.minikafka.net;
 
+import io.minikafka.EngineObserver;
+
 /** Why the broker closes a connection. The texts are metric labels. */
 public enum CloseReason {
   TOO_MANY_CONNECTIONS("connection limit"),
@@ -36,6 +38,13 @@ public enum CloseReason {
 
   CloseReason(String text) {
     this.text = text;
+  }
+
+  /** Reports that the broker is about to close a connection. */
+  void reportTo(EngineObserver observer) {
+    if (this != STOPPING) {
+      observer.onConnectionRefused(text);
+    }
   }
 
   String text() {

@@ -36,7 +36,7 @@ final class DataPort extends AbstractVerticle {
 
   private static final int CHECKS_PER_TIMEOUT = 8;
 
-  final DataServer server;
+  private final DataServer server;
   private final Map<Listener, Integer> vertxPorts;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final Set<Connection> connections = new LinkedHashSet<>();
@@ -125,30 +125,28 @@ final class DataPort extends AbstractVerticle {
     boolean isStopping = server.isStopping();
     var slot = isStopping ? null : server.admit(listener, host).orElse(null);
     if (slot == null) {
-      closing(isStopping ? CloseReason.STOPPING : CloseReason.TOO_MANY_CONNECTIONS);
+      (isStopping ? CloseReason.STOPPING : CloseReason.TOO_MANY_CONNECTIONS)
+          .reportTo(server.data.observer());
       var _ = socket.close();
       return;
     }
     Caller caller = new Caller(server.nextConnectionId(), Caller.ANONYMOUS, "", host);
     Connection connection =
         new Connection(
-            this,
+            server.dependencies,
             socket,
             slot,
             new Endpoint(listener.name(), actualPort(listener.name()), listener.logins()),
             caller,
-            peer == null ? "" : hostAndPort(host, peer.getPort()));
+            peer == null ? "" : HostPort.format(host, peer.getPort()),
+            this::ended);
     connections.add(connection);
     server.table.add(caller.connection(), connection);
     server.data.observer().onConnection(true);
     connection.begin(listener.tls());
     if (server.clusterPorts != null) {
-      connection.acceptRelay(server.clusterPorts.key());
+      connection.opening.acceptRelay(server.clusterPorts.key());
     }
-  }
-
-  static String hostAndPort(String host, int port) {
-    return HostPort.format(host, port);
   }
 
   private void scheduleCheck() {
@@ -190,39 +188,13 @@ final class DataPort extends AbstractVerticle {
     boolean late = TimeUnit.NANOSECONDS.toMillis(now - dueNanos) > intervalMs / 4;
     long countedMs = late ? Math.ceilDiv(intervalMs, 2) : intervalMs;
     List.copyOf(connections).forEach(connection -> connection.check(countedMs));
-    server.memory.trim();
+    server.dependencies.memory().trim();
     if (!drained.isDone()) {
       scheduleCheck();
     }
   }
 
-  /**
-   * Runs an event loop's task and reports an {@code OutOfMemoryError}, which the loop itself would
-   * not treat as fatal.
-   */
-  void runReportingOutOfMemory(Runnable work) {
-    try {
-      work.run();
-    } catch (OutOfMemoryError e) {
-      ifOutOfMemory(e);
-      throw e;
-    }
-  }
-
-  void ifOutOfMemory(Throwable failure) {
-    if (failure instanceof OutOfMemoryError) {
-      server.data.observer().onOutOfMemory(String.valueOf(failure.getMessage()));
-    }
-  }
-
-  /** Reports that the broker is about to close a connection. */
-  void closing(CloseReason reason) {
-    if (reason != CloseReason.STOPPING) {
-      server.data.observer().onConnectionRefused(reason.text());
-    }
-  }
-
-  void ended(Connection connection) {
+  private void ended(Connection connection) {
     if (connections.remove(connection)) {
       server.table.remove(connection.id());
       server.data.observer().onConnection(false);

@@ -45,13 +45,9 @@ public final class DataServer {
 
   private final Vertx vertx;
   final NetSettings settings;
-  final NetMemory memory;
-  final Spooler spooler;
   final DataPlane data;
-  final List<WireProtocol> protocols;
-  final InstantSource clock;
+  final Connection.Dependencies dependencies;
   final ConnectionTable table;
-  final WrongProtocol wrongProtocol;
 
   /** Set before the port opens. */
   private List<Listener> listeners;
@@ -91,11 +87,7 @@ public final class DataServer {
       IntSupplier httpPort) {
     this.vertx = vertx;
     this.settings = settings;
-    this.memory = memory;
-    this.spooler = spooler;
     this.data = data;
-    this.protocols = List.copyOf(protocols);
-    this.clock = clock;
     this.listeners =
         List.of(
             new Listener(
@@ -104,7 +96,10 @@ public final class DataServer {
                 settings.port(),
                 Optional.empty(),
                 Endpoint.DEFAULT.logins()));
-    this.wrongProtocol = new WrongProtocol(httpPort, settings.maxFrameBytes(), data.timers());
+    var wrong = new WrongProtocol(httpPort, settings.maxFrameBytes(), data.timers());
+    this.dependencies =
+        new Connection.Dependencies(
+            settings, memory, spooler, data, List.copyOf(protocols), wrong, clock);
     this.table = new ConnectionTable(this::connections, settings.maxConnections());
     this.limit = new ConnectionLimit(settings.maxConnections(), 0, data.timers()::nanoTime);
   }

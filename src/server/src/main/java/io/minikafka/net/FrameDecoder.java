@@ -38,6 +38,18 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Draining.</b> After {@link #drain}, the decoder delivers only one-way requests, and skips
  * other frames without memory. It continues with its held input after the channel has closed.
  *
+ * <p><b>States.</b> {@link #decode} derives the state from the fields. A hold can interrupt any.
+ *
+ * <pre>{@code
+ * State         Field                      Next
+ * Length        lengthBytes < 4            Head
+ * Head          frame == null              Body, or Skipping if the frame is not wanted
+ * Body          frame != null              Length, Head of the next part, or Spooling
+ * Spooling      spooled.isReceiving()      Reading back
+ * Reading back  any other spooled != null  Body, or Length if the frame is complete
+ * Skipping      skipBytes > 0              Length. A drain can also lead here from the three above.
+ * }</pre>
+ *
  * <p>Event loop only.
  */
 final class FrameDecoder extends ChannelInboundHandlerAdapter {
@@ -57,6 +69,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   static final int HEAD_BYTES = 1000;
 
   private final int maxFrameBytes;
+  private final Rules rules;
   private final FrameGate gate;
   private final Receiver receiver;
 
@@ -114,30 +127,61 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     NONE
   }
 
+  /** What the client's protocol and login allow. */
+  interface Rules {
+    /**
+     * Returns the framing of a connection that starts with these bytes. Null means that the
+     * connection has closed, or that the fifth byte is needed.
+     *
+     * @param firstFour big-endian
+     * @param fifth -1 if it has not arrived
+     */
+    @Nullable Framing framing(int firstFour, int fifth);
+
+    /** Closes the connection and returns true if its client may not send such a long frame. */
+    default boolean refuses(int frameBytes) {
+      return false;
+    }
+
+    /** Whether a frame that starts with these bytes may be written to disk. */
+    boolean maySpool(ByteBuffer frame);
+
+    /** See {@link WireProtocol#mayBeOneWay}. */
+    boolean mayBeOneWay(ByteBuffer head);
+
+    /** See {@link WireProtocol#oversizedFrameFilter}. */
+    default FrameFilter oversizedFrameFilter() {
+      return _ -> new FrameFilter.Reject();
+    }
+
+    /** Called when a frame declares an invalid length. Decoding ends. */
+    void badLength(int frameBytes);
+  }
+
   /** The decoder calls it directly, because a closed channel has no pipeline. */
   interface Receiver {
     /**
      * The receiver owns the buffer.
      *
-     * @param oneWay the result of {@link #mayBeOneWay}
+     * @param oneWay the result of {@link Rules#mayBeOneWay}
      */
     void onFrame(ByteBuf frame, boolean oneWay);
 
     /** Called when the decoder has used up its input, or holds the rest. */
     void onBurstEnd();
 
-    /** See {@link WireProtocol#mayBeOneWay}. */
-    boolean mayBeOneWay(ByteBuffer head);
-
     /** Gets each skipped frame that is small enough for a departure. The buffer is borrowed. */
     void onSkipped(ByteBuf frame);
 
     /** Called when decoding the held input has failed. */
     void onError(Throwable cause);
+
+    void close(CloseReason reason);
   }
 
-  FrameDecoder(int maxFrameBytes, FrameGate gate, Receiver receiver) {
+  FrameDecoder(int maxFrameBytes, Rules rules, FrameGate gate, Receiver receiver) {
     this.maxFrameBytes = maxFrameBytes;
+    this.rules = rules;
     this.gate = gate;
     this.receiver = receiver;
   }
@@ -234,7 +278,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         && !held
         && !wasSpooled
         && !ended
-        && gate.maySpool(content(frame).nioBuffer());
+        && rules.maySpool(content(frame).nioBuffer());
   }
 
   /** Moves the incomplete frame to the spool. If the disk refuses it, the frame stays. */
@@ -399,7 +443,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         readBack(spooled);
       } else if ((lengthBytes < Integer.BYTES || framing == null) && !readLength(in)) {
         return;
-      } else if ((frame == null && gate.refuses(length)) || !in.isReadable()) {
+      } else if ((frame == null && rules.refuses(length)) || !in.isReadable()) {
         return;
       } else if (spooled != null) {
         spooled.appendInput(in, awaitSpool(_ -> {}));
@@ -427,7 +471,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         && !wasSpooled
         && into.writerIndex() == HEADROOM_BYTES
         && gate.isMuchHeapRetained()
-        && gate.maySpool(in.nioBuffer());
+        && rules.maySpool(in.nioBuffer());
   }
 
   private int headBytes() {
@@ -443,7 +487,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private void begin(ByteBuf in) {
     if (!awaitsPart()) {
       int bytes = Math.min(in.readableBytes(), Math.min(length, HEAD_BYTES));
-      oneWay = receiver.mayBeOneWay(in.nioBuffer(in.readerIndex(), bytes));
+      oneWay = rules.mayBeOneWay(in.nioBuffer(in.readerIndex(), bytes));
     }
     if (isWanted()) {
       admit(in.readableBytes() >= length);
@@ -501,7 +545,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
           awaitSpool(
               succeeded -> {
                 if (!succeeded) {
-                  gate.spoolFailed();
+                  receiver.close(CloseReason.FAILED);
                 }
               }));
     }
@@ -524,7 +568,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       int bytes = Math.min(of.advance(in, into), in.readableBytes());
       if (bytes < 0) {
         end();
-        gate.badLength(of.declaredBytes);
+        rules.badLength(of.declaredBytes);
         return;
       } else if (of.isComplete() || of.isSplitting()) {
         deliver(into);
@@ -583,7 +627,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
     if (framing == null) {
       int fifth = in.isReadable() ? in.getUnsignedByte(in.readerIndex()) : -1;
-      framing = gate.framing(length, fifth);
+      framing = rules.framing(length, fifth);
       if (framing == null) {
         return false;
       }
@@ -593,12 +637,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     if (length < framing.minFrameBytes()
         || length - maxFrameBytes > OversizedFrame.MAX_EXCESS_BYTES) {
       end();
-      gate.badLength(length);
+      rules.badLength(length);
       return false;
     }
     if (length > maxFrameBytes) {
       int maxKeptBytes = Math.min(length, maxFrameBytes + FrameFilter.EXTRA_BYTES);
-      oversized = new OversizedFrame(length, maxKeptBytes, gate.oversizedFrameFilter());
+      oversized = new OversizedFrame(length, maxKeptBytes, rules.oversizedFrameFilter());
       length = maxKeptBytes;
     }
     return true;

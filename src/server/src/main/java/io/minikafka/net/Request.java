@@ -15,7 +15,7 @@ public final class Request {
   /** Estimated heap that a decoded message retains per byte on the wire. */
   public static final int HEAP_PER_BYTE = 4;
 
-  private final Connection connection;
+  private final InFlight inFlight;
   final ByteBuf frame;
   private final int oversizedBytes;
   private final boolean hasNextPart;
@@ -50,12 +50,12 @@ public final class Request {
   /** Set once, by the responding thread, before the event loop is told. */
   @Nullable Response response;
 
-  Request(Connection connection, ByteBuf frame, long bytes, @Nullable OversizedFrame oversized) {
+  Request(InFlight inFlight, ByteBuf frame, long bytes, @Nullable OversizedFrame oversized) {
     this.oversizedBytes = oversized == null ? 0 : oversized.declaredBytes;
     this.hasNextPart = oversized != null && oversized.isSplitting();
     this.splitBy =
         oversized != null && (oversized.isLaterPart() || hasNextPart) ? oversized.filter : null;
-    this.connection = connection;
+    this.inFlight = inFlight;
     this.frame = frame;
     this.bytes = bytes;
   }
@@ -98,7 +98,7 @@ public final class Request {
   public void begin(int version, boolean ordered, boolean largeResponse) {
     this.ordered = ordered;
     this.largeResponse = largeResponse;
-    connection.onBegun(this, version);
+    inFlight.onBegun(this, version);
   }
 
   /**
@@ -106,7 +106,7 @@ public final class Request {
    * request to leave a group, which must start immediately.
    */
   public boolean isConnectionClosed() {
-    return connection.isClosed();
+    return inFlight.lifecycle.isClosed();
   }
 
   /** The heap that is reserved for the decoded request until the response. */
@@ -125,7 +125,7 @@ public final class Request {
       // run, and PendingDepartures limits their size and number.
       return true;
     }
-    boolean reserved = wanted == 0 || connection.memory.heap().tryReserve(kind(mayPark), wanted);
+    boolean reserved = wanted == 0 || inFlight.memory.heap().tryReserve(kind(mayPark), wanted);
     heapBytes += reserved ? wanted : 0;
     return reserved;
   }
@@ -139,7 +139,7 @@ public final class Request {
    * @return false, with nothing changed, if {@code needed} is more than a request may wait for
    */
   public boolean awaitHeap(long needed, long wanted, boolean mayPark, Runnable start) {
-    RequestHeap heap = connection.memory.heap();
+    RequestHeap heap = inFlight.memory.heap();
     long earlier = earlierHeapBytes;
     long maxBytes = heap.maxWaitBytes(kind(mayPark)) - earlier;
     if (needed > maxBytes) {
@@ -149,7 +149,7 @@ public final class Request {
     // other's heap.
     heap.release(takeHeap());
     long own = Math.clamp(wanted, needed, maxBytes);
-    connection.awaitHeap(
+    inFlight.awaitHeap(
         this,
         kind(mayPark),
         earlier + own,
@@ -180,18 +180,18 @@ public final class Request {
    */
   public void countBatches(long batches) {
     batchBytes = batches * OVERHEAD_BYTES;
-    connection.memory.addToFrames(batchBytes);
+    inFlight.memory.addToFrames(batchBytes);
   }
 
   /** Starts an ordered request after the earlier ones have completed, unless the client is gone. */
   public void startInTurn(Runnable start) {
-    connection.startInTurn(this, start);
+    inFlight.startInTurn(this, start);
   }
 
   /**
    * Completes the request. Call it exactly once, on any thread, even if the connection has closed.
    */
   public void respond(Response response) {
-    connection.responses.settle(this, leased == null ? response : leased.ifLeased(response));
+    inFlight.responses.settle(this, leased == null ? response : leased.ifLeased(response));
   }
 }

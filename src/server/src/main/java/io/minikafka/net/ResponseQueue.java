@@ -32,6 +32,7 @@ final class ResponseQueue {
   private final ChannelHandlerContext socket;
   private final NetMemory memory;
   private final ResponseEncoder encoder;
+  private final Lifecycle lifecycle;
   private final Listener listener;
   private final Runnable deliverTask;
   private final Runnable flushTask;
@@ -49,7 +50,6 @@ final class ResponseQueue {
   private boolean inBurst;
   private boolean flushScheduled;
   private boolean closing;
-  private boolean closed;
   private long unsentBytes;
   private long unsentMemoryBytes;
   private long sentBytes;
@@ -63,9 +63,6 @@ final class ResponseQueue {
     void onSent();
 
     void close(CloseReason reason);
-
-    /** A write has failed, so the client will receive nothing more. */
-    void onSocketError();
   }
 
   /**
@@ -75,11 +72,13 @@ final class ResponseQueue {
       ChannelHandlerContext socket,
       NetMemory memory,
       ResponseEncoder encoder,
+      Lifecycle lifecycle,
       Listener listener,
       Consumer<Runnable> watch) {
     this.socket = socket;
     this.memory = memory;
     this.encoder = encoder;
+    this.lifecycle = lifecycle;
     this.listener = listener;
     Runnable deliver = this::deliverArrived;
     Runnable flush = this::flushScheduled;
@@ -110,7 +109,7 @@ final class ResponseQueue {
    * request order.
    */
   void expect(Request request) {
-    if (request.ordered && !closed) {
+    if (request.ordered && !lifecycle.isDisconnected()) {
       ordered.add(request);
     }
   }
@@ -189,7 +188,7 @@ final class ResponseQueue {
 
   private void deliver(Request request, Response response) {
     try {
-      if (closed) {
+      if (lifecycle.isDisconnected()) {
         response.discard();
       } else if (!request.ordered) {
         send(response);
@@ -269,7 +268,7 @@ final class ResponseQueue {
   }
 
   private void flush() {
-    if (closed || encoder.bytes() == 0) {
+    if (lifecycle.isDisconnected() || encoder.bytes() == 0) {
       return;
     }
     ChannelPromise sent = socket.newPromise();
@@ -287,7 +286,7 @@ final class ResponseQueue {
             // The client may have received an incomplete response, so no other response may follow.
             closing = true;
             encoder.dropAll();
-            listener.onSocketError();
+            lifecycle.disconnect();
           } else {
             listener.onSent();
           }
@@ -299,9 +298,8 @@ final class ResponseQueue {
     sentBytes += bytes;
   }
 
-  /** Discards all queued and future responses, and the request that waits for its turn. */
+  /** Discards all queued responses, and the request that waits for its turn. */
   void close() {
-    closed = true;
     encoder.dropAll();
     for (Request request : ordered) {
       if (request.queuedBytes > 0) {

@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.memory.NetMemory;
-import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
@@ -16,8 +13,7 @@ class AdmissionTest {
 
   private final NetMemory memory = new NetMemory(1 << 20, 1 << 20, _ -> Optional.empty());
   private final Client client = new Client();
-  private final Admission admission =
-      new Admission(DataPortHarness.settings(1), memory, TestSpool.full(), client);
+  private final Admission admission = new Admission(memory, TestSpool.full(), client);
 
   @Test
   void frameThatHasQueuedUsesItsTurnAlthoughItsClientIsThrottledMeanwhile() {
@@ -37,7 +33,7 @@ class AdmissionTest {
     assertTrue(admission.admit(FRAME_BYTES, false));
     admission.release(null);
     memory.addToFrames(memory.limitBytes());
-    var younger = new Admission(DataPortHarness.settings(1), memory, TestSpool.full(), client);
+    var younger = new Admission(memory, TestSpool.full(), client);
     assertFalse(younger.admit(FRAME_BYTES, false));
     assertFalse(admission.admit(FRAME_BYTES, true));
 
@@ -63,43 +59,12 @@ class AdmissionTest {
     boolean throttled;
 
     @Override
-    public boolean takesNone() {
-      return throttled;
-    }
-
-    @Override
-    public boolean refusesUnauthenticated(int frameBytes) {
-      return false;
-    }
-
-    @Override
-    public long busyBytes() {
-      return 0;
+    public boolean accepts(long frameBytes) {
+      return !throttled;
     }
 
     @Override
     public void held(boolean held) {}
-
-    @Override
-    public void close(CloseReason reason) {}
-
-    @Override
-    public @Nullable Framing framing(int firstFour, int fifth) {
-      return null;
-    }
-
-    @Override
-    public FrameFilter oversizedFrameFilter() {
-      return _ -> new FrameFilter.Reject();
-    }
-
-    @Override
-    public void logOversized(long frameBytes) {}
-
-    @Override
-    public boolean maySpool(ByteBuffer frame) {
-      return false;
-    }
 
     @Override
     public void resumeLater() {}

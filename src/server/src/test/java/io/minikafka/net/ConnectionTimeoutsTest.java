@@ -38,7 +38,7 @@ class ConnectionTimeoutsTest {
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
   private final HandGate gate = new HandGate();
-  private final FrameDecoder decoder = new FrameDecoder(settings.maxFrameBytes(), gate, gate);
+  private final FrameDecoder decoder = new FrameDecoder(settings.maxFrameBytes(), gate, gate, gate);
   private ConnectionTimeouts timeouts = new ConnectionTimeouts(settings, decoder);
 
   private long sentBytes;

@@ -24,7 +24,7 @@ class FrameDecoderTest {
   private static final int MAX_FRAME_BYTES = 16 << 20;
 
   private final HandGate gate = new HandGate();
-  private final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate, gate);
+  private final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate, gate, gate);
   private final EmbeddedChannel channel = new EmbeddedChannel(decoder);
 
   private static byte[] frame(byte[] content) {
@@ -139,7 +139,8 @@ class FrameDecoderTest {
           0, 5, MAX_FRAME_BYTES + OversizedFrame.MAX_EXCESS_BYTES + 1, Integer.MAX_VALUE, -1
         }) {
       HandGate asked = new HandGate();
-      EmbeddedChannel other = new EmbeddedChannel(new FrameDecoder(MAX_FRAME_BYTES, asked, asked));
+      EmbeddedChannel other =
+          new EmbeddedChannel(new FrameDecoder(MAX_FRAME_BYTES, asked, asked, asked));
       byte[] bytes = Wire.concat(Wire.body().u32(length).bytes(), new byte[100]);
       other.writeInbound(Unpooled.copiedBuffer(bytes));
       other.writeInbound(Unpooled.copiedBuffer(frame(new byte[10])));
@@ -207,7 +208,7 @@ class FrameDecoderTest {
     feed(new byte[200]);
     assertEquals(0, next().length);
     gate.open = false;
-    FrameDecoder other = new FrameDecoder(MAX_FRAME_BYTES, gate, gate);
+    FrameDecoder other = new FrameDecoder(MAX_FRAME_BYTES, gate, gate, gate);
     EmbeddedChannel held = new EmbeddedChannel(other);
     held.writeInbound(held.alloc().directBuffer().writeBytes(frame(new byte[10])));
     other.end();

@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A decoder's receiver, and a gate that the test opens and closes. Disk operations wait for {@link
- * #runSpool}.
+ * A decoder's rules and receiver, and a gate that the test opens and closes. Disk operations wait
+ * for {@link #runSpool}.
  */
-final class HandGate implements FrameGate, FrameDecoder.Receiver {
+final class HandGate implements FrameDecoder.Rules, FrameGate, FrameDecoder.Receiver {
   final Queue<ByteBuf> frames = new ArrayDeque<>();
   final List<ByteBuffer> skipped = new ArrayList<>();
   final List<Integer> asked = new ArrayList<>();
@@ -35,7 +35,7 @@ final class HandGate implements FrameGate, FrameDecoder.Receiver {
   int releasedFrames;
   int spoolFailures;
   Framing framing = NativeProtocol.FRAMING;
-  Supplier<FrameFilter> filter = FrameGate.super::oversizedFrameFilter;
+  Supplier<FrameFilter> filter = FrameDecoder.Rules.super::oversizedFrameFilter;
   private boolean one;
 
   void letInOne() {
@@ -92,7 +92,7 @@ final class HandGate implements FrameGate, FrameDecoder.Receiver {
   }
 
   @Override
-  public void spoolFailed() {
+  public void close(CloseReason reason) {
     spoolFailures++;
   }
 

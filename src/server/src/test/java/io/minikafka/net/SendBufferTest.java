@@ -13,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -60,7 +59,6 @@ class SendBufferTest extends DataPortHarness {
             broker.protocols(),
             CLOCK,
             () -> 8123);
-    DataPort port = new DataPort(server, Map.of());
     try (ServerSocketChannel listener = listen();
         SocketChannel client = SocketChannel.open(listener.getLocalAddress())) {
       SocketChannel accepted = listener.accept();
@@ -72,12 +70,13 @@ class SendBufferTest extends DataPortHarness {
           .submit(
               () ->
                   new Connection(
-                          port,
+                          server.dependencies,
                           channel.pipeline().context("end"),
                           new ConnectionLimit(1, 0, () -> 0).admit("", false, false).orElseThrow(),
                           Endpoint.DEFAULT,
                           new Caller(1, Caller.ANONYMOUS, "", "127.0.0.1"),
-                          String.valueOf(client.socket().getLocalSocketAddress()))
+                          String.valueOf(client.socket().getLocalSocketAddress()),
+                          _ -> {})
                       .begin(Optional.empty()))
           .sync();
       int bytes = accepted.getOption(StandardSocketOptions.SO_SNDBUF);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 
 /**
  * Senders that compete for a broker's memory, in simulated time.
@@ -17,6 +18,9 @@ import java.util.Random;
  * <p>A link fills the broker's receive buffer at a steady rate. A client whose request times out
  * retries on a new connection. As with TCP, the broker learns of that only once it has read what
  * the old connection had buffered on both sides.
+ *
+ * <p>A client can also leave, by a close or a reset. The broker notices that as soon as the last
+ * byte is in its receive buffer, even while it does not read.
  */
 final class SenderSimulation {
   static final int FRAME_TIMEOUT_MS = 30_000;
@@ -40,7 +44,13 @@ final class SenderSimulation {
     }
   }
 
-  /** A client that sends one request at a time. Set its fields before {@link #run}. */
+  enum Ending {
+    /** The send buffer is still delivered. */
+    CLOSE,
+    RESET
+  }
+
+  /** A client that sends one request or burst at a time. Set its fields before {@link #run}. */
   static final class Sender {
     final int bytesPerS;
     final int requestBytes;
@@ -57,6 +67,15 @@ final class SenderSimulation {
 
     /** As with acks=0, it never times out. */
     boolean oneWay;
+
+    /** How many requests it sends without waiting. */
+    int burst = 1;
+
+    /** What the broker needs for each decoded request or part. */
+    int heapBytes;
+
+    long leavesAtMs = Long.MAX_VALUE;
+    Ending ending = Ending.CLOSE;
 
     /** Bytes arrive in these units: TCP segments, or TLS records. */
     int unitBytes = 1448;
@@ -97,6 +116,7 @@ final class SenderSimulation {
   }
 
   final List<Sender> senders = new ArrayList<>();
+  final List<Socket> closed = new ArrayList<>();
   final Container container;
   final NetMemory memory;
   final NetSettings settings;
@@ -115,6 +135,7 @@ final class SenderSimulation {
   /** How long the broker has let a stalled sender keep its connection. */
   long longestStallMs;
 
+  private boolean stopping;
   private final Random random;
   private final List<Socket> sockets = new ArrayList<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -162,7 +183,30 @@ final class SenderSimulation {
 
   /** Runs until every sender has ended, or until the time limit. */
   void run(long limitMs) {
-    while (nowMs < limitMs && !hasEnded()) {
+    runUntil(limitMs, this::hasEnded);
+  }
+
+  /** Returns false if a connection or a request outlasts the time limit. */
+  boolean runUntilIdle(long limitMs) {
+    BooleanSupplier isIdle = () -> hasEnded() && sockets.isEmpty() && fsyncs.isEmpty();
+    runUntil(limitMs, isIdle);
+    return isIdle.getAsBoolean();
+  }
+
+  /** Each client leaves once the broker has shut down its output. */
+  void stop() {
+    stopping = true;
+    sockets.forEach(socket -> socket.broker.stop());
+  }
+
+  /** As at the timeout of a stop. */
+  void closeAll() {
+    sockets.forEach(socket -> socket.broker.close(CloseReason.STOPPING));
+    readAll();
+  }
+
+  private void runUntil(long limitMs, BooleanSupplier isDone) {
+    while (nowMs < limitMs && !isDone.getAsBoolean()) {
       nowMs += TICK_MS;
       List<Runnable> due = List.copyOf(timers);
       timers.clear();
@@ -176,7 +220,8 @@ final class SenderSimulation {
       if (nowMs % CHECK_MS == 0) {
         sockets.forEach(Socket::check);
       }
-      sockets.removeIf(socket -> socket.closed);
+      sockets.stream().filter(Socket::isClosed).forEach(closed::add);
+      sockets.removeIf(Socket::isClosed);
     }
   }
 
@@ -200,7 +245,10 @@ final class SenderSimulation {
 
   private void runClient(Sender sender) {
     Socket socket = sender.socket;
-    if (socket != null && socket.inFlight) {
+    boolean isCutOff = stopping && (socket == null || socket.broker.lifecycle.isDisconnected());
+    if (isCutOff || nowMs >= sender.leavesAtMs) {
+      leave(sender);
+    } else if (socket != null && socket.inFlight) {
       if (nowMs - socket.sentAtMs >= sender.timeoutMs && !sender.stalls() && !sender.oneWay) {
         sender.timeouts++;
         socket.endBytes = Math.min(socket.endBytes, socket.arrivedBytes + sender.sendBufferBytes);
@@ -215,6 +263,17 @@ final class SenderSimulation {
     }
   }
 
+  private void leave(Sender sender) {
+    Socket socket = sender.socket;
+    sender.socket = null;
+    sender.requests = 0;
+    if (socket != null) {
+      int buffered = sender.ending == Ending.CLOSE ? sender.sendBufferBytes : 0;
+      socket.endBytes = Math.min(socket.endBytes, socket.arrivedBytes + buffered);
+      socket.hasLeft = true;
+    }
+  }
+
   private void retry(Sender sender) {
     sender.socket = null;
     sender.nextSendMs = nowMs + 100 + random.nextInt(900);
@@ -224,12 +283,16 @@ final class SenderSimulation {
     }
   }
 
-  private final class Socket {
+  final class Socket {
     final Sender sender;
     final SimulatedConnection broker;
-    boolean closed;
+    private boolean hasLeft;
+    private boolean inputEnded;
 
-    // Of the current request.
+    /** Those that arrived before the current burst. */
+    private int earlierRequests;
+
+    // Of the current request or burst.
     boolean inFlight;
     long sentAtMs;
     int arrivedBytes;
@@ -239,15 +302,16 @@ final class SenderSimulation {
 
     Socket(Sender sender) {
       this.sender = sender;
-      broker = new SimulatedConnection(SenderSimulation.this, this::respond);
+      broker = new SimulatedConnection(SenderSimulation.this, sender, this::respond);
     }
 
     void send() {
+      earlierRequests = arrivedRequests();
       inFlight = true;
       sentAtMs = nowMs;
       arrivedBytes = 0;
       readBytes = 0;
-      endBytes = Math.min(sender.requestBytes, sender.stallsAfterBytes);
+      endBytes = Math.min(sender.burst * sender.requestBytes, sender.stallsAfterBytes);
     }
 
     void transfer() {
@@ -262,9 +326,21 @@ final class SenderSimulation {
     }
 
     void read() {
-      if (closed || !broker.isReading()) {
+      if (isClosed() || inputEnded) {
         return;
       }
+      if (broker.isReading()) {
+        readArrived();
+      }
+      if (hasLeft && arrivedBytes == endBytes) {
+        broker.lifecycle.disconnect();
+      }
+      if (isAbandoned() && readBytes == endBytes && (hasLeft || broker.isReading())) {
+        endInput();
+      }
+    }
+
+    private void readArrived() {
       // Reading a spooled request less often changes no decision, and shortens the run.
       if (broker.isSpooling() && arrivedBytes < endBytes && nowMs % CHECK_MS != 0) {
         return;
@@ -272,21 +348,20 @@ final class SenderSimulation {
       int readable =
           arrivedBytes - (arrivedBytes == endBytes ? 0 : arrivedBytes % sender.unitBytes);
       while (readBytes < readable && broker.isReading()) {
-        int bytes = Math.min(readable - readBytes, readBytes == 0 ? 1020 : 32 << 20);
-        if (readBytes == 0) {
-          broker.readStart(sender.requestBytes, bytes);
+        int offset = readBytes % sender.requestBytes;
+        int bytes = Math.min(readable - readBytes, sender.requestBytes - offset);
+        bytes = Math.min(bytes, offset == 0 ? 1020 : 32 << 20);
+        if (offset == 0) {
+          broker.readStart(bytes);
         } else {
           broker.read(bytes);
         }
         readBytes += bytes;
       }
-      if (isAbandoned() && readBytes == endBytes && broker.isReading()) {
-        close();
-      }
     }
 
     void respond() {
-      if (!isAbandoned()) {
+      if (!isAbandoned() && broker.stored % sender.burst == 0) {
         inFlight = false;
         lastResponseMs = sender.isProbe ? lastResponseMs : nowMs;
         lastLargeResponseMs = sender.requestBytes > SMALL_BYTES ? nowMs : lastLargeResponseMs;
@@ -296,15 +371,16 @@ final class SenderSimulation {
         sender.longestRequestMs = Math.max(sender.longestRequestMs, nowMs - sentAtMs);
         if (sender.requests == 0 || sender.reconnects) {
           sender.socket = null;
-          close();
+          endInput();
         }
       }
     }
 
     void check() {
-      Optional<ConnectionTimeouts.Close> close = closed ? Optional.empty() : broker.check(CHECK_MS);
+      Optional<ConnectionTimeouts.Close> close =
+          isClosed() ? Optional.empty() : broker.check(CHECK_MS);
       if (close.isPresent()) {
-        close();
+        broker.close(close.get().reason());
         if (!isAbandoned()) {
           sender.closes.add(close.get());
           retry(sender);
@@ -316,9 +392,17 @@ final class SenderSimulation {
       return !equals(sender.socket);
     }
 
-    void close() {
-      closed = true;
-      broker.end();
+    int arrivedRequests() {
+      return earlierRequests + arrivedBytes / sender.requestBytes;
+    }
+
+    private boolean isClosed() {
+      return broker.lifecycle.isClosed();
+    }
+
+    private void endInput() {
+      inputEnded = true;
+      broker.endInput();
     }
   }
 }

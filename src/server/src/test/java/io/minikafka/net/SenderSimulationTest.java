@@ -2,15 +2,19 @@ package io.minikafka.net;
 
 import static io.minikafka.net.SenderSimulation.FAST_BYTES_PER_S;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.net.SenderSimulation.Container;
+import io.minikafka.net.SenderSimulation.Ending;
 import io.minikafka.net.SenderSimulation.Sender;
+import io.minikafka.net.memory.RequestHeap;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -29,6 +33,9 @@ class SenderSimulationTest {
   private static final long LIVELOCK_MS = 600_000;
 
   private static final long MAX_WAIT_MS = 5000;
+
+  /** The period in which senders that leave begin to send. */
+  private static final int LEAVING_MS = 2000;
 
   static LongStream seeds() {
     Long only = Long.getLong("seed");
@@ -71,6 +78,85 @@ class SenderSimulationTest {
 
     assertLimitsKept(simulation);
     assertNoneClosed(simulation);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void disconnectsAndResetsLoseNoOneWayRequestThatHasArrived(long seed) {
+    SenderSimulation simulation = leavingSenders(random(seed + 2_000_000));
+
+    assertAllReleased(simulation);
+
+    assertCompleted(simulation, Set.of());
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aStopAnswersWhatHasStartedAndWaitsForDrains(long seed) {
+    Random random = random(seed + 3_000_000);
+    SenderSimulation simulation = leavingSenders(random);
+    simulation.run(random.nextInt(LEAVING_MS));
+
+    simulation.stop();
+
+    assertAllReleased(simulation);
+    assertCompleted(simulation, Set.of(CloseReason.STOPPING));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theTimeoutOfAStopReleasesEverything(long seed) {
+    Random random = random(seed + 4_000_000);
+    SenderSimulation simulation = leavingSenders(random);
+    simulation.run(random.nextInt(LEAVING_MS));
+    simulation.stop();
+    simulation.run(simulation.nowMs + random.nextInt(500));
+
+    simulation.closeAll();
+
+    assertAllReleased(simulation);
+  }
+
+  /** Senders that exhaust the memory and the heap. Most leave while their requests wait. */
+  private static SenderSimulation leavingSenders(Random random) {
+    var simulation = new SenderSimulation(Container.MIB_256, random);
+    int limitBytes = simulation.container.limitBytes;
+    for (int i = between(random, 20, 100); i > 0; i--) {
+      int bytes = between(random, random.nextBoolean() ? 100 : 1_000_000, limitBytes / 5 * 7);
+      Sender sender = simulation.add(between(random, 1_000_000, FAST_BYTES_PER_S), bytes);
+      sender.requests = 1 + random.nextInt(3);
+      // A stop would not read a larger burst to its end.
+      sender.burst = between(random, 1, Math.min(20, (int) Lifecycle.MAX_STOP_BYTES / (bytes + 4)));
+      sender.oneWay = random.nextBoolean();
+      sender.timeoutMs = Integer.MAX_VALUE;
+      sender.heapBytes = between(random, 1000, limitBytes / 5);
+      sender.sendBufferBytes = between(random, 64 << 10, 4 << 20);
+      sender.nextSendMs = random.nextInt(LEAVING_MS);
+      sender.leavesAtMs = sender.nextSendMs + between(random, 50, 2 * LEAVING_MS);
+      sender.ending = random.nextBoolean() ? Ending.CLOSE : Ending.RESET;
+    }
+    return simulation;
+  }
+
+  private static void assertAllReleased(SenderSimulation simulation) {
+    assertTrue(simulation.runUntilIdle(LIVELOCK_MS), "a connection never closed");
+    assertEquals(0, simulation.memory.usedBytes());
+    assertEquals(0, simulation.spool.usedBytes() + simulation.spooler.heldBytes());
+    RequestHeap heap = simulation.memory.heap();
+    assertFalse(heap.isMuchRetained());
+    assertTrue(heap.tryReserve(RequestHeap.Kind.PROMPT, simulation.container.limitBytes));
+  }
+
+  private static void assertCompleted(SenderSimulation simulation, Set<CloseReason> allowed) {
+    for (SenderSimulation.Socket socket : simulation.closed) {
+      SimulatedConnection broker = socket.broker;
+      if (broker.closeReason.isPresent()) {
+        assertTrue(allowed.contains(broker.closeReason.get()), broker.closeReason::toString);
+        assertEquals(broker.started, broker.answered, socket.sender::toString);
+      } else if (socket.sender.oneWay) {
+        assertEquals(socket.arrivedRequests(), broker.storedAtClose, socket.sender::toString);
+      }
+    }
   }
 
   /** The negative control. */

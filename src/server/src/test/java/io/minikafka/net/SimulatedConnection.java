@@ -1,7 +1,11 @@
 package io.minikafka.net;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.net.WireProtocol.Framing;
+import io.minikafka.net.memory.NetMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -14,35 +18,61 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * The broker's side of a connection in {@link SenderSimulation}: the real decoder, admission and
- * closing rules, wired as in {@link Connection}. Its buffers count bytes without storing them.
+ * The broker's side of a connection in {@link SenderSimulation}: the real decoder, admission,
+ * lifecycle, in-flight requests and timeouts, wired as in {@link Connection}. Its buffers count
+ * bytes without storing them.
  */
-final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Client {
+final class SimulatedConnection
+    implements FrameDecoder.Rules,
+        FrameDecoder.Receiver,
+        Admission.Client,
+        InFlight.Client,
+        Lifecycle.Effects,
+        ResponseQueue.Listener {
   private static final ByteBuffer SCRATCH = ByteBuffer.allocate(54 << 20);
 
+  final Lifecycle lifecycle = new Lifecycle(this);
+
+  /** Empty unless the broker has closed the channel. */
+  Optional<CloseReason> closeReason = Optional.empty();
+
+  // Of requests whose last part has started.
+  int started;
+  int stored;
+  int storedAtClose;
+  int answered;
+
   private final SenderSimulation simulation;
+  private final SenderSimulation.Sender sender;
   private final SlowFrameTimer timer;
   private final Admission admission;
   private final FrameDecoder decoder;
+  private final InFlight inFlight;
   private final ConnectionTimeouts timeouts;
   private final EmbeddedChannel channel;
   private final Runnable onRequest;
-  private int frameBytes;
   private long requests;
-  private long busyBytes;
 
   /**
    * @param onRequest runs when a request is stored
    */
-  SimulatedConnection(SenderSimulation simulation, Runnable onRequest) {
+  SimulatedConnection(
+      SenderSimulation simulation, SenderSimulation.Sender sender, Runnable onRequest) {
     this.simulation = simulation;
+    this.sender = sender;
     this.onRequest = onRequest;
     NetSettings settings = simulation.settings;
-    admission = new Admission(settings, simulation.memory, simulation.spooler, this);
-    decoder = new FrameDecoder(settings.maxFrameBytes(), withoutStorage(admission), this);
+    NetMemory memory = simulation.memory;
+    admission = new Admission(memory, simulation.spooler, this);
+    decoder = new FrameDecoder(settings.maxFrameBytes(), this, withoutStorage(admission), this);
     timeouts = new ConnectionTimeouts(settings, decoder);
     timer = new SlowFrameTimer(decoder, () -> false, simulation::nextTick);
     channel = new EmbeddedChannel(decoder);
+    var encoder = new ResponseEncoder(channel.alloc(), memory, 0);
+    var socket = channel.pipeline().firstContext();
+    var responses = new ResponseQueue(socket, memory, encoder, lifecycle, this, Runnable::run);
+    var slot = new ConnectionLimit(1, 0, () -> 0).admit("", false, false).orElseThrow();
+    inFlight = new InFlight(memory, lifecycle, responses, decoder, slot, this);
   }
 
   private static FrameGate withoutStorage(Admission real) {
@@ -75,9 +105,8 @@ final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Clie
   }
 
   /** Reads the length of a request and its first bytes. */
-  void readStart(int frameBytes, int bytes) {
-    this.frameBytes = frameBytes;
-    read(Unpooled.buffer().writeIntLE(frameBytes).writeZero(bytes));
+  void readStart(int bytes) {
+    read(Unpooled.buffer().writeIntLE(sender.requestBytes).writeZero(bytes));
   }
 
   void read(int bytes) {
@@ -97,30 +126,61 @@ final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Clie
 
   @Override
   public void onFrame(ByteBuf frame, boolean oneWay) {
-    long bytes = admission.handOver();
-    boolean isLast = decoder.oversized() == null || !decoder.oversized().isSplitting();
+    var request = new Request(inFlight, frame, admission.handOver(), decoder.oversized());
+    request.oneWay = oneWay;
     requests++;
-    busyBytes += bytes;
+    inFlight.add(request);
+    request.begin(0, false, false);
+    if (request.reserveHeap(sender.heapBytes, false)) {
+      store(request);
+    } else {
+      assertTrue(
+          request.awaitHeap(sender.heapBytes, sender.heapBytes, false, () -> store(request)));
+    }
+  }
+
+  private void store(Request request) {
+    int whole = request.hasNextPart() ? 0 : 1;
+    started += whole;
     simulation.store(
-        frameBytes,
+        sender.requestBytes,
         () -> {
-          busyBytes -= bytes;
-          simulation.memory.releaseFrame(bytes);
-          resumeLater();
-          if (isLast) {
+          stored += whole;
+          request.respond(_ -> answered += whole);
+          if (whole > 0) {
             onRequest.run();
           }
         });
   }
 
   @Override
+  public void onDelay() {}
+
+  @Override
+  public void startLate(Runnable start) {
+    start.run();
+    resumeLater();
+  }
+
+  @Override
+  public void onSettled(Request request) {
+    inFlight.settle(request);
+  }
+
+  @Override
+  public void onSent() {
+    throw new AssertionError("responses are empty");
+  }
+
+  @Override
   public void onBurstEnd() {
     timer.start();
+    inFlight.reportIfStored();
   }
 
   @Override
   public boolean mayBeOneWay(ByteBuffer head) {
-    return false;
+    return sender.oneWay;
   }
 
   @Override
@@ -131,8 +191,32 @@ final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Clie
     throw new AssertionError(cause);
   }
 
-  void end() {
+  void stop() {
+    lifecycle.stop(decoder.receivedBytes());
+    inFlight.reportIfAnswered();
+  }
+
+  void endInput() {
+    lifecycle.endOfInput();
+    inFlight.reportIfStored();
+  }
+
+  @Override
+  public void dropResponses() {
+    inFlight.responses.close();
+  }
+
+  @Override
+  public void startDrain() {
+    decoder.drain();
+    resumeLater();
+  }
+
+  @Override
+  public void release() {
+    storedAtClose = stored;
     decoder.end();
+    inFlight.releaseParts();
   }
 
   @Override
@@ -146,18 +230,8 @@ final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Clie
   }
 
   @Override
-  public boolean takesNone() {
-    return false;
-  }
-
-  @Override
-  public boolean refusesUnauthenticated(int frameBytes) {
-    return false;
-  }
-
-  @Override
-  public long busyBytes() {
-    return busyBytes;
+  public boolean accepts(long frameBytes) {
+    return inFlight.accepts(frameBytes, simulation.settings.connectionInFlightBytes());
   }
 
   @Override
@@ -165,14 +239,18 @@ final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Clie
 
   @Override
   public void close(CloseReason reason) {
-    throw new AssertionError(reason);
+    assertNotEquals(CloseReason.FAILED, reason);
+    if (!lifecycle.isClosed()) {
+      closeReason = Optional.of(reason);
+      lifecycle.close();
+    }
   }
 
   /** Splits the frame into parts of the largest size. */
   @Override
   public FrameFilter oversizedFrameFilter() {
     Queue<FrameFilter.Step> steps = new ArrayDeque<>();
-    for (int left = frameBytes; left > 0; ) {
+    for (int left = sender.requestBytes; left > 0; ) {
       int bytes = Math.min(left, simulation.settings.maxFrameBytes());
       left -= bytes;
       steps.add(new FrameFilter.Keep(bytes));
@@ -185,7 +263,9 @@ final class SimulatedConnection implements FrameDecoder.Receiver, Admission.Clie
   }
 
   @Override
-  public void logOversized(long frameBytes) {}
+  public void badLength(int frameBytes) {
+    throw new AssertionError(frameBytes);
+  }
 
   private static final class CountingBuffer extends UnpooledHeapByteBuf {
     CountingBuffer(int capacity) {

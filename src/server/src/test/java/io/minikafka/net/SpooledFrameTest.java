@@ -34,7 +34,7 @@ class SpooledFrameTest {
 
   private static final class Decoding {
     final HandGate gate = new HandGate();
-    final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate, gate);
+    final FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, gate, gate, gate);
     final EmbeddedChannel channel = new EmbeddedChannel(decoder);
 
     Decoding() {
@@ -131,7 +131,7 @@ class SpooledFrameTest {
     gate.framing = KAFKA.framing();
     List<EmbeddedChannel> channels = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
-      var decoder = new FrameDecoder(1_000_000, gate, gate);
+      var decoder = new FrameDecoder(1_000_000, gate, gate, gate);
       channels.add(new EmbeddedChannel(decoder));
       channels.getLast().writeInbound(Unpooled.wrappedBuffer(start));
       decoder.spool();
