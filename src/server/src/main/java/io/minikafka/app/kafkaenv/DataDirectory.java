@@ -31,7 +31,8 @@ final class DataDirectory {
   /** The image declares a volume here, so Docker mounts an anonymous one unless the user has. */
   private static final String DECLARED_VOLUME = "/var/lib/kafka/data";
 
-  private static final Pattern ANONYMOUS_VOLUME = Pattern.compile(".*/\\p{XDigit}{64}/_data");
+  /** Docker and Podman add "/_data". containerd, which Kubernetes uses, does not. */
+  private static final Pattern ANONYMOUS_VOLUME = Pattern.compile(".*/\\p{XDigit}{64}(/_data)?");
 
   private final KafkaVariables variables;
   private final Path root;
@@ -66,6 +67,7 @@ final class DataDirectory {
   private void refuseHiddenVolume(String directory, Map<String, String> mounts) {
     if (Path.of(directory).startsWith(DECLARED_VOLUME)
         && mounts.containsKey("/var/lib/kafka")
+        && !ANONYMOUS_VOLUME.matcher(mounts.get("/var/lib/kafka")).matches()
         && ANONYMOUS_VOLUME.matcher(mounts.getOrDefault(DECLARED_VOLUME, "")).matches()
         && !hasData(directory)) {
       throw new IllegalArgumentException(

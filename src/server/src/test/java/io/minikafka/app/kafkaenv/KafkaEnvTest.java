@@ -286,20 +286,23 @@ class KafkaEnvTest {
 
   @ParameterizedTest
   @CsvSource({
-    "/var/lib/kafka, ANONYMOUS, /var/lib/kafka/data, true",
-    "/var/lib/kafka, ANONYMOUS, /srv/events, false",
-    "/var/lib/kafka, events, /var/lib/kafka/data, false",
-    "/etc/kafka, ANONYMOUS, /var/lib/kafka/data, false"
+    "/mine /var/lib/kafka, /docker/volumes/ID/_data, /var/lib/kafka/data, true",
+    "/ /var/lib/kafka, /containerd/containers/ID/volumes/ID, /var/lib/kafka/data, true",
+    "/mine /var/lib/kafka, /docker/volumes/ID/_data, /srv/events, false",
+    "/mine /var/lib/kafka, /docker/volumes/events/_data, /var/lib/kafka/data, false",
+    "/docker/volumes/ID/_data /var/lib/kafka, /docker/volumes/ID/_data, /var/lib/kafka/data, false",
+    "/mine /etc/kafka, /docker/volumes/ID/_data, /var/lib/kafka/data, false"
   })
   void newDataMustNotGoToAnAnonymousVolumeThatHidesAnother(
-      String mountPoint, String volume, String directory, boolean refused) throws IOException {
+      String outerMount, String volume, String directory, boolean refused) throws IOException {
     Files.writeString(
         Files.createDirectories(root.resolve("proc/self")).resolve("mountinfo"),
         """
-        2 1 8:1 /docker/volumes/mine/_data %s rw - ext4 /dev/sda1 rw
-        3 2 8:1 /docker/volumes/%s/_data /var/lib/kafka/data rw - ext4 /dev/sda1 rw
+        2 1 8:2 %s rw - ext4 /dev/sda2 rw
+        3 2 8:1 %s /var/lib/kafka/data rw - ext4 /dev/sda1 rw
         """
-            .formatted(mountPoint, volume.replace("ANONYMOUS", "0f".repeat(32))));
+            .formatted(outerMount, volume)
+            .replace("ID", "0f".repeat(32)));
     var environment = Map.of("KAFKA_LOG_DIRS", directory);
     Supplier<KafkaEnv> start = () -> KafkaEnv.of(environment, root, _ -> Optional.empty());
 
