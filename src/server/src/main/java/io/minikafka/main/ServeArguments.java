@@ -169,6 +169,10 @@ record ServeArguments(
         wrong.add(name + " is not a known setting");
       }
     }
+    // An unset shell variable must not count as the decision to stop backing up.
+    if ("".equals(flags.get(ServeFlag.BUCKET))) {
+      wrong.add("--bucket is empty; give a URL, or use -Dminikafka.bucket.url= for no bucket");
+    }
     ServeFlag http = ServeFlag.HTTP_PORT;
     portProblem(http.option, flags.get(http)).ifPresent(wrong::add);
     portProblem(http.setting, properties.get(http.setting)).ifPresent(wrong::add);

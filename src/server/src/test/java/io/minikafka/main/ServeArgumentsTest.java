@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -104,6 +105,27 @@ class ServeArgumentsTest {
     new CommandLine(command)
         .parseArgs(List.of(words).subList(1, words.length).toArray(String[]::new));
     assertEquals(Optional.of(command.arguments()), parseSimple(line));
+  }
+
+  @Test
+  void onlyTheSettingOfTheBucketMayBeEmpty() {
+    String error = usageError("--bucket", "");
+    assertTrue(error.contains("--bucket is empty"), error);
+    assertTrue(error.contains("-Dminikafka.bucket.url="), error);
+
+    assertFalse(usageError("-Dminikafka.bucket.url=").contains("bucket"));
+    assertFalse(usageError("--bucket", "s3://logs/eu").contains("bucket"));
+  }
+
+  /** Adds an invalid port, so that no broker starts. */
+  private static String usageError(String... words) {
+    ServeCommand command = new ServeCommand();
+    new CommandLine(command)
+        .parseArgs(
+            Stream.concat(Stream.of("--http-port=70000"), Stream.of(words)).toArray(String[]::new));
+    var error = new StringBuilder();
+    assertEquals(2, command.arguments().run(error::append));
+    return error.toString();
   }
 
   private static Optional<ServeArguments> parseSimple(String line) {
