@@ -9,7 +9,7 @@ enum ServeFlag {
       "--host",
       "ADDRESS",
       "minikafka.host",
-      "Listen address for both ports. Default: localhost; with security or in the image, 0.0.0.0, which is all IPv4 and IPv6 addresses."),
+      "Listen address for both ports. Default: localhost. With security or in the image, it is 0.0.0.0, which means all IPv4 and IPv6 addresses."),
   PORT("--port", "N", "minikafka.port", "Data port; 0 picks a free port. Default: 9092."),
   HTTP_PORT(
       "--http-port",
