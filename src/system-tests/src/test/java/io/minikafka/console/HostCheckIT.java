@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.BrokerProcess;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,7 +76,7 @@ class HostCheckIT {
 
   /** Java's HTTP client does not let its caller set Host. */
   private static String get(BrokerProcess broker, String path, String headers) throws IOException {
-    try (var socket = new Socket("127.0.0.1", broker.httpPort())) {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), broker.httpPort())) {
       String request = "GET %s HTTP/1.0\r\n%s\r\n".formatted(path, headers);
       socket.getOutputStream().write(request.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
