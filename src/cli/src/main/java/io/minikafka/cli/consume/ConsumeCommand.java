@@ -168,7 +168,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       return;
     }
     range.checkCommitted(member.get().group());
-    try (Interruption _ = new Interruption(loop::stop)) {
+    try (Interruption _ = new Interruption(consumer::wakeup)) {
       if (matching.isPresent()) {
         consumer.subscribe(matching.get(), member.get(), loop);
       } else {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A bounded run ends when every partition has reached its end offset. In a group that is judged
  * by committed offsets, including other members', so the run takes over from a member that dies.
  *
- * <p>One thread; {@link #stop} ends it from another.
+ * <p>One thread; {@link Consumer#wakeup} stops it from another.
  */
 final class ConsumeLoop implements RebalanceListener {
   private static final Duration POLL = Duration.ofMillis(250);
@@ -97,6 +97,10 @@ final class ConsumeLoop implements RebalanceListener {
         print(damage.poll(consumer, POLL));
         commitUnlessLost();
       }
+      // Polling keeps the partitions, which a rewind needs.
+      while (mayRewind() && pipe.isReaderBusy(printer.writtenBytes())) {
+        print(damage.poll(consumer, Duration.ZERO));
+      }
     } catch (WakeupException e) {
       // A signal ends the run after the commit below.
     } catch (IOException e) {
@@ -105,8 +109,8 @@ final class ConsumeLoop implements RebalanceListener {
         throw e;
       }
     }
-    if (inGroup && printer.writtenCount() > 0) {
-      pipe.awaitReader();
+    if (mayRewind()) {
+      pipe.awaitExit();
     }
     try {
       commit();
@@ -116,9 +120,8 @@ final class ConsumeLoop implements RebalanceListener {
     }
   }
 
-  void stop() {
-    pipe.stopWaiting();
-    consumer.wakeup();
+  private boolean mayRewind() {
+    return inGroup && printer.writtenBytes() > 0;
   }
 
   /** Whether the reader has closed the pipe, so that the next run repeats records. */

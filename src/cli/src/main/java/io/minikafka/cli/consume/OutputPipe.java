@@ -16,15 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that the reader of standard output has exited. A failed write is not enough, because no
- * write fails if the output fits into the pipe's buffer. One thread, except for {@link
- * #stopWaiting}.
+ * write fails if the output fits into the pipe's buffer. One thread.
  */
 final class OutputPipe {
   private static final int STDOUT_FILENO = 1;
   private static final int CHECK_MS = 20;
 
   /** Some parent processes read only after the command has exited. */
-  private static final int MAX_STALL_MS = 5_000;
+  private static final int MAX_IDLE_MS = 5_000;
 
   /** A reader such as {@code head} empties the pipe, and exits a moment later. */
   private static final int EXIT_MS = 200;
@@ -32,7 +31,9 @@ final class OutputPipe {
   private final boolean isPipe = isPipe();
   private @Nullable MethodHandle poll;
   private boolean closed;
-  private volatile boolean waits = true;
+  private int lastUnread;
+  private boolean readerHasBegun;
+  private int idleMs;
 
   private static boolean isPipe() {
     try {
@@ -53,21 +54,21 @@ final class OutputPipe {
     return closed;
   }
 
-  /** Waits until the reader has taken all output and kept the pipe open, has exited, or stalls. */
-  void awaitReader() {
+  /**
+   * Waits briefly, and returns whether the reader still has output to take. A reader that has begun
+   * may pause for any time, as a pager does. One that has not is soon taken to wait for the exit.
+   */
+  boolean isReaderBusy(long writtenBytes) {
     int unread = unreadBytes();
-    int stalledMs = 0;
-    while (waits && unread > 0 && stalledMs < MAX_STALL_MS && !closesWithin(CHECK_MS)) {
-      int before = unread;
-      unread = unreadBytes();
-      stalledMs = unread < before ? 0 : stalledMs + CHECK_MS;
-    }
-    var _ = closesWithin(EXIT_MS);
+    readerHasBegun |= unread < Math.max(writtenBytes, lastUnread);
+    lastUnread = unread;
+    idleMs = readerHasBegun ? 0 : idleMs + CHECK_MS;
+    return unread > 0 && idleMs < MAX_IDLE_MS && !closesWithin(CHECK_MS);
   }
 
-  /** Keeps a slow reader from delaying the exit after a signal. */
-  void stopWaiting() {
-    waits = false;
+  /** Gives a reader that is about to exit the time for it. */
+  void awaitExit() {
+    var _ = closesWithin(EXIT_MS);
   }
 
   /** Linux reports this for both ends of a pipe; other systems may return 0. */

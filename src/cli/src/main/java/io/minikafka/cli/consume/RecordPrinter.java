@@ -64,8 +64,7 @@ final class RecordPrinter {
     return tail;
   }
 
-  /** The number of records that {@link #takeOut} has covered. */
-  long writtenCount() {
-    return count - printed.size();
+  long writtenBytes() {
+    return out.goneBytes();
   }
 }

@@ -61,6 +61,24 @@ class ClosedPipeIT {
     assertEquals(lines(0, 1000), rest());
   }
 
+  /** As a pager does, or a loop whose job takes long and then fails. */
+  @Test
+  void aReaderThatPausesForLongerThanAnIdleOneLosesNothing() throws Exception {
+    pipe("| { read -r; sleep 8; }");
+    assertEquals(lines(0, 1000), rest());
+  }
+
+  @Test
+  void aReaderThatWaitsForTheExitGetsEverything(@TempDir Path dir) throws Exception {
+    Launcher.Result result =
+        rig.shell(
+            ("{ timeout 55 MINIKAFKA consume t --group g; echo $? >%1$s; }"
+                    + " | { until [ -s %1$s ]; do sleep 0.1; done; cat - %1$s; }")
+                .formatted(dir.resolve("exit")));
+    assertEquals(lines(0, 1000) + "0\n", result.out());
+    assertEquals("", rest());
+  }
+
   @Test
   void onlyTheLastMebibyteRepeats() throws Exception {
     rig.produce("t", 1000, 600_000);
