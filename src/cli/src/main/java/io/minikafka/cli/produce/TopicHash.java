@@ -42,7 +42,9 @@ final class TopicHash {
   private ClientHash infer(ClientSettings client, PrintWriter err) {
     Optional<String> unreadable = Optional.empty();
     try (Consumer consumer = Consumer.open(limited(client))) {
-      sample(consumer);
+      if (!sample(consumer)) {
+        unreadable = Optional.of("cannot read the recent keys of %s in time".formatted(topic));
+      }
     } catch (MinikafkaException e) {
       // Producing must work without the right to read.
       unreadable =
@@ -90,7 +92,8 @@ final class TopicHash {
     return ConsumerSettings.builder(limited.build()).fetchMaxBytes(FETCH_BYTES).build();
   }
 
-  private void sample(Consumer consumer) {
+  /** Returns false if the time ran out, as when a bucket is down or a quota delays the fetch. */
+  private boolean sample(Consumer consumer) {
     List<TopicPartition> all =
         IntStream.range(0, partitionCount).mapToObj(i -> new TopicPartition(topic, i)).toList();
     Map<TopicPartition, Long> starts = consumer.beginningOffsets(all);
@@ -106,11 +109,14 @@ final class TopicHash {
       consumer.seek(one, Math.max(from, starts.getOrDefault(one, 0L)));
     }
     long beganNanos = System.nanoTime();
-    while (sampled.stream().anyMatch(one -> consumer.position(one) < ends.getOrDefault(one, 0L))
-        && System.nanoTime() - beganNanos < TIMEOUT.toNanos()) {
+    while (sampled.stream().anyMatch(one -> consumer.position(one) < ends.getOrDefault(one, 0L))) {
+      if (System.nanoTime() - beganNanos >= TIMEOUT.toNanos()) {
+        return false;
+      }
       for (ConsumerRecord record : consumer.poll(POLL)) {
         record.key().ifPresent(key -> keys.add(key.toArray(), record.partition()));
       }
     }
+    return true;
   }
 }

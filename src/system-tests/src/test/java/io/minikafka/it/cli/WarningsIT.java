@@ -1,9 +1,13 @@
 package io.minikafka.it.cli;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.it.fixture.CommandLineRig;
+import io.minikafka.it.fixture.Launcher;
 import io.minikafka.suite.Slow;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,6 +18,23 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class WarningsIT {
   @TempDir Path dir;
+
+  @Test
+  void produceWarnsIfItCannotReadTheTopicsKeysInTime() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "slow", "--partitions", "2");
+      Path record = Files.writeString(dir.resolve("record"), "k:" + "v".repeat(200_000));
+      String[] produce = {"produce", "slow", "--key-separator", ":", "--file", record.toString()};
+      rig.ok(produce);
+      // This fetch exceeds the quota, which delays the next one by a minute.
+      rig.ok("quota", "set", "--default", "--fetch", "1KiB");
+      rig.ok("consume", "slow", "--max", "1");
+
+      Launcher.Result result = rig.run(produce);
+      assertEquals(0, result.exitCode(), result::err);
+      assertTrue(result.err().contains("cannot read the recent keys of slow"), result::err);
+    }
+  }
 
   @Test
   @Slow
