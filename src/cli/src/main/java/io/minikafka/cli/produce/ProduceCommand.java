@@ -290,7 +290,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
     }
     int count = producer.partitionCount(topic);
     if (partitioner.value == null) {
-      partitioner.value = TopicHash.infer(topic, count, broker.settings(), err());
+      partitioner.value = TopicHash.infer(topic, count, broker.settings(), optionalAdmin(), err());
     }
     return record.inPartition(partitioner.value.partition(record.key().get(), count));
   }
@@ -323,14 +323,17 @@ public final class ProduceCommand extends BaseCommand implements Change {
     }
   }
 
-  /** A password is not sent to an HTTP port that nobody named. Other input never loads gRPC. */
+  /** Other input never loads gRPC. */
   private void warnIfPlainJson(ProducerRecord first) {
     boolean json = first.value().filter(bytes -> bytes.length > 0 && bytes[0] == '{').isPresent();
-    if (json
-        && !schemas.encodes()
-        && (schemas.admin != null || broker.credentials.get().isEmpty())) {
-      admin().ifPresent(admin -> SchemaWarning.print(first, admin, err()));
+    if (json && !schemas.encodes()) {
+      optionalAdmin().ifPresent(admin -> SchemaWarning.print(first, admin, err()));
     }
+  }
+
+  /** For a check that the user did not ask for, no password goes to a port that nobody named. */
+  private Optional<AdminOption> optionalAdmin() {
+    return admin().filter(_ -> schemas.admin != null || broker.credentials.get().isEmpty());
   }
 
   private void summary(Progress progress) {

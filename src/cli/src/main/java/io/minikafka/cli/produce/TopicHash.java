@@ -1,6 +1,9 @@
 package io.minikafka.cli.produce;
 
+import com.google.protobuf.ByteString;
 import io.minikafka.TopicPartition;
+import io.minikafka.admin.v1.LogServiceAppendRequest;
+import io.minikafka.cli.command.AdminOption;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.Consumer;
 import io.minikafka.client.ConsumerRecord;
@@ -8,6 +11,7 @@ import io.minikafka.client.ConsumerSettings;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.serde.ClientHash;
 import io.minikafka.serde.KeySample;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +23,7 @@ import java.util.stream.IntStream;
 /** Chooses the hash for keys from a topic's newest records, and warns if they leave a doubt. */
 final class TopicHash {
   private static final ClientHash DEFAULT = ClientHash.FNV1A;
+  private static final int PROBE_KEYS = 32;
   private static final int FETCH_BYTES = 256 << 10;
   private static final int MAX_RESPONSE_BYTES = 2 << 20;
   private static final Duration POLL = Duration.ofMillis(100);
@@ -35,11 +40,17 @@ final class TopicHash {
   }
 
   static ClientHash infer(
-      String topic, int partitionCount, ClientSettings client, PrintWriter err) {
-    return partitionCount == 1 ? DEFAULT : new TopicHash(topic, partitionCount).infer(client, err);
+      String topic,
+      int partitionCount,
+      ClientSettings client,
+      Optional<AdminOption> admin,
+      PrintWriter err) {
+    return partitionCount == 1
+        ? DEFAULT
+        : new TopicHash(topic, partitionCount).infer(client, admin, err);
   }
 
-  private ClientHash infer(ClientSettings client, PrintWriter err) {
+  private ClientHash infer(ClientSettings client, Optional<AdminOption> admin, PrintWriter err) {
     Optional<String> unreadable = Optional.empty();
     try (Consumer consumer = Consumer.open(limited(client))) {
       if (!sample(consumer)) {
@@ -50,6 +61,9 @@ final class TopicHash {
       unreadable =
           Optional.of("cannot read the recent keys of %s (%s)".formatted(topic, e.getMessage()));
     }
+    if (keys.size() == 0 && unreadable.isPresent()) {
+      admin.ifPresent(this::askBroker);
+    }
     ClientHash hash = keys.hashOr(DEFAULT);
     (keys.size() == 0 ? unreadable : doubt(hash))
         .ifPresent(
@@ -58,6 +72,26 @@ final class TopicHash {
                     "warning: %s; using %s. Choose with --partitioner or --partition"
                         .formatted(doubt, name(hash))));
     return hash;
+  }
+
+  /** The broker reads the records itself, and tells any writer where it would put some keys. */
+  private void askBroker(AdminOption admin) {
+    var request =
+        LogServiceAppendRequest.newBuilder()
+            .setTopic(topic)
+            .setFollowTopicHash(true)
+            .setValidateOnly(true);
+    for (int i = 0; i < PROBE_KEYS; i++) {
+      request.addRecordsBuilder().setKey(ByteString.copyFromUtf8("key-" + i));
+    }
+    try {
+      var placed = admin.logs(stub -> stub.withDeadlineAfter(TIMEOUT).append(request.build()));
+      for (int i = 0; i < PROBE_KEYS; i++) {
+        keys.add(request.getRecords(i).getKey().toByteArray(), placed.getRecords(i).getPartition());
+      }
+    } catch (IOException _) {
+      // Producing needs only the data port.
+    }
   }
 
   private Optional<String> doubt(ClientHash hash) {

@@ -1,8 +1,10 @@
 package io.minikafka.it.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.FreePorts;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
@@ -31,6 +33,10 @@ class WarningsIT {
       rig.ok("consume", "slow", "--max", "1");
 
       Launcher.Result result = rig.run(produce);
+      assertFalse(result.err().contains("warning"), "the HTTP port reports the hash");
+      result =
+          rig.shell(
+              "MINIKAFKA " + String.join(" ", produce) + " --admin 127.0.0.1:" + FreePorts.next());
       assertEquals(0, result.exitCode(), result::err);
       assertTrue(result.err().contains("cannot read the recent keys of slow"), result::err);
     }
