@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  *   <li>Each address may keep an <em>allowance</em> of abandoned connections, an eighth of the
  *       limit. An address below it replaces one from the address that is furthest above it.
  *   <li>Otherwise, an address with few connections is served in <em>spare</em> slots beyond the
- *       limit. One address can take only half of them.
+ *       limit. One address can take only half of them. The last quarter is for addresses without a
+ *       regular slot, because each of many leaking addresses has few connections too.
  * </ol>
  *
  * <p>A connection must not replace another before its login, and a relayed one has its client's
@@ -140,7 +141,7 @@ final class ConnectionLimit {
     Slot slot = new Slot(address);
     if (count() < limit) {
       regular.add(slot);
-    } else if ((mayBeRelay || hasClaim(address)) && hasSpareFor(address)) {
+    } else if ((mayBeRelay || hasClaim(address, spares.size)) && hasSpareFor(address)) {
       slot.spare = true;
       spares.add(slot);
     } else if (!needsLogin && tryMakeRoomFor(address)) {
@@ -157,7 +158,7 @@ final class ConnectionLimit {
       return true;
     }
     boolean isWorking = slot.served && !slot.abandoned;
-    if (regular.size >= limit && !isWorking && !hasClaim(slot.address)) {
+    if (regular.size >= limit && !isWorking && !hasClaim(slot.address, spares.size - 1)) {
       warnOfRefusal(slot.address);
       return false;
     }
@@ -172,8 +173,10 @@ final class ConnectionLimit {
     return true;
   }
 
-  private boolean hasClaim(String address) {
-    return 2 * regular.of(address).size() < spareLimit || mayReplace(address);
+  private boolean hasClaim(String address, int otherSpares) {
+    int held = regular.of(address).size();
+    boolean isLastQuarter = 4 * otherSpares >= 3 * spareLimit;
+    return (2 * held < spareLimit && (held == 0 || !isLastQuarter)) || mayReplace(address);
   }
 
   private boolean hasSpareFor(String address) {

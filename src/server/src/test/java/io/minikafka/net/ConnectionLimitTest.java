@@ -70,6 +70,23 @@ class ConnectionLimitTest {
   }
 
   @Test
+  void manySmallAddressesLeaveTheLastSpareSlotToANewOne() {
+    for (int i = 0; i < LIMIT; i++) {
+      fill("leak-" + i, 1);
+    }
+    for (int i = 0; i < SPARES - 1; i++) {
+      assertTrue(limit.admit("leak-" + i, true, false).orElseThrow().tryKeep(true));
+    }
+
+    assertEquals(0, admitAll("leak-9"));
+    Slot relayed = limit.admit("standby", true, true).orElseThrow();
+    relayed.moveTo("leak-9");
+    assertFalse(relayed.tryKeep(true));
+    relayed.release();
+    assertTrue(limit.admit("new", true, false).orElseThrow().tryKeep(true));
+  }
+
+  @Test
   void addressesWithEqualSharesDoNotEvictEachOther() {
     fill("a", LIMIT / 2);
     fill("b", LIMIT / 2 - 1);

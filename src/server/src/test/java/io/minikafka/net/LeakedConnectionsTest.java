@@ -73,8 +73,9 @@ class LeakedConnectionsTest extends DataPortHarness {
     }
   }
 
+  /** Each of 40 addresses has so few connections that it may take spare slots. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 16})
+  @ValueSource(ints = {1, 16, 40})
   void connectedClientsKeepTheirConnectionsAndASmallApplicationStarts(int addresses)
       throws IOException {
     var early = new Clients("127.0.0.2");
