@@ -43,6 +43,8 @@ class IncrementalSnapshotTest {
   @BeforeEach
   void start() throws IOException {
     bench = new LogBench(DATA, disk);
+    // As a broker does with new data, before its first recovery point.
+    bench.directory.meta().raiseToLatestFormat();
     store = bench.open(LogBench.segments(2000));
     append(10);
     backup =
