@@ -147,7 +147,16 @@ class ReadAheadSimulationTest {
       assertTrue(wasReadAhead(outdated));
       run.consumer.offsets.put(run.first, offset);
       run.apply(event);
-      assertThrows(AssertionFailedError.class, () -> run.compare(outdated, run.revisions()));
+      assertThrows(
+          AssertionFailedError.class,
+          () -> {
+            // The comparison skips a log that compaction changes meanwhile.
+            Map<PartitionKey, Integer> revisions;
+            do {
+              revisions = run.revisions();
+              run.compare(outdated, revisions);
+            } while (!revisions.equals(run.revisions()));
+          });
     }
   }
 
