@@ -84,7 +84,10 @@ class DoctorIT {
 
     broker.node.kill();
     int closed = FreePorts.next();
-    broker.node.start("-Dminikafka.advertised-port=" + closed).awaitOutput(" serves: ");
+    broker
+        .node
+        .start("-Dminikafka.security.enabled=false", "-Dminikafka.advertised-port=" + closed)
+        .awaitOutput(" serves: ");
     awaitBroken(" --admin=" + broker.admin, "advertised-address", "127.0.0.1:" + closed);
 
     // As after a copied configuration: another broker with the same cluster ID is at the address.
