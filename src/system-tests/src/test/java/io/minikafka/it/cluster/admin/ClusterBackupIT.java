@@ -234,6 +234,8 @@ class ClusterBackupIT {
     List<String> command =
         new ArrayList<>(List.of(Launcher.path().toString(), "backup", "restore", file.toString()));
     command.addAll(List.of(flags(clusterId)));
+    // The archive has a corrupt record.
+    command.add("--accept-loss");
     return command;
   }
 
