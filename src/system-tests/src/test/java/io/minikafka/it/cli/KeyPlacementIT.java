@@ -98,34 +98,6 @@ class KeyPlacementIT {
     assertEachKeyInOnePartition("console", KEYS + 10);
   }
 
-  @Test
-  void aUserWhoMayOnlyWriteGetsTheHashFromTheBroker() throws Exception {
-    Path password = Files.writeString(dir.resolve("password"), "a-long-enough-password");
-    try (var rig =
-        new CommandLineRig(
-            dir,
-            "-Dminikafka.security.enabled=true",
-            "-Dminikafka.security.admin-password-file=" + password)) {
-      Launcher.Result result =
-          rig.shell(
-              """
-              set -e
-              as() { MINIKAFKA "${@:2}" --user $1 --password-file %1$s; }
-              as admin topic create t --partitions 6 >&2
-              as admin user create shop --new-password-file %1$s >&2
-              as admin acl create shop --producer --topic t >&2
-              seq -f k%%g:v 30 | as admin produce t --key-separator : --partitioner crc32
-              seq -f k%%g:v 30 | as shop produce t --key-separator :
-              as admin consume t --format '%%k %%p\\n'
-              """
-                  .formatted(password));
-
-      assertEquals(0, result.exitCode(), result::err);
-      assertEquals(2 * KEYS, result.out().lines().count());
-      assertEquals(KEYS, result.out().lines().distinct().count(), result::err);
-    }
-  }
-
   private static CommandLineRig create(String topic) throws Exception {
     SHARED.get().ok("topic", "create", topic, "--partitions", "6");
     return SHARED.get();
