@@ -125,7 +125,7 @@ public final class TransactionTable {
     Entry entry = entries.putIfAbsent(value.id(), new Entry(value));
     if (entry != null) {
       unindex(entry.value);
-      entry.reused |= entry.value.startedMs() >= 0 && entry.value.startedMs() != value.startedMs();
+      entry.reused |= isUsedAgain(entry.value, value);
       entry.value = value;
       entry.unsaved = false;
     } else {
@@ -197,6 +197,12 @@ public final class TransactionTable {
     return ofGroup(group).stream()
         .flatMap(one -> one.offsets(group).partitions())
         .collect(Collectors.toSet());
+  }
+
+  /** The start times alone would miss two transactions in the same millisecond. */
+  private static boolean isUsedAgain(Transaction before, Transaction after) {
+    boolean begins = !before.state().isOpen() && after.state().isOpen();
+    return before.startedMs() >= 0 && (begins || before.startedMs() != after.startedMs());
   }
 
   /**
