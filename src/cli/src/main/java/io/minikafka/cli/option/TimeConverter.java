@@ -1,10 +1,10 @@
 package io.minikafka.cli.option;
 
+import io.minikafka.text.Times;
 import io.minikafka.text.Units;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -23,17 +23,11 @@ public final class TimeConverter implements ITypeConverter<Instant> {
             () -> new TypeConversionException("'%s' is not a time; %s".formatted(text, ACCEPTED)));
   }
 
-  /** Parses RFC 3339, also with a space for the T or with the +0100 of {@code date +%z}. */
-  public static Instant parseAbsolute(String text) {
-    String strict = text.strip().replace(' ', 'T').replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
-    return OffsetDateTime.parse(strict).toInstant();
-  }
-
   /** Empty if it is no time. What lies before 1970 is 1970: no record is older. */
   public static Optional<Instant> read(String text) {
     try {
       Optional<Duration> ago = Units.duration(text.startsWith("-") ? text.substring(1) : text);
-      Instant time = ago.isPresent() ? Instant.now().minus(ago.get()) : parseAbsolute(text);
+      Instant time = ago.isPresent() ? Instant.now().minus(ago.get()) : Times.absolute(text);
       return Optional.of(time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time)
           .filter(start -> start.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE)));
     } catch (DateTimeException | ArithmeticException e) {

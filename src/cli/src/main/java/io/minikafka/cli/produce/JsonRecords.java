@@ -9,13 +9,13 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.cli.output.Json;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
 import io.minikafka.text.TextInput;
+import io.minikafka.text.Times;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -149,7 +149,7 @@ final class JsonRecords {
       long ms =
           text.matches("-?[0-9]{1,19}")
               ? epochMillis(new BigInteger(text))
-              : TimeConverter.parseAbsolute(text).toEpochMilli();
+              : Times.absolute(text).toEpochMilli();
       if (ms < -1) {
         throw invalid("timestamp '%s' is before 1970".formatted(text));
       }
