@@ -1,64 +1,103 @@
 package io.minikafka.build;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.ClassPool;
 import javassist.CtClass;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The public client API stays source and binary compatible with every released jar. */
+/**
+ * The client API stays source and binary compatible with the last release. It consists of {@code
+ * io.minikafka.client} and the types that this package exposes.
+ */
 class ClientApiTest {
   private static final Path CLASSES = Path.of("src/client/target/classes");
-  private static final Path PUBLIC_TYPES = Path.of("src/test-data/client-types.txt");
+  private static final Path API_TYPES = Path.of("src/test-data/client-types.txt");
+  private static final String PACKAGE = "io.minikafka.client.";
+  private static final Pattern OWN_TYPE =
+      Pattern.compile("io\\.minikafka(\\.[a-z]+)*\\.[A-Z][\\w$]*");
+
+  /** Each has an upgrade step in the changelog. Empty this after a release. */
+  private static final String INTENDED_BREAKS =
+      """
+      io.minikafka.client.UnsupportedByServerException: CLASS_REMOVED
+      """;
 
   @TempDir Path dir;
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0",
-        "0.11.0"
-      })
-  void isCompatibleWith(String release) throws Exception {
-    assertEquals("", ReleasedApi.incompatibilities("client-" + release, currentJar()));
+  @Test
+  void isCompatibleWithTheLastRelease() throws Exception {
+    assertEquals(INTENDED_BREAKS, incompatibilities(currentJar()));
   }
 
-  /** A released type can never be removed, so adding one must be deliberate. */
+  /** Programs will rely on a released type, so adding one must be deliberate. */
   @Test
-  void everyPublicTypeIsListed() throws Exception {
+  void everyTypeOfTheApiIsListed() throws Exception {
     var types = new TreeSet<String>();
     try (var jar = new JarFile(currentJar().toFile())) {
       for (JarEntry entry : jar.stream().toList()) {
         String name = entry.getName().replace(".class", "").replace('/', '.');
-        if (isPublic(Class.forName(name, false, getClass().getClassLoader()))) {
-          types.add(name);
+        if (name.startsWith(PACKAGE)) {
+          addWithExposedTypes(name, types);
         }
       }
     }
     if ("write".equals(System.getProperty("types"))) {
-      Files.write(PUBLIC_TYPES, types);
+      Files.write(API_TYPES, types);
     }
     assertIterableEquals(
-        Files.readAllLines(PUBLIC_TYPES),
+        Files.readAllLines(API_TYPES),
         types,
-        "move a type that applications do not need to another module, or run with -Dtypes=write");
+        "hide a type that applications do not need, or run with -Dtypes=write");
+  }
+
+  private static void addWithExposedTypes(String name, Set<String> types)
+      throws ClassNotFoundException {
+    Class<?> type = Class.forName(name, false, ClientApiTest.class.getClassLoader());
+    if (!isPublic(type) || !types.add(name)) {
+      return;
+    }
+    String signatures =
+        Stream.of(
+                Stream.of(type.getMethods()).map(Method::toGenericString),
+                Stream.of(type.getConstructors()).map(Constructor::toGenericString),
+                Stream.of(type.getFields()).map(Field::toGenericString),
+                Stream.of(type.getGenericInterfaces()).map(Type::getTypeName))
+            .flatMap(part -> part)
+            .collect(joining(" "));
+    for (MatchResult exposed : OWN_TYPE.matcher(signatures).results().toList()) {
+      addWithExposedTypes(exposed.group(), types);
+    }
+  }
+
+  private static String incompatibilities(Path jar) throws Exception {
+    List<String> listed = Files.readAllLines(API_TYPES);
+    return ReleasedApi.incompatibilities(
+        "client", jar, type -> type.startsWith(PACKAGE) || listed.contains(type));
   }
 
   private static boolean isPublic(Class<?> type) {
@@ -75,7 +114,7 @@ class ClientApiTest {
       Files.write(entries.getPath("io/minikafka/TopicPartition.class"), type.toBytecode());
     }
 
-    String found = ReleasedApi.incompatibilities("client-0.2.0", jar);
+    String found = incompatibilities(jar);
 
     assertTrue(found.contains("io.minikafka.TopicPartition: CONSTRUCTOR_REMOVED"), found);
   }

@@ -3,12 +3,15 @@ package io.minikafka.build;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiField;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.CtClass;
@@ -16,7 +19,7 @@ import javassist.CtField;
 import javassist.Modifier;
 import javassist.NotFoundException;
 
-/** Compares the public API of a jar with that of a released one. */
+/** Compares the public API of a jar with that of the last release. */
 final class ReleasedApi {
   private static final Path RELEASED = Path.of("src/test-data/released");
   private static final Pattern SPRING = Pattern.compile("org\\.springframework\\..*");
@@ -26,46 +29,60 @@ final class ReleasedApi {
   /**
    * One line for each change that breaks a program's source or binary.
    *
-   * @param release such as client-0.3.0
+   * @param artifact {@code client} or {@code junit}
+   * @param isApi selects the types to compare, by name
    */
-  static String incompatibilities(String release, Path jar) throws NotFoundException {
-    File released = RELEASED.resolve("minikafka-" + release + ".jar").toFile();
+  static String incompatibilities(String artifact, Path jar, Predicate<String> isApi)
+      throws NotFoundException {
+    File released = RELEASED.resolve("minikafka-" + artifact + ".jar").toFile();
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     // The JUnit extension's optional dependency is not on the class path.
     options.getIgnoreMissingClasses().setIgnoreMissingClassRegularExpression(List.of(SPRING));
     List<JApiClass> types =
         new JarArchiveComparator(options)
             .compare(
-                new JApiCmpArchive(released, release), new JApiCmpArchive(jar.toFile(), "current"));
-    // Releases 0.2.0 and 0.3.0 added components.
-    boolean hasFixedRecords = !release.matches(".*-0\\.[12]\\.0");
+                new JApiCmpArchive(released, "released"),
+                new JApiCmpArchive(jar.toFile(), "current"));
     StringBuilder report = new StringBuilder();
     for (JApiClass type : types) {
-      if (type.getOldClass().isPresent() && !isAccessible(type.getOldClass().get())) {
+      if (!isApi.test(type.getFullyQualifiedName())
+          || (type.getOldClass().isPresent() && !isAccessible(type.getOldClass().get()))) {
         continue;
       }
-      if (hasFixedRecords && type.getOldClass().isPresent() && type.getNewClass().isPresent()) {
+      if (type.getOldClass().isPresent() && type.getNewClass().isPresent()) {
         List<String> before = components(type.getOldClass().get());
         if (!before.isEmpty() && !before.equals(components(type.getNewClass().get()))) {
           report.append(
               "%s: its components have changed%n".formatted(type.getFullyQualifiedName()));
         }
       }
-      List<JApiCompatibility> parts = new ArrayList<>(List.of(type, type.getSuperclass()));
-      parts.addAll(type.getInterfaces());
-      parts.addAll(type.getConstructors());
-      parts.addAll(type.getMethods());
-      parts.addAll(type.getFields());
+      List<JApiCompatibility> parts = new ArrayList<>(List.of(type));
+      if (type.getNewClass().isPresent()) {
+        parts.add(type.getSuperclass());
+        parts.addAll(type.getInterfaces());
+        parts.addAll(type.getConstructors());
+        parts.addAll(type.getMethods());
+        parts.addAll(type.getFields());
+      }
       for (JApiCompatibility part : parts) {
         for (var change : part.getCompatibilityChanges()) {
           if (!change.isBinaryCompatible() || !change.isSourceCompatible()) {
             report.append(
-                "%s: %s in %s%n".formatted(type.getFullyQualifiedName(), change.getType(), part));
+                "%s: %s%s%n"
+                    .formatted(type.getFullyQualifiedName(), change.getType(), member(part)));
           }
         }
       }
     }
     return report.toString();
+  }
+
+  private static String member(JApiCompatibility part) {
+    return switch (part) {
+      case JApiBehavior code -> " %s/%d".formatted(code.getName(), code.getParameters().size());
+      case JApiField field -> " " + field.getName();
+      default -> "";
+    };
   }
 
   /** A record pattern names all of them, which japicmp does not know. Empty for other types. */

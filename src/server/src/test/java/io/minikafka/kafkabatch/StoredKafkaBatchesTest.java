@@ -67,7 +67,7 @@ class StoredKafkaBatchesTest {
   @BeforeAll
   static void start() throws IOException {
     broker = EmbeddedBroker.start(directory);
-    URL jar = Path.of("src/test-data/released/minikafka-client-0.1.0.jar").toUri().toURL();
+    URL jar = Path.of("src/test-data/released/minikafka-client.jar").toUri().toURL();
     URL tests = NativeReader.class.getProtectionDomain().getCodeSource().getLocation();
     released = new URLClassLoader(new URL[] {jar, tests}, ClassLoader.getPlatformClassLoader());
   }

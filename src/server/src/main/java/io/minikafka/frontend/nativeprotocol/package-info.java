@@ -6,8 +6,8 @@
  *
  * <ol>
  *   <li>In {@code protocol}, add the {@code Api} constant or raise its highest version. Define the
- *       request and response records and a {@code Call}, as in {@code InitProducer}. Released
- *       records are public API, so new fields need new records.
+ *       request and response records and a {@code Call}, as in {@code InitProducer}. The layout of
+ *       a released version never changes.
  *   <li>Add the {@code Call} to {@code protocol.Calls}. Widen its {@code TABLE} for a version above
  *       3.
  *   <li>Write a handler in {@code frontend.nativeprotocol}, register it in {@code
@@ -16,8 +16,8 @@
  *       src/test-data/golden}, named like {@code v1-init-producer-request.hex}.
  *   <li>In docs/internals/native-protocol.md, update the API table, and add a {@code layout} block
  *       and a link to each dump.
- *   <li>Older brokers lack the call, so the Java client must check the Hello response first, as
- *       {@code client.Link} does.
+ *   <li>Add the request to {@code client.BrokerApi}. During a rolling upgrade, a broker of the last
+ *       release responds with UNKNOWN_API.
  * </ol>
  */
 @NullMarked

@@ -101,7 +101,7 @@ class CommittedReadsTest {
 
   @Test
   void nativeConsumersAndTailSeeOnlyCommittedRecords() throws Exception {
-    URL jar = Path.of("src/test-data/released/minikafka-client-0.1.0.jar").toUri().toURL();
+    URL jar = Path.of("src/test-data/released/minikafka-client.jar").toUri().toURL();
     URL tests = NativeReader.class.getProtectionDomain().getCodeSource().getLocation();
     try (var released =
         new URLClassLoader(new URL[] {jar, tests}, ClassLoader.getPlatformClassLoader())) {

@@ -110,7 +110,7 @@ class ImportAppendTest {
     assertEquals(LongStream.of(offsets).boxed().toList(), found);
     var expected = LongStream.of(offsets).mapToObj(o -> o + ":k" + o + "=v").toList();
     assertEquals(expected, NativeReader.read(broker.address(), topic.name(), from, 1));
-    URL jar = Path.of("src/test-data/released/minikafka-client-0.1.0.jar").toUri().toURL();
+    URL jar = Path.of("src/test-data/released/minikafka-client.jar").toUri().toURL();
     URL tests = NativeReader.class.getProtectionDomain().getCodeSource().getLocation();
     try (var released =
         new URLClassLoader(new URL[] {jar, tests}, ClassLoader.getPlatformClassLoader())) {

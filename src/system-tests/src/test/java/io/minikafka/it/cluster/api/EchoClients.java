@@ -51,7 +51,7 @@ final class EchoClients implements AutoCloseable {
   }
 
   void startReleasedClient() throws IOException {
-    String jar = "src/test-data/released/minikafka-client-0.2.0.jar";
+    String jar = "src/test-data/released/minikafka-client.jar";
     startJava(
         "released",
         jar + File.pathSeparator + "src/system-tests/target/test-classes",
