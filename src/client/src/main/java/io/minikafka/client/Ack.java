@@ -7,10 +7,9 @@ import io.minikafka.TopicPartition;
  *
  * @param offset the record's offset
  * @param timestamp the record's timestamp as it was sent, in ms since the epoch
- * @param appendTime the broker's time when it appended the batch, in ms; −1 with protocol version 0
+ * @param appendTime the broker's time when it appended the batch, in ms
  * @param durability how durable the record was when the broker responded
- * @param durableOffset the offset below which the partition was on stable storage; 0 with protocol
- *     version 0
+ * @param durableOffset the offset below which the partition was on stable storage
  */
 public record Ack(
     TopicPartition partition,

@@ -45,26 +45,20 @@ public final class Admin implements AutoCloseable {
    *
    * @param settings the topic's config overrides, by name
    * @throws ServerException if the topic exists (TOPIC_EXISTS) or an argument is invalid
-   * @throws UnsupportedByServerException if there are overrides and the broker supports only
-   *     protocol version 0
    */
   public TopicDescription createTopic(String name, int partitions, Map<String, String> settings) {
-    return ask(dialect -> dialect.createTopic(name, partitions, false, settings)).description();
+    return ask(api -> api.createTopic(name, partitions, false, settings)).description();
   }
 
-  /**
-   * Checks the arguments as {@link #createTopic} does, without creating the topic.
-   *
-   * @throws UnsupportedByServerException if the broker supports only protocol version 0
-   */
+  /** Checks the arguments as {@link #createTopic} does, without creating the topic. */
   public void validateTopic(String name, int partitions, Map<String, String> settings) {
-    ask(dialect -> dialect.createTopic(name, partitions, true, settings));
+    ask(api -> api.createTopic(name, partitions, true, settings));
   }
 
   /** Describes a topic, or returns empty if it does not exist. */
   public Optional<TopicDescription> topic(String name) {
     try {
-      return Optional.of(read(dialect -> dialect.topic(name)).description());
+      return Optional.of(read(api -> api.topic(name)).description());
     } catch (ServerException e) {
       if (e.error() == ErrorCode.UNKNOWN_TOPIC) {
         return Optional.empty();
@@ -73,13 +67,9 @@ public final class Admin implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns all topics that this client may see, sorted by name.
-   *
-   * @throws UnsupportedByServerException if the broker supports only protocol version 0
-   */
+  /** Returns all topics that this client may see, sorted by name. */
   public List<TopicDescription> topics() {
-    return read(Dialect::topics).stream()
+    return read(BrokerApi::topics).stream()
         .map(TopicInfo::description)
         .sorted(Comparator.comparing(TopicDescription::name))
         .toList();
@@ -92,12 +82,12 @@ public final class Admin implements AutoCloseable {
    * @throws ServerException with UNKNOWN_TOPIC if the topic does not exist
    */
   public Map<TopicPartition, CommittedOffset> committedOffsets(String group, String topic) {
-    TopicInfo info = read(dialect -> dialect.topic(topic));
+    TopicInfo info = read(api -> api.topic(topic));
     Map<TopicPartition, UUID> partitions = new LinkedHashMap<>();
     for (int i = 0; i < info.partitions(); i++) {
       partitions.put(new TopicPartition(topic, i), info.id());
     }
-    return read(dialect -> dialect.groups().committed(group, partitions));
+    return read(api -> api.groups().committed(group, partitions));
   }
 
   /** Closes the connection. Waiting and later calls throw {@link ConnectionException}. */
@@ -107,11 +97,11 @@ public final class Admin implements AutoCloseable {
     runtime.close();
   }
 
-  private <T> T read(Function<Dialect, CompletableFuture<T>> request) {
+  private <T> T read(Function<BrokerApi, CompletableFuture<T>> request) {
     return Failures.await(link.retrying(request));
   }
 
-  private <T> T ask(Function<Dialect, CompletableFuture<T>> question) {
-    return Failures.await(link.session().thenCompose(session -> question.apply(session.dialect())));
+  private <T> T ask(Function<BrokerApi, CompletableFuture<T>> question) {
+    return Failures.await(link.session().thenCompose(session -> question.apply(session.api())));
   }
 }

@@ -56,9 +56,7 @@ final class AssignedPartition {
     this.partition = claim.partition();
     this.groupAssigned = true;
     this.start = new StartPoint.Committed(source);
-    int version = claim.topicId().equals(TopicInfo.NO_ID) ? 0 : 1;
-    this.topic =
-        new TopicInfo(partition.topic(), claim.topicId(), Names.MAX_PARTITIONS, false, version);
+    this.topic = new TopicInfo(partition.topic(), claim.topicId(), Names.MAX_PARTITIONS, false);
   }
 
   /** The partition adds itself to this set whenever its fetch parameters change. */
@@ -95,11 +93,10 @@ final class AssignedPartition {
 
   /**
    * Returns the rule for where a group member with reset policy LATEST starts, if the rule applies.
-   * It handles newly added partitions, so it does not apply under protocol version 0, whose topics
-   * have no ids and never gain partitions.
+   * It handles newly added partitions.
    */
   Optional<LatestStart> latestStart() {
-    return start instanceof StartPoint.Committed group && !id().topicId().equals(TopicInfo.NO_ID)
+    return start instanceof StartPoint.Committed group
         ? group.source().latestStart()
         : Optional.empty();
   }
@@ -297,8 +294,7 @@ final class AssignedPartition {
    * without records.
    */
   long batchEnd() {
-    // Version 0 sends no batch headers, and its logs are never compacted.
-    return topic != null && topic.version() > 0 ? batchEnd : fetchOffset;
+    return batchEnd;
   }
 
   OptionalLong highWatermark() {

@@ -159,7 +159,7 @@ final class CommitQueue {
    * Sends the queued commits, unless a request is in flight. Any request on an earlier connection
    * has already failed by the time of this call.
    */
-  void send(Connection connection, GroupDialect dialect, String id) {
+  void send(Connection connection, GroupApi api, String id) {
     List<Commit> batch = new ArrayList<>();
     Map<PartitionClaim, CommittedOffset> offsets = new LinkedHashMap<>();
     synchronized (this) {
@@ -177,8 +177,7 @@ final class CommitQueue {
       }
       sent = batch;
     }
-    dialect
-        .commit(group, id, ownership.generation(), offsets)
+    api.commit(group, id, offsets)
         .whenComplete(
             (done, thrown) ->
                 answered(batch, thrown == null ? null : Failures.of(thrown), connection));

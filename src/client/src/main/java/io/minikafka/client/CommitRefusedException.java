@@ -4,8 +4,7 @@ import io.minikafka.protocol.ErrorCode;
 
 /**
  * A commit was rejected. The client itself rejects a commit if its session has expired or it does
- * not own one of the partitions. No offset was stored, except with protocol version 0, which
- * commits each partition separately.
+ * not own one of the partitions. No offset was stored.
  *
  * <p>Usually the partitions have moved to another member, which reads the uncommitted records
  * again. The next {@code poll} then calls {@link RebalanceListener#onLost}.

@@ -9,8 +9,7 @@ import java.nio.charset.StandardCharsets;
  * @param epoch the log epoch of the preceding record, or 0 if unknown. The consumer fills in the
  *     epoch when it commits its current position. The log epoch rises at every broker start and log
  *     truncation
- * @param metadata free text of at most 65,536 bytes of UTF-8; the broker's default limit is 4,096.
- *     It must be empty with protocol version 0
+ * @param metadata free text of at most 65,536 bytes of UTF-8; the broker's default limit is 4,096
  */
 public record CommittedOffset(long offset, int epoch, String metadata) {
   private static final int MAX_METADATA_BYTES = 1 << 16;

@@ -138,8 +138,7 @@ public final class Consumer implements AutoCloseable {
   /**
    * Like {@link #subscribe(Collection, GroupSettings, RebalanceListener)}, for all non-internal
    * topics that this client may see and whose whole names match. Created and deleted topics are
-   * noticed within {@code topicRefreshMs}. If the broker supports only protocol version 0, {@code
-   * poll} throws {@link UnsupportedByServerException}.
+   * noticed within {@code topicRefreshMs}.
    */
   public void subscribe(Pattern topics, GroupSettings group, RebalanceListener listener) {
     subscribe(new SubscribedTopics.Wanted.Matching(topics), group, listener);
@@ -343,8 +342,7 @@ public final class Consumer implements AutoCloseable {
 
   /**
    * Seeks to the first record with a timestamp at or after {@code timestampMs}, or to the end if
-   * there is none. The next {@code poll} or {@code position} looks up the offset, and throws {@link
-   * UnsupportedByServerException} if the broker supports only protocol version 0.
+   * there is none. The next {@code poll} or {@code position} looks up the offset.
    *
    * @throws IllegalArgumentException if the partition is not assigned or the timestamp is negative
    */
@@ -447,7 +445,6 @@ public final class Consumer implements AutoCloseable {
    * none. Blocks until the broker responds.
    *
    * @throws IllegalArgumentException if the timestamp is negative
-   * @throws UnsupportedByServerException if the broker supports only protocol version 0
    */
   public OptionalLong offsetForTime(TopicPartition partition, long timestampMs) {
     Bounds.notNegative("timestamp", timestampMs);

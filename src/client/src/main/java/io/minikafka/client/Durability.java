@@ -2,10 +2,7 @@ package io.minikafka.client;
 
 /** How durable a record is when the broker acknowledges it. */
 public enum Durability {
-  /**
-   * The topic's flush policy decides. In an {@link Ack}, it means that the broker uses protocol
-   * version 0, which reports no durability.
-   */
+  /** The topic's flush policy decides. */
   TOPIC_POLICY,
   /** The record is in the page cache. It survives a killed broker, but not a power loss. */
   WRITTEN,

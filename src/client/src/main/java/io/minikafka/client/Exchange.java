@@ -1,6 +1,5 @@
 package io.minikafka.client;
 
-import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.ErrorCode;
@@ -91,15 +90,13 @@ final class Exchange<R> {
       ServerException refusal = refusal(ErrorCode.of(error), error, body);
       return () -> answer.completeExceptionally(refusal);
     }
-    Codec<R> codec = call.response();
-    // Version 0 ignores trailing bytes. Later versions forbid them.
-    R response = call.version() == 0 ? codec.read(body) : codec.readAll(body);
+    R response = call.response().readAll(body);
     return () -> answer.complete(response);
   }
 
   private ServerException refusal(ErrorCode error, int code, ByteBuffer body) {
     String name = error.code() == code ? error.name() : "error " + code;
-    if (call.version() == 0 || !body.hasRemaining()) {
+    if (!body.hasRemaining()) {
       return new ServerException(error, "the server returned %s for %s".formatted(name, call));
     }
     return new ServerException(error, name + ": " + Frames.Failure.CODEC.read(body).message());

@@ -95,14 +95,9 @@ final class FetchSet {
             settings.fetchMaxBytes(),
             (full == null ? updated : full).stream().map(Slot::part).toList());
     int timeoutMs = settings.fetchMaxWaitMs() + settings.client().requestTimeoutMs();
-    if (!(session.dialect() instanceof Version1 dialect && dialect.hasFetchSessions())) {
-      return session
-          .dialect()
-          .fetch(request, timeoutMs)
-          .thenApply(responses -> new Response(false, List.of(), responses));
-    }
+
     CompletableFuture<Response> response =
-        dialect.fetchInSession(current, request, current == 0 ? List.of() : forgotten, timeoutMs);
+        session.api().fetch(current, request, current == 0 ? List.of() : forgotten, timeoutMs);
     sequence = current % Integer.MAX_VALUE + 1;
     return response;
   }

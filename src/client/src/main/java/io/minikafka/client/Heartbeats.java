@@ -1,22 +1,20 @@
 package io.minikafka.client;
 
 import io.minikafka.Timers;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.Heartbeat;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Schedules a group member's heartbeats. Each successful heartbeat renews the lease, the time for
  * which the member may read its partitions. Used only by the heartbeat thread.
  *
- * <p>In protocol version 1, a heartbeat is a long poll for assignment changes. A member that
- * releases partitions meanwhile sends an extra heartbeat to report them at once.
+ * <p>A heartbeat is a long poll for assignment changes. A member that releases partitions meanwhile
+ * sends an extra heartbeat to report them at once.
  */
 final class Heartbeats {
   private static final int MAX_UNDER_WAY = 4;
-  private static final int VERSION0_INTERVAL_MS = 3_000;
   private static final int LEAST_TIMEOUT_MS = 1_000;
 
   /** The heartbeat interval used when a long poll returns early with an unchanged assignment. */
@@ -49,8 +47,7 @@ final class Heartbeats {
 
   private record Sent(
       Connection connection,
-      GroupDialect dialect,
-      CompletableFuture<Optional<MemberAssignment>> answer,
+      CompletableFuture<MemberAssignment> answer,
       long sentNanos,
       int waitMs,
       long losses) {}
@@ -85,24 +82,23 @@ final class Heartbeats {
    * @param urgent whether to send even if no heartbeat is due, or one is in flight
    * @return whether a heartbeat was sent
    */
-  boolean send(Connection connection, GroupDialect dialect, String member, boolean urgent) {
+  boolean send(Connection connection, GroupApi api, String member, boolean urgent) {
     if (dueNanos() > 0 && (!urgent || inFlight.size() >= MAX_UNDER_WAY)) {
       return false;
     }
     Ownership.Report now = ownership.report();
     // The response must arrive before the lease expires.
     long leaseLeftMs = Math.max(0, now.leaseLeftNanos() / 1_000_000);
-    int waitMs = dialect.version() == 0 ? 0 : (int) Math.min(maxWaitMs, leaseLeftMs / 2);
-    GroupDialect.Beat beat =
-        new GroupDialect.Beat(
-            settings.group(), member, now.generation(), now.assignment(), waitMs, now.owned());
+    int waitMs = (int) Math.min(maxWaitMs, leaseLeftMs / 2);
+    var beat =
+        new Heartbeat.Request(settings.group(), member, now.assignment(), waitMs, now.owned());
     // The timeout allows for a slow broker, but leaves time to reach another broker before the
     // lease expires.
     int graceMs = Math.max(LEAST_TIMEOUT_MS, (settings.sessionMs() - waitMs) / 2);
     int timeoutMs = waitMs + Math.min(requestTimeoutMs, graceMs);
     long sentNanos = timers.nanoTime();
-    CompletableFuture<Optional<MemberAssignment>> answer = dialect.heartbeat(beat, timeoutMs);
-    inFlight.add(new Sent(connection, dialect, answer, sentNanos, waitMs, now.losses()));
+    CompletableFuture<MemberAssignment> answer = api.heartbeat(beat, timeoutMs);
+    inFlight.add(new Sent(connection, answer, sentNanos, waitMs, now.losses()));
     answer.whenComplete((assignment, thrown) -> signal.signal());
     return true;
   }
@@ -123,8 +119,7 @@ final class Heartbeats {
         continue;
       }
       ownership.renew(beat.sentNanos());
-      Optional<MemberAssignment> assignment = beat.answer().resultNow();
-      boolean news = assignment.isPresent() && reader.listed(assignment.get(), beat.losses());
+      boolean news = reader.listed(beat.answer().resultNow(), beat.losses());
       nextNanos = nextNanos(beat, news);
     }
   }
@@ -134,25 +129,11 @@ final class Heartbeats {
     switch (why) {
       // After an invalid response, the connection cannot be trusted.
       case ConnectionException lost -> beat.connection().close(lost);
-      case ServerException refusal when beat.dialect().version() == 0 && asksToRejoin(refusal) -> {
-        ownership.renew(beat.sentNanos());
-        ownership.wantRejoin();
-        nextNanos = nextNanos(beat, false);
-      }
       default -> throw why;
     }
   }
 
-  private static boolean asksToRejoin(ServerException refusal) {
-    return refusal.error() == ErrorCode.REBALANCE_IN_PROGRESS
-        || refusal.error() == ErrorCode.ILLEGAL_GENERATION;
-  }
-
   private long nextNanos(Sent answered, boolean news) {
-    if (answered.dialect().version() == 0) {
-      int intervalMs = Math.min(VERSION0_INTERVAL_MS, settings.sessionMs() / 3);
-      return answered.sentNanos() + intervalMs * 1_000_000L;
-    }
     long now = timers.nanoTime();
     boolean waited = now - answered.sentNanos() >= answered.waitMs() * 500_000L;
     int pauseMs = Math.min(EARLY_RESPONSE_INTERVAL_MS, answered.waitMs());

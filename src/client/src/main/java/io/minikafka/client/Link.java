@@ -1,7 +1,5 @@
 package io.minikafka.client;
 
-import io.minikafka.protocol.Api;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Hello;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -123,17 +121,17 @@ final class Link implements AutoCloseable {
    * Sends a request that is safe to repeat. It is repeated after a lost connection, or while the
    * broker starts or stops, until {@code outageMs} after its first failure.
    */
-  <T> CompletableFuture<T> retrying(Function<Dialect, CompletableFuture<T>> request) {
+  <T> CompletableFuture<T> retrying(Function<BrokerApi, CompletableFuture<T>> request) {
     return retrying(request, OptionalLong.empty());
   }
 
   private <T> CompletableFuture<T> retrying(
-      Function<Dialect, CompletableFuture<T>> request, OptionalLong failingSinceNanos) {
+      Function<BrokerApi, CompletableFuture<T>> request, OptionalLong failingSinceNanos) {
     return session()
         .thenCompose(
             session ->
                 request
-                    .apply(session.dialect())
+                    .apply(session.api())
                     .exceptionallyCompose(
                         thrown -> {
                           long nowNanos = runtime.timers().nanoTime();
@@ -372,26 +370,15 @@ final class Link implements AutoCloseable {
       return Attempt.made(
           new Session(
               connection,
-              new Version1(
+              new BrokerApi(
                   connection,
                   settings.requestTimeoutMs(),
-                  serves(answer, Api.PRODUCE, 2),
-                  serves(answer, Api.INIT_PRODUCER, 1),
-                  serves(answer, Api.FETCH, 2),
-                  new ProduceCombiner(
-                      connection, serves(answer, Api.PRODUCE, 3), answer.maxFrame())),
+                  new ProduceCombiner(connection, answer.maxFrame())),
               new ServerDescription(
                   1, answer.clusterId(), answer.serverVersion(), answer.maxFrame())));
     } catch (AuthenticationException e) {
       return new Attempt(null, e, true);
     } catch (ServerException e) {
-      if (e.error() == ErrorCode.UNKNOWN_API) {
-        return Attempt.made(
-            new Session(
-                connection,
-                new Version0(connection, settings.requestTimeoutMs()),
-                new ServerDescription(0, "", "", settings.maxFrameBytes())));
-      }
       return Attempt.failed("%s rejected the handshake: %s".formatted(settings.server(), e), e);
     } catch (MinikafkaException e) {
       if (e.getCause() instanceof ProtocolException other) {
@@ -413,11 +400,6 @@ final class Link implements AutoCloseable {
               : "; the handshake failed, so this may be another kind of server, such as Kafka";
       return Attempt.failed(e.getMessage() + hint, e);
     }
-  }
-
-  private static boolean serves(Hello.Response hello, Api wanted, int version) {
-    return hello.apis().stream()
-        .anyMatch(api -> api.api() == wanted.code() && api.max() >= version);
   }
 
   private static String version() {

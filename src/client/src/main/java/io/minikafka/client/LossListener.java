@@ -5,8 +5,7 @@ import io.minikafka.TopicPartition;
 /**
  * A listener for offsets that the consumer skips because their records were lost. Either a repair
  * discarded corrupt records, or records were deleted unread and the {@link ResetPolicy} lets the
- * consumer continue. Compaction is not reported. With protocol version 0, only deletions are
- * reported.
+ * consumer continue. Compaction is not reported.
  *
  * <p>{@link Consumer#poll} calls the listener before it returns any later records. If the listener
  * throws, {@code poll} propagates the exception. The next {@code poll} fetches the records that the

@@ -3,10 +3,11 @@ package io.minikafka.client;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
+import io.minikafka.protocol.JoinGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,20 +50,13 @@ final class Membership {
   private List<String> joinedTopics = List.of();
   private boolean isIn;
   private boolean isEnded;
-  private int version = -1;
   private @Nullable Listed unresolved;
 
   /**
-   * The member id, or empty outside the group. In protocol version 0, the join response supplies
-   * the id. In version 1, the client chooses it before joining. Written by the heartbeat thread.
+   * The member id, or empty outside the group. The client chooses it before joining. Written by the
+   * heartbeat thread.
    */
   private volatile String member = "";
-
-  /**
-   * The pending response to a join that was sent without a member id. The member needs the id from
-   * this response to leave the group.
-   */
-  private @Nullable CompletableFuture<MemberAssignment> naming;
 
   Membership(
       GroupSettings settings,
@@ -160,7 +154,7 @@ final class Membership {
       if (session == null) {
         session = wait.forAnswer(link.session());
       }
-      turn(session, session.dialect().groups());
+      turn(session, session.api().groups());
     } catch (ServerException e) {
       refused(e);
     } catch (ConnectionException e) {
@@ -170,23 +164,12 @@ final class Membership {
         // After an invalid response, the connection cannot be trusted.
         session.connection().close(e);
       }
-    } catch (UnsupportedByServerException e) {
-      ownership.tell(e, false);
-      pause();
     }
   }
 
-  private void turn(Session session, GroupDialect dialect) {
-    if (version != dialect.version()) {
-      if (isIn) {
-        // The protocol version changed, so this is a different broker, which does not know the
-        // member.
-        forget();
-      }
-      version = dialect.version();
-    }
+  private void turn(Session session, GroupApi api) {
     if (isUserGone()) {
-      leaveTheStuckUser(dialect);
+      leaveTheStuckUser(api);
       return;
     }
     if (topics.dueNanos() <= 0) {
@@ -194,18 +177,18 @@ final class Membership {
       listAgain();
     }
     if (isIn && commits.takeAbandonedCommit()) {
-      startAgain(dialect, settings.isStatic());
+      startAgain(api, settings.isStatic());
     } else if (isIn && topics.topics().isEmpty()) {
-      startAgain(dialect, false);
+      startAgain(api, false);
     }
     if (mustJoin()) {
-      join(dialect);
+      join(api);
     }
     if (isIn) {
       heartbeats.take(this::listed);
-      commits.send(session.connection(), dialect, member);
-      boolean urgent = version == 1 && ownership.mustReport() || commits.hasRefusal();
-      if (heartbeats.send(session.connection(), dialect, member, urgent)) {
+      commits.send(session.connection(), api, member);
+      boolean urgent = ownership.mustReport() || commits.hasRefusal();
+      if (heartbeats.send(session.connection(), api, member, urgent)) {
         commits.takeRefusal();
       }
     }
@@ -213,40 +196,23 @@ final class Membership {
   }
 
   private boolean mustJoin() {
-    if (topics.topics().isEmpty()) {
-      return false;
-    }
-    if (!isIn) {
-      return true;
-    }
-    boolean resubscribed = !joinedTopics.equals(topics.topics());
-    if (version == 1) {
-      return resubscribed;
-    }
-    if (resubscribed) {
-      ownership.wantRejoin();
-    }
-    return ownership.isRejoinAllowed() || ownership.needsList();
+    return !topics.topics().isEmpty() && !(isIn && joinedTopics.equals(topics.topics()));
   }
 
-  private void join(GroupDialect dialect) {
+  private void join(GroupApi api) {
     if (member.isEmpty()) {
       // A client-chosen id is kept until the broker rejects it. A join whose response was lost is
       // therefore retried as the same member.
-      member = dialect.newMember();
+      member = UUID.randomUUID().toString();
     }
     List<String> names = topics.topics();
     long losses = ownership.losses();
     long sentNanos = timers.nanoTime();
-    CompletableFuture<MemberAssignment> answer = dialect.join(settings, member, names);
-    naming = member.isEmpty() ? answer : null;
-    MemberAssignment assignment = wait.forAnswer(answer);
-    naming = null;
-    member = assignment.member();
+    MemberAssignment assignment = wait.forAnswer(api.join(settings, member, names));
     isIn = true;
     joinedTopics = names;
     heartbeats.joined(assignment.maxWaitMs());
-    ownership.joined(sentNanos, version);
+    ownership.joined(sentNanos);
     listed(assignment, losses);
   }
 
@@ -255,13 +221,13 @@ final class Membership {
     backoff.reset();
     List<PartitionClaim> claims = new ArrayList<>();
     List<PartitionId> nameless = new ArrayList<>();
-    for (MemberAssignment.Granted granted : assignment.granted()) {
-      String name = version == 0 ? granted.topic() : topics.name(granted.topicId()).orElse("");
+    for (JoinGroup.Granted granted : assignment.granted()) {
+      String name = topics.name(granted.topic()).orElse("");
       if (name.isEmpty()) {
-        nameless.add(new PartitionId(granted.topicId(), granted.partition()));
+        nameless.add(new PartitionId(granted.topic(), granted.partition()));
       } else {
         TopicPartition partition = new TopicPartition(name, granted.partition());
-        claims.add(new PartitionClaim(partition, granted.topicId(), granted.grant()));
+        claims.add(new PartitionClaim(partition, granted.topic(), granted.grant()));
       }
     }
     unresolved = null;
@@ -315,10 +281,10 @@ final class Membership {
   }
 
   /** Leaves the group, so that the next join has a new id and new fencing tokens. */
-  private void startAgain(GroupDialect dialect, boolean keepingSeat) {
+  private void startAgain(GroupApi api, boolean keepingSeat) {
     String last = member;
     forget();
-    wait.forAnswer(dialect.leave(settings.group(), last, keepingSeat));
+    wait.forAnswer(api.leave(settings.group(), last, keepingSeat));
   }
 
   private boolean isUserGone() {
@@ -326,28 +292,25 @@ final class Membership {
     return !polling && timers.nanoTime() - polledNanos >= limitNanos;
   }
 
-  private void leaveTheStuckUser(GroupDialect dialect) {
+  private void leaveTheStuckUser(GroupApi api) {
     wanted = false;
     if (polling) {
       // The application has just resumed polling.
       wanted = true;
     } else if (!member.isEmpty()) {
-      startAgain(dialect, false);
+      startAgain(api, false);
     }
   }
 
   private void leaveGroup() {
     try {
       long deadlineNanos = timers.nanoTime() + GOODBYE_MS * 1_000_000L;
-      if (naming != null) {
-        member = wait.forAnswer(naming, deadlineNanos).member();
-      }
       if (member.isEmpty()) {
         return;
       }
       Session session = wait.forAnswer(link.sessionAtOnce(), deadlineNanos);
       wait.forAnswer(
-          session.dialect().groups().leave(settings.group(), member, keepSeat), deadlineNanos);
+          session.api().groups().leave(settings.group(), member, keepSeat), deadlineNanos);
     } catch (MinikafkaException | MemberWait.Stopped e) {
       // The broker will expire the session instead.
     }

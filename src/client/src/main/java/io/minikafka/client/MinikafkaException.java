@@ -17,7 +17,6 @@ public abstract sealed class MinikafkaException extends RuntimeException
         NotSentException,
         ServerException,
         UnknownOutcomeException,
-        UnsupportedByServerException,
         WakeupException {
   private static final long serialVersionUID = 1;
 

@@ -125,7 +125,7 @@ final class OffsetLookup {
         continue;
       }
       Optional<TopicInfo> known = state.topic();
-      boolean replaced = known.filter(before -> isOther(before, info)).isPresent();
+      boolean replaced = known.filter(before -> !isSame(before, info)).isPresent();
       boolean denied =
           state.isMetadataStale() && known.filter(before -> isSame(before, info)).isPresent();
       state.learn(info);
@@ -159,12 +159,7 @@ final class OffsetLookup {
   }
 
   private static boolean isSame(TopicInfo before, TopicInfo now) {
-    return before.version() == now.version() && before.id().equals(now.id());
-  }
-
-  /** Whether the topic was recreated, which protocol version 0 cannot detect. */
-  private static boolean isOther(TopicInfo before, TopicInfo now) {
-    return before.version() == 1 && now.version() == 1 && !before.id().equals(now.id());
+    return before.id().equals(now.id());
   }
 
   /** Applies the reset policy, because the position belongs to a deleted topic. */
@@ -264,7 +259,7 @@ final class OffsetLookup {
       }
       requests.add(new OffsetRequest(partition, info.id(), query.getValue()));
     }
-    return link.retrying(dialect -> dialect.offsets(requests))
+    return link.retrying(api -> api.offsets(requests))
         .thenApply(
             offsets -> {
               Map<TopicPartition, Long> found = new LinkedHashMap<>();

@@ -53,7 +53,6 @@ final class Ownership {
   private boolean joined;
   private boolean lost;
   private boolean mustReport;
-  private boolean needsList;
   private long leaseEndNanos;
   private Timers.@Nullable Timer timer;
   private long generation;
@@ -65,19 +64,8 @@ final class Ownership {
    */
   private long losses;
 
-  /**
-   * True in protocol version 0. There, a partition missing from a new assignment is already lost,
-   * so the member gets no chance to commit its offset.
-   */
-  private boolean listsComeLate;
-
   private @Nullable MinikafkaException failure;
   private boolean failureStays;
-
-  /** See {@link #wantRejoin}. */
-  private boolean rejoinWanted;
-
-  private boolean rejoinAllowed;
 
   /**
    * @param user wakes the polling thread
@@ -100,12 +88,7 @@ final class Ownership {
    * @param owned the assigned partitions, and revoked ones that are not yet released
    * @param losses the current loss count; a further loss makes this heartbeat's response obsolete
    */
-  record Report(
-      long generation,
-      long assignment,
-      List<PartitionId> owned,
-      long losses,
-      long leaseLeftNanos) {}
+  record Report(long assignment, List<PartitionId> owned, long losses, long leaseLeftNanos) {}
 
   // Called by the heartbeat thread.
 
@@ -142,15 +125,12 @@ final class Ownership {
   /**
    * Records a successful join or rejoin. The caller then passes the assignment to {@link #listed}.
    */
-  synchronized void joined(long sentNanos, int version) {
+  synchronized void joined(long sentNanos) {
     if (!joined) {
       joined = true;
       assignment = 0;
       leaseEndNanos = sentNanos;
     }
-    listsComeLate = version == 0;
-    rejoinWanted = false;
-    rejoinAllowed = false;
     leaseUntil(sentNanos + sessionNanos);
     clearTemporaryFailure();
     user.signal();
@@ -180,7 +160,6 @@ final class Ownership {
     granted = now;
     settled = false;
     nameless = List.copyOf(rest);
-    needsList = false;
     if (news) {
       user.signal();
     }
@@ -195,17 +174,12 @@ final class Ownership {
       held.values().forEach(claim -> owned.add(claim.id()));
     }
     long leaseLeftNanos = leaseEndNanos - timers.nanoTime();
-    return new Report(generation, assignment, List.copyOf(owned), losses, leaseLeftNanos);
+    return new Report(assignment, List.copyOf(owned), losses, leaseLeftNanos);
   }
 
   /** Whether partitions were released since the last heartbeat. */
   synchronized boolean mustReport() {
     return mustReport;
-  }
-
-  /** Whether the assignment was discarded and must be requested again. */
-  synchronized boolean needsList() {
-    return needsList;
   }
 
   synchronized long generation() {
@@ -215,8 +189,6 @@ final class Ownership {
   /** Ends the membership under the current id. All partitions are lost. */
   synchronized void dismissed() {
     joined = false;
-    rejoinWanted = false;
-    rejoinAllowed = false;
     lose();
   }
 
@@ -226,7 +198,6 @@ final class Ownership {
     settled = false;
     granted = Map.of();
     nameless = List.of();
-    needsList = true;
     mustReport = true;
     user.signal();
     member.signal();
@@ -241,21 +212,6 @@ final class Ownership {
     failure = why;
     failureStays = stays;
     user.signal();
-  }
-
-  /**
-   * Requests a rejoin. In protocol version 0, rejoining releases all partitions, so the rejoin is
-   * delayed until the polling thread calls {@link #allowRejoin}.
-   */
-  synchronized void wantRejoin() {
-    if (!rejoinWanted) {
-      rejoinWanted = true;
-      user.signal();
-    }
-  }
-
-  synchronized boolean isRejoinAllowed() {
-    return rejoinAllowed;
   }
 
   /** Cancels the lease timer after the member has left. */
@@ -294,7 +250,7 @@ final class Ownership {
     List<PartitionClaim> added = new ArrayList<>();
     for (PartitionClaim claim : held.values()) {
       PartitionClaim now = granted.get(claim.partition());
-      if (now == null && !listsComeLate) {
+      if (now == null) {
         revoked.add(claim);
       } else if (!claim.equals(now)) {
         gone.add(claim);
@@ -342,7 +298,7 @@ final class Ownership {
    */
   synchronized boolean mayRead() {
     expireLease();
-    return !lost && !rejoinAllowed;
+    return !lost;
   }
 
   synchronized boolean holds(PartitionClaim claim) {
@@ -355,16 +311,5 @@ final class Ownership {
 
   synchronized Map<TopicPartition, PartitionClaim> held() {
     return Map.copyOf(held);
-  }
-
-  synchronized boolean isRejoinWanted() {
-    return rejoinWanted && !rejoinAllowed;
-  }
-
-  synchronized void allowRejoin() {
-    if (rejoinWanted) {
-      rejoinAllowed = true;
-      member.signal();
-    }
   }
 }

@@ -9,8 +9,7 @@ import java.util.UUID;
  * partition with different tokens mean that the member lost the partition in between, or that its
  * committed offset was reset.
  *
- * @param topicId all zeros in protocol version 0
- * @param grant the fencing token; 0 in version 0
+ * @param grant the fencing token
  */
 record PartitionClaim(TopicPartition partition, UUID topicId, long grant) {
   PartitionId id() {

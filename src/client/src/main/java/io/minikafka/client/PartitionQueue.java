@@ -193,10 +193,11 @@ final class PartitionQueue {
   /** Sends sealed batches up to the in-flight limit. Requests a session if there is none. */
   @SuppressWarnings("FutureReturnValueIgnored") // The callback handles both outcomes.
   void pump() {
+    boolean idempotent = owner.settings().idempotence();
     while (true) {
       ProducerBatch batch;
       Sent<ProduceReceipt> sent;
-      Dialect dialect;
+      BrokerApi api;
       lock.lock();
       try {
         if (sealed.isEmpty()
@@ -205,19 +206,17 @@ final class PartitionQueue {
           return;
         }
         Session session = owner.session().orElse(null);
-        if (session == null || (isIdempotent(session) && !sequencer.acquireId())) {
+        if (session == null || (idempotent && !sequencer.acquireId())) {
           break;
         }
-        if (!inFlight.maySendOn(session.connection()) || !prepareFirst(session.dialect())) {
+        if (!inFlight.maySendOn(session.connection())) {
           return;
         }
-        dialect = session.dialect();
+        prepareFirst();
+        api = session.api();
         batch = sealed.remove();
-        if (!batch.isSettled()) {
-          failIfUnsupported(batch, session.dialect());
-        }
-        if (!batch.isSettled()) {
-          assignSequence(batch, session);
+        if (idempotent && !batch.isSettled() && !batch.hasSequence()) {
+          batch.sequence(sequencer.take(batch.count()));
         }
         if (batch.isSettled()) {
           inFlight.addSettled(batch);
@@ -245,9 +244,9 @@ final class PartitionQueue {
             .whenComplete(
                 (receipt, thrown) -> {
                   answered(batch, question, receipt, thrown);
-                  dialect.sendQueued();
+                  api.sendQueued();
                 });
-        dialect.sendQueued();
+        api.sendQueued();
       }
     }
     if (owner.hasEnded()) {
@@ -258,27 +257,8 @@ final class PartitionQueue {
     }
   }
 
-  private boolean isIdempotent(Session session) {
-    return owner.settings().idempotence() && session.dialect().hasIdempotence();
-  }
-
-  private void assignSequence(ProducerBatch batch, Session session) {
-    if (isIdempotent(session)) {
-      if (!batch.hasSequence()) {
-        batch.sequence(sequencer.take(batch.count()));
-      }
-    } else if (batch.hasUnansweredAttempt()) {
-      batch.settle(new ConnectionException("the broker no longer supports idempotence", null));
-    } else {
-      batch.clearSequence();
-    }
-  }
-
-  /**
-   * Splits the first sealed batch if it exceeds the size limit. Returns false if the batch must
-   * wait for the batches in flight.
-   */
-  private boolean prepareFirst(Dialect dialect) {
+  /** Splits the first sealed batch if it exceeds the size limit. */
+  private void prepareFirst() {
     ProducerBatch batch = sealed.element();
     if (!batch.isSettled() && batch.count() > 1 && batch.wireBytes() > limit.maxBytes()) {
       List<ProducerBatch> parts = batch.split(limit.maxBytes());
@@ -286,14 +266,7 @@ final class PartitionQueue {
       parts.reversed().forEach(sealed::addFirst);
       batch = parts.getFirst();
     }
-    int preceding = inFlight.retriableBytes();
-    batch.precedingBytes(dialect.hasProduceV2() ? preceding : 0);
-    // If a larger batch in flight is rejected as too large, this batch must not be appended ahead
-    // of the retry. With Produce version 2, the broker prevents that. With older versions, this
-    // batch waits while the rejection is possible.
-    return dialect.hasProduceV2()
-        || batch.wireBytes() >= preceding
-        || limit.isKnownToFit(preceding);
+    batch.precedingBytes(inFlight.retriableBytes());
   }
 
   /**
@@ -304,7 +277,7 @@ final class PartitionQueue {
     ProducerSettings settings = owner.settings();
     try {
       return session
-          .dialect()
+          .api()
           .produce(batch, settings.durability(), settings.client().requestTimeoutMs());
     } catch (RuntimeException | Error e) {
       // Nothing was sent: a connection never throws once it has started writing.
@@ -323,20 +296,6 @@ final class PartitionQueue {
 
   static NotSentException closed() {
     return new NotSentException("the producer was closed", null);
-  }
-
-  /**
-   * Fails the batch if this protocol version cannot encode it, or if its topic's metadata was
-   * fetched with another protocol version.
-   */
-  private void failIfUnsupported(ProducerBatch batch, Dialect dialect) {
-    dialect
-        .objection(batch)
-        .ifPresent(
-            objection -> {
-              owner.stale(batch.topic());
-              batch.settle(new UnsupportedByServerException(objection, null));
-            });
   }
 
   void failWaiting(MinikafkaException cause) {
@@ -412,7 +371,6 @@ final class PartitionQueue {
         return;
       }
       if (receipt != null) {
-        limit.accepted(batch.wireBytes());
         inFlight.acknowledged(batch, receipt);
       } else if (thrown != null && Failures.of(thrown) instanceof ServerException refusal) {
         if (refusal.error() == ErrorCode.UNKNOWN_TOPIC || refusal.error() == ErrorCode.NOT_LEADER) {

@@ -35,7 +35,6 @@ final class ProduceCombiner {
   private static final int FIELD_BYTES = 48;
 
   private final Connection connection;
-  private final boolean enabled;
   private final int maxBytes;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final ReentrantLock lock = new ReentrantLock();
@@ -44,10 +43,8 @@ final class ProduceCombiner {
   /** Written under the lock, which also guards the queue. */
   private final AtomicLong queuedBytes = new AtomicLong();
 
-  /** {@code enabled} is false for a broker without Produce version 3. */
-  ProduceCombiner(Connection connection, boolean enabled, int maxFrameBytes) {
+  ProduceCombiner(Connection connection, int maxFrameBytes) {
     this.connection = connection;
-    this.enabled = enabled;
     this.maxBytes = Math.min(MAX_REQUEST_BYTES, maxFrameBytes);
   }
 
@@ -79,8 +76,7 @@ final class ProduceCombiner {
   Sent<ProduceReceipt> add(Produce.RequestV2 batch, int timeoutMs) {
     lock.lock();
     try {
-      if (enabled
-          && (!queue.isEmpty() || (inFlight.get() >= WINDOW && bytes(batch) < LARGE_BATCH_BYTES))) {
+      if (!queue.isEmpty() || (inFlight.get() >= WINDOW && bytes(batch) < LARGE_BATCH_BYTES)) {
         Queued queued = new Queued(batch, timeoutMs);
         Sent<ProduceReceipt> sent = new Sent<>(queued::mayHaveBeenSent, queued.receipt);
         queue.add(queued);

@@ -55,11 +55,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Lost connections.</b> The producer never writes a record twice. After a lost connection or
  * a broker restart, it resends the in-flight batches for up to {@code outageMs}, provided that
- * idempotence is enabled and the broker supports it. A batch that cannot be resent, or still has no
- * response, fails with {@link UnknownOutcomeException}. Its partition's unsent batches then fail
- * with {@link NotSentException}. Failures are reported in order, so the application can resend in
- * order. A partition with nothing in flight just waits for a new connection, for up to {@code
- * outageMs}.
+ * idempotence is enabled . A batch that cannot be resent, or still has no response, fails with
+ * {@link UnknownOutcomeException}. Its partition's unsent batches then fail with {@link
+ * NotSentException}. Failures are reported in order, so the application can resend in order. A
+ * partition with nothing in flight just waits for a new connection, for up to {@code outageMs}.
  *
  * <p><b>Limits.</b> The producer buffers at most {@code maxBufferedBytes} of records, and has at
  * most {@code maxInFlight} batches in flight per partition.
@@ -70,8 +69,6 @@ public final class Producer implements AutoCloseable {
 
   /** The initial capacity of a builder, unless batches are smaller. */
   private static final int FIRST_BUILDER_BYTES = 4 << 10;
-
-  private static final byte[] NO_BYTES = {};
 
   // Constant after construction.
   private final ProducerSettings settings;
@@ -183,10 +180,6 @@ public final class Producer implements AutoCloseable {
             ? record.partitionOrMinusOne()
             : target.choose(record, topic.partitions());
     byte @Nullable [] key = record.rawKey();
-    // Protocol version 0 has no null key; its own clients send an empty one.
-    if (key == null && topic.version() == 0) {
-      key = NO_BYTES;
-    }
     return target
         .queue(partition)
         .append(
@@ -369,9 +362,9 @@ public final class Producer implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<Void> requestId(Dialect dialect) {
-    return settings.idempotence() && dialect.hasIdempotence() && producerId.get() == Sequencer.NO_ID
-        ? dialect.initProducer().thenAccept(producerId::set)
+  private CompletableFuture<Void> requestId(BrokerApi api) {
+    return settings.idempotence() && producerId.get() == Sequencer.NO_ID
+        ? api.initProducer().thenAccept(producerId::set)
         : CompletableFuture.completedFuture(null);
   }
 

@@ -46,7 +46,6 @@ final class ProducerBatch {
 
   private boolean splitAfterUnanswered;
   private boolean overtaken;
-  private boolean needsVersion1;
   private @Nullable Sent<ProduceReceipt> sent;
   private @Nullable UnknownOutcomeException behind;
   private @Nullable ProduceReceipt receipt;
@@ -144,10 +143,6 @@ final class ProducerBatch {
     unanswered = why;
   }
 
-  boolean hasUnansweredAttempt() {
-    return unanswered != null;
-  }
-
   /**
    * Whether this batch is part of a larger batch that was sent but got no response. The broker
    * cannot recognize such a part as a duplicate.
@@ -195,7 +190,6 @@ final class ProducerBatch {
     for (ProducerBatch part : parts) {
       part.callbacks = Arrays.copyOfRange(callbacks, first, first + part.count());
       part.bytes = part.entriesBytes();
-      part.needsVersion1 = needsVersion1;
       part.sequence = sequence == null ? null : sequence.plus(first);
       part.unanswered = unanswered;
       part.splitAfterUnanswered = unanswered != null;
@@ -213,14 +207,6 @@ final class ProducerBatch {
   /** Returns the producer's buffer space that is reserved for this batch's records. */
   long bytes() {
     return bytes;
-  }
-
-  boolean needsVersion1() {
-    return needsVersion1;
-  }
-
-  ByteBuffer version0() {
-    return builder.version0();
   }
 
   ByteBuffer version1() {
@@ -247,7 +233,6 @@ final class ProducerBatch {
     builder.append(timestamp, key, value, headers);
     callbacks[index] = callback;
     bytes += budgetBytes;
-    needsVersion1 |= key == null || value == null || !headers.isEmpty();
   }
 
   @Nullable Sent<ProduceReceipt> sent() {

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     WhenFull#BLOCK}
  * @param maxBlockMs how long {@code send} waits before the record fails; default 60,000. The limit
  *     applies separately to the waits for metadata and for buffer space
- * @param durability what an acknowledgement must guarantee; default {@link
- *     Durability#TOPIC_POLICY}. Protocol version 0 ignores it
+ * @param durability what an acknowledgement must guarantee; default {@link Durability#TOPIC_POLICY}
  * @param keyless how records without a key or partition are distributed; default {@link
  *     Keyless#STICKY}
  * @param metadataMaxAgeMs how long a topic's metadata is cached; default 300,000. After that time,

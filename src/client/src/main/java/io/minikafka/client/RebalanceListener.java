@@ -32,8 +32,7 @@ public interface RebalanceListener {
    * Called when this member has already lost these partitions, and others may be reading them. This
    * happens if the member's session expired, the member was evicted, or the group's offsets were
    * reset externally. The member can no longer commit for these partitions, so the next owner reads
-   * the uncommitted records again. With protocol version 0, an ordinary rebalance also calls this
-   * method instead of {@link #onRevoked}.
+   * the uncommitted records again.
    */
   default void onLost(Set<TopicPartition> partitions) {}
 }

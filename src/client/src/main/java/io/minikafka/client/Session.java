@@ -1,4 +1,4 @@
 package io.minikafka.client;
 
 /** An open connection and the results of its handshake. */
-record Session(Connection connection, Dialect dialect, ServerDescription server) {}
+record Session(Connection connection, BrokerApi api, ServerDescription server) {}

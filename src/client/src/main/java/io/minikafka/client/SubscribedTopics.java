@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks a group member's subscribed topics. It also maps topic ids to names, because assignments
- * in protocol version 1 contain only ids. For a pattern subscription, the client periodically
- * matches the pattern against the broker's topics.
+ * contain only ids. For a pattern subscription, the client periodically matches the pattern against
+ * the broker's topics.
  *
  * <p>Any thread may call {@link #want}. Only the heartbeat thread uses the other methods.
  */
@@ -103,7 +103,7 @@ final class SubscribedTopics {
     unknownId = false;
     asked = wanted;
     LatestStart start = latest;
-    if (start == null || asked.equals(known) || session.dialect().version() == 0) {
+    if (start == null || asked.equals(known)) {
       return describe(session);
     }
     boolean pattern = asked instanceof Wanted.Matching;
@@ -115,7 +115,7 @@ final class SubscribedTopics {
       case Wanted.Named named -> described(session, named.topics());
       case Wanted.Matching matching ->
           session
-              .dialect()
+              .api()
               .topics()
               .thenApply(
                   all ->
@@ -140,14 +140,10 @@ final class SubscribedTopics {
   /** Fetches the metadata of the named topics, omitting topics that do not exist. */
   private static CompletableFuture<List<TopicInfo>> described(Session session, List<String> names) {
     CompletableFuture<List<TopicInfo>> all = CompletableFuture.completedFuture(new ArrayList<>());
-    if (session.dialect().version() == 0) {
-      // Version 0 has no topic ids to look up.
-      return all;
-    }
     for (String name : names) {
       CompletableFuture<Optional<TopicInfo>> one =
           session
-              .dialect()
+              .api()
               .topic(name)
               .thenApply(Optional::of)
               .exceptionallyCompose(

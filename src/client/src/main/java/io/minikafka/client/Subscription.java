@@ -124,7 +124,7 @@ final class Subscription implements Gate, CommittedSource {
    */
   CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
       Map<TopicPartition, UUID> partitions) {
-    return link.retrying(dialect -> dialect.groups().committed(settings.group(), partitions));
+    return link.retrying(api -> api.groups().committed(settings.group(), partitions));
   }
 
   @Override
@@ -195,9 +195,6 @@ final class Subscription implements Gate, CommittedSource {
     }
     ownership.throwFailure();
     throwAutoCommitFailure();
-    if (ownership.isRejoinWanted()) {
-      prepareRejoin();
-    }
     return ownership.mayRead();
   }
 
@@ -235,18 +232,6 @@ final class Subscription implements Gate, CommittedSource {
     ownership.takeUp(claims);
     assignment.add(states);
     listener.onAssigned(partitions(claims));
-  }
-
-  /**
-   * Completes all commits, and then lets the member rejoin. In version 0 of the native protocol, a
-   * rejoin may take any partition away without notice.
-   */
-  private void prepareRejoin() {
-    if (settings.autoCommit()) {
-      autoCommit(assignment.states());
-    }
-    commits.settle(true);
-    ownership.allowRejoin();
   }
 
   private void throwAutoCommitFailure() {

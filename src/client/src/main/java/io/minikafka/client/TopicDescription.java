@@ -6,7 +6,7 @@ import java.util.UUID;
 /**
  * A topic's metadata.
  *
- * @param id the topic id; empty with protocol version 0, and for a topic that was only validated
+ * @param id the topic id; empty for a topic that was only validated
  * @param internal whether the topic belongs to the broker; clients do not write to such topics
  */
 public record TopicDescription(String name, Optional<UUID> id, int partitions, boolean internal) {}

@@ -4,13 +4,8 @@ import io.minikafka.protocol.ErrorCode;
 import java.util.Optional;
 import java.util.UUID;
 
-/**
- * The client's metadata for a topic.
- *
- * @param id all zeros with protocol version 0
- * @param version the protocol version that supplied the metadata
- */
-record TopicInfo(String name, UUID id, int partitions, boolean internal, int version) {
+/** The client's metadata for a topic. */
+record TopicInfo(String name, UUID id, int partitions, boolean internal) {
   static final UUID NO_ID = new UUID(0, 0);
 
   /** Creates the error for a topic that does not exist. */

@@ -19,17 +19,13 @@ final class Topics {
    */
   CompletableFuture<TopicInfo> info(String name) {
     TopicInfo info = known.get(name);
-    int version = link.current().map(session -> session.dialect().version()).orElse(-1);
-    // Metadata from version 0 lacks the topic id that version 1 needs.
-    return info != null && (version < 0 || info.version() == version)
-        ? CompletableFuture.completedFuture(info)
-        : refresh(name);
+    return info != null ? CompletableFuture.completedFuture(info) : refresh(name);
   }
 
   /** Fetches the metadata from the broker. */
   CompletableFuture<TopicInfo> refresh(String name) {
     known.remove(name);
-    return link.retrying(dialect -> dialect.topic(name))
+    return link.retrying(api -> api.topic(name))
         .thenApply(
             info -> {
               known.put(name, info);

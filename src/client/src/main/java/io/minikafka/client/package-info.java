@@ -1,7 +1,6 @@
 /**
  * The Java client. It produces, consumes and creates topics over the native protocol, and depends
- * only on the JDK. It uses protocol version 1, and falls back to version 0 if the broker supports
- * nothing newer.
+ * only on the JDK.
  *
  * <p>Applications and the command line use {@link io.minikafka.client.Producer}, {@link
  * io.minikafka.client.Consumer} and {@link io.minikafka.client.Admin}, their settings, and the

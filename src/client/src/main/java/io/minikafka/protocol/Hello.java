@@ -8,8 +8,7 @@ import java.util.List;
 
 /**
  * API 11. The handshake, which identifies both sides and lists the server's capabilities. The
- * layout of version 1 never changes. A server without this API returns UNKNOWN_API, and the client
- * then uses version 0 of the other APIs.
+ * layout of version 1 never changes.
  */
 public final class Hello {
   /**

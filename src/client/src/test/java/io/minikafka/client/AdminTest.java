@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 class AdminTest {
   @Test
   void aTopicIsCreatedWithItsSettingsAndDescribed() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Admin admin = Admin.open(server.client().build())) {
 
       TopicDescription created = admin.createTopic("t", 3, Map.of("retention.ms", "5"));
@@ -32,7 +32,7 @@ class AdminTest {
 
   @Test
   void validatingCreatesNothing() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Admin admin = Admin.open(server.client().build())) {
 
       admin.validateTopic("t", 3, Map.of());
@@ -43,7 +43,7 @@ class AdminTest {
 
   @Test
   void aRefusalCarriesTheServersErrorAndMessage() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Admin admin = Admin.open(server.client().build())) {
 
       ServerException e =
@@ -55,24 +55,8 @@ class AdminTest {
   }
 
   @Test
-  void version0OnlyCreatesAndDescribesTopics() throws Exception {
-    try (FakeServer server = FakeServer.version0();
-        Admin admin = Admin.open(server.client().build())) {
-
-      TopicDescription created = admin.createTopic("t", 3, Map.of());
-
-      assertEquals(new TopicDescription("t", Optional.empty(), 3, false), created);
-      assertEquals(Optional.of(created), admin.topic("t"));
-      assertThrows(UnsupportedByServerException.class, admin::topics);
-      assertThrows(
-          UnsupportedByServerException.class, () -> admin.createTopic("u", 1, Map.of("a", "b")));
-      assertEquals(0, admin.server().protocolVersion());
-    }
-  }
-
-  @Test
   void aServerThatCannotBeReachedIsNamed() throws Exception {
-    FakeServer server = FakeServer.version1();
+    FakeServer server = new FakeServer();
     server.close();
     try (Admin admin = Admin.open(server.client().outageMs(0).build())) {
 

@@ -34,6 +34,9 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class ConnectionTest {
+  private static final Fetch.RequestV2 FETCH =
+      new Fetch.RequestV2(0, new Fetch.Request(0, 0, 0, 0, List.of()), List.of());
+
   private final CountDownLatch closed = new CountDownLatch(1);
 
   private Connection connect(FakeServer server, Timers timers) throws IOException {
@@ -45,8 +48,8 @@ class ConnectionTest {
         connection -> closed.countDown());
   }
 
-  private static Exchange<Metadata.ResponseV0> ask(Connection connection, String topic) {
-    return connection.call(Metadata.V0, new Metadata.RequestV0(topic), 1_000);
+  private static Exchange<Metadata.Response> ask(Connection connection, String topic) {
+    return connection.call(Metadata.V1, new Metadata.Request(List.of(topic)), 1_000);
   }
 
   private static Throwable failure(CompletableFuture<?> future) {
@@ -56,31 +59,31 @@ class ConnectionTest {
   @Test
   void responsesAreMatchedToTheirRequestsInAnyOrder() throws Exception {
     List<FakeServer.Request> held = new ArrayList<>();
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(
           Api.METADATA,
           held::add,
           held::add,
           request -> {
-            request.reply(new Metadata.ResponseV0(3));
-            held.get(0).reply(new Metadata.ResponseV0(1));
-            held.get(1).reply(new Metadata.ResponseV0(2));
+            request.reply(new Metadata.Response("3", List.of(), List.of()));
+            held.get(0).reply(new Metadata.Response("1", List.of(), List.of()));
+            held.get(1).reply(new Metadata.Response("2", List.of(), List.of()));
           });
       Connection connection = connect(server, new HandTimers());
 
-      List<Exchange<Metadata.ResponseV0>> asked =
+      List<Exchange<Metadata.Response>> asked =
           List.of(ask(connection, "a"), ask(connection, "b"), ask(connection, "c"));
 
       assertEquals(
-          List.of(1, 2, 3),
-          asked.stream().map(exchange -> exchange.answer().join().partitions()).toList());
+          List.of("1", "2", "3"),
+          asked.stream().map(exchange -> exchange.answer().join().clusterId()).toList());
       connection.close(new ConnectionException("the test is over", null));
     }
   }
 
   @Test
   void closingFailsPendingRequestsInOrder() throws Exception {
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(Api.METADATA, request -> {}, request -> {}, request -> {});
       Connection connection = connect(server, new HandTimers());
       List<String> failed = new ArrayList<>();
@@ -102,7 +105,7 @@ class ConnectionTest {
 
   @Test
   void aClosedConnectionFailsNewRequestsAsNotSent() throws Exception {
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       Connection connection = connect(server, new HandTimers());
       connection.close(new ConnectionException("over", null));
 
@@ -117,10 +120,10 @@ class ConnectionTest {
   @Test
   void aRequestTimeoutClosesTheConnectionAndNamesTheRequest() throws Exception {
     HandTimers timers = new HandTimers();
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(Api.METADATA, request -> {}, request -> {});
       Connection connection = connect(server, timers);
-      Exchange<?> patient = connection.call(Metadata.V0, new Metadata.RequestV0("a"), 5_000);
+      Exchange<?> patient = connection.call(Metadata.V1, new Metadata.Request(List.of("a")), 5_000);
       timers.advanceMs(500);
       Exchange<?> hasty = ask(connection, "b");
       timers.advanceMs(999);
@@ -129,7 +132,7 @@ class ConnectionTest {
       timers.advanceMs(1);
 
       assertEquals(
-          server.address() + " did not respond to METADATA v0 within 1000 ms",
+          server.address() + " did not respond to METADATA v1 within 1000 ms",
           failure(hasty.answer()).getMessage());
       assertInstanceOf(ConnectionException.class, failure(patient.answer()));
       assertFalse(connection.isOpen());
@@ -139,13 +142,13 @@ class ConnectionTest {
   @Test
   void aResponseBeforeTheDeadlineLeavesTheConnectionOpen() throws Exception {
     HandTimers timers = new HandTimers();
-    try (FakeServer server = FakeServer.version1().topic("t", 3)) {
+    try (FakeServer server = new FakeServer().topic("t", 3)) {
       Connection connection = connect(server, timers);
       ask(connection, "t").answer().join();
 
       timers.advanceMs(100_000);
 
-      assertEquals(3, ask(connection, "t").answer().join().partitions());
+      assertEquals(3, ask(connection, "t").answer().join().topics().getFirst().partitions().size());
       connection.close(new ConnectionException("the test is over", null));
     }
   }
@@ -159,10 +162,10 @@ class ConnectionTest {
           turn.acquire();
           request.answer();
         };
-    try (FakeServer server = FakeServer.version1().topic("t", 3)) {
+    try (FakeServer server = new FakeServer().topic("t", 3)) {
       server.next(Api.METADATA, inTurn, inTurn, inTurn, request -> {});
       Connection connection = connect(server, timers);
-      List<Exchange<Metadata.ResponseV0>> asked = new ArrayList<>();
+      List<Exchange<Metadata.Response>> asked = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
         asked.add(ask(connection, "t"));
       }
@@ -170,7 +173,7 @@ class ConnectionTest {
       for (int i = 0; i < 3; i++) {
         timers.advanceMs(900);
         turn.release();
-        assertEquals(3, asked.get(i).answer().join().partitions());
+        assertEquals(3, asked.get(i).answer().join().topics().getFirst().partitions().size());
       }
 
       timers.advanceMs(999);
@@ -183,7 +186,7 @@ class ConnectionTest {
   @Test
   void responsesToLaterRequestsDoNotExtendATimeout() throws Exception {
     HandTimers timers = new HandTimers();
-    try (FakeServer server = FakeServer.version1().topic("t", 3)) {
+    try (FakeServer server = new FakeServer().topic("t", 3)) {
       server.next(Api.METADATA, request -> {});
       Connection connection = connect(server, timers);
       Exchange<?> forgotten = ask(connection, "t");
@@ -217,7 +220,7 @@ class ConnectionTest {
           }
         };
     BlockingQueue<byte[]> pieces = new LinkedBlockingQueue<>();
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(
           Api.FETCH,
           request -> {
@@ -226,13 +229,13 @@ class ConnectionTest {
             }
           });
       Connection connection = connect(server, timers);
-      Exchange<Fetch.ResponseV0> exchange =
-          connection.call(Fetch.V0, new Fetch.RequestV0(0, List.of()), 1_000);
+      Exchange<Fetch.ResponseV2> exchange = connection.call(Fetch.V2, FETCH, 1_000);
       server.awaitReceived(Api.FETCH, 1);
       int id = server.received(Api.FETCH).getFirst().correlationId();
       BufferSink answer = FakeServer.head(id, ErrorCode.NONE);
-      Fetch.AnswerV0 part = new Fetch.AnswerV0("t", 0, 0, 1, 0, Bytes.of(new byte[400]));
-      Fetch.V0.response().write(new Fetch.ResponseV0(List.of(part)), answer);
+      Fetch.Answer part =
+          new Fetch.Answer(TopicInfo.NO_ID, 0, 0, 1, 0, 0, 0, 0, Bytes.of(new byte[400]));
+      Fetch.V2.response().write(new Fetch.ResponseV2(true, List.of(part)), answer);
       answer.patchU32(0, answer.length() - Frames.LENGTH_BYTES);
       byte[] bytes = Bytes.of(answer.toBuffer()).toArray();
 
@@ -254,14 +257,14 @@ class ConnectionTest {
 
   @Test
   void anErrorWhileDecodingClosesTheConnectionAndFailsPendingRequests() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 3)) {
-      Codec<Metadata.ResponseV0> tooLarge =
+    try (FakeServer server = new FakeServer().topic("t", 3)) {
+      Codec<Metadata.Response> tooLarge =
           new Codec<>() {
             @Override
-            public void write(Metadata.ResponseV0 value, Sink out) {}
+            public void write(Metadata.Response value, Sink out) {}
 
             @Override
-            public Metadata.ResponseV0 read(ByteBuffer in) {
+            public Metadata.Response read(ByteBuffer in) {
               throw new OutOfMemoryError("Java heap space");
             }
 
@@ -278,10 +281,10 @@ class ConnectionTest {
       server.next(Api.METADATA, request -> {});
       Connection connection = connect(server, new HandTimers());
       Exchange<?> waiting = ask(connection, "t");
-      Call<Metadata.RequestV0, Metadata.ResponseV0> call =
-          new Call<>(Api.METADATA, 0, Metadata.V0.request(), tooLarge);
+      Call<Metadata.Request, Metadata.Response> call =
+          new Call<>(Api.METADATA, 1, Metadata.V1.request(), tooLarge);
 
-      Exchange<?> exchange = connection.call(call, new Metadata.RequestV0("t"), 1_000);
+      Exchange<?> exchange = connection.call(call, new Metadata.Request(List.of("t")), 1_000);
 
       String why =
           "the connection to %s was lost: java.lang.OutOfMemoryError: Java heap space"
@@ -294,7 +297,7 @@ class ConnectionTest {
 
   @Test
   void anOversizedResponseIsRefusedWithTheLimit() throws Exception {
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(
           Api.METADATA,
           request -> {
@@ -315,7 +318,7 @@ class ConnectionTest {
 
   @Test
   void aServerOfAnotherProtocolIsRecognised() throws Exception {
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(
           Api.METADATA,
           request ->
@@ -335,7 +338,7 @@ class ConnectionTest {
 
   @Test
   void anUnknownCorrelationIdClosesTheConnection() throws Exception {
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(
           Api.METADATA,
           request -> FakeServer.send(request.connection(), FakeServer.head(4711, ErrorCode.NONE)));
@@ -355,26 +358,28 @@ class ConnectionTest {
     for (int i = 0; i < large.length; i++) {
       large[i] = (byte) (i * 31 >> 7);
     }
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(
           Api.FETCH,
           request ->
               request.reply(
-                  new Fetch.ResponseV0(
-                      List.of(new Fetch.AnswerV0("t", 0, 0, 1, 0, Bytes.of(large))))));
+                  new Fetch.ResponseV2(
+                      true,
+                      List.of(
+                          new Fetch.Answer(
+                              TopicInfo.NO_ID, 0, 0, 1, 0, 0, 0, 0, Bytes.of(large))))));
       Connection connection = connect(server, new HandTimers());
 
-      Fetch.ResponseV0 answer =
-          connection.call(Fetch.V0, new Fetch.RequestV0(0, List.of()), 1_000).answer().join();
+      Fetch.ResponseV2 answer = connection.call(Fetch.V2, FETCH, 1_000).answer().join();
 
-      assertEquals(Bytes.of(large), answer.answers().getFirst().records());
+      assertEquals(Bytes.of(large), answer.answers().getFirst().entries());
       connection.close(new ConnectionException("the test is over", null));
     }
   }
 
   @Test
   void largeAndSmallRequestsArriveWholeAndInOrder() throws Exception {
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       Connection connection = connect(server, new HandTimers());
       List<Exchange<?>> asked = new ArrayList<>();
       List<Bytes> sent = new ArrayList<>();
@@ -382,10 +387,13 @@ class ConnectionTest {
         byte[] bytes = new byte[i % 4 == 0 ? 3_000_000 : 700 * i];
         java.util.Arrays.fill(bytes, (byte) i);
         sent.add(Bytes.of(bytes));
-        server.next(Api.PRODUCE, request -> request.reply(new Produce.ResponseV0(0)));
+        server.next(
+            Api.PRODUCE, request -> request.reply(new Produce.Response(0, 0, 0, 0, 0, 2, false)));
         asked.add(
             connection.call(
-                Produce.V0, new Produce.RequestV0("t", i, 1, Bytes.of(bytes)), 100_000));
+                Produce.V1,
+                new Produce.Request(TopicInfo.NO_ID, i, 0, 0, Bytes.of(bytes)),
+                100_000));
       }
 
       asked.forEach(exchange -> exchange.answer().join());
@@ -393,7 +401,7 @@ class ConnectionTest {
       assertEquals(
           sent,
           server.received(Api.PRODUCE).stream()
-              .map(request -> request.as(Produce.RequestV0.class).records())
+              .map(request -> request.as(Produce.Request.class).batch())
               .toList());
       connection.close(new ConnectionException("the test is over", null));
     }

@@ -34,24 +34,23 @@ class ConsumerFaultTest {
   /** Answers a fetch with the entries of partition 0 from the asked offset, changed. */
   private static FakeServer.Behaviour changed(Consumer<ByteBuffer> change) {
     return request -> {
-      Fetch.Request fetch = request.as(Fetch.Request.class);
-      Fetch.Partition part = fetch.partitions().getFirst();
+      Fetch.Partition part = request.fetched().getFirst();
       FakeLog log = request.server().log("t", 0);
       ByteBuffer entries =
-          ByteBuffer.wrap(log.read(part.offset(), part.maxBytes(), true))
-              .order(ByteOrder.LITTLE_ENDIAN);
+          ByteBuffer.wrap(log.read(part.offset(), part.maxBytes())).order(ByteOrder.LITTLE_ENDIAN);
       change.accept(entries);
-      request.reply(new Fetch.Response(List.of(answer(part, ErrorCode.NONE, 0, 0, entries))));
+      request.reply(
+          new Fetch.ResponseV2(true, List.of(answer(part, ErrorCode.NONE, 0, 0, entries))));
     };
   }
 
   private static FakeServer.Behaviour error(ErrorCode error, long from, long to) {
     return request -> {
       List<Fetch.Answer> answers = new ArrayList<>();
-      for (Fetch.Partition part : request.as(Fetch.Request.class).partitions()) {
+      for (Fetch.Partition part : request.fetched()) {
         answers.add(answer(part, error, from, to, ByteBuffer.allocate(0)));
       }
-      request.reply(new Fetch.Response(answers));
+      request.reply(new Fetch.ResponseV2(true, answers));
     };
   }
 
@@ -83,7 +82,7 @@ class ConsumerFaultTest {
 
   @Test
   void aFlippedBitIsFoundAndTheRecordsBeforeItAreDelivered() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.next(Api.FETCH, flippedAt(3));
@@ -101,7 +100,7 @@ class ConsumerFaultTest {
 
   @Test
   void aCorruptRecordIsRefetchedAloneAndThenFetchesReturnToFullSize() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.next(
@@ -127,7 +126,7 @@ class ConsumerFaultTest {
   /** By the last fetch from there on. */
   private static int maxBytesAsked(FakeServer server, long offset) {
     return server.received(Api.FETCH).stream()
-        .map(request -> request.as(Fetch.Request.class).partitions().getFirst())
+        .map(request -> request.fetched().getFirst())
         .filter(part -> part.offset() == offset)
         .map(Fetch.Partition::maxBytes)
         .reduce((first, second) -> second)
@@ -136,7 +135,7 @@ class ConsumerFaultTest {
 
   @Test
   void aCorruptBatchHeaderGivesNoOffsetToResumeAt() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.next(Api.FETCH, changed(entries -> entries.put(80, (byte) 77)));
@@ -151,7 +150,7 @@ class ConsumerFaultTest {
 
   @Test
   void aHoleInsideAResponseIsFoundAndBothOffsetsAreNamed() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.next(
@@ -175,7 +174,7 @@ class ConsumerFaultTest {
 
   @Test
   void aHoleBetweenTwoResponsesIsFound() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server, s -> s.partitionMaxBytes(1))) {
       // Inside a batch compaction may have made it; between two batches nothing can.
       fill(server, T0, 0, 1);
@@ -196,7 +195,7 @@ class ConsumerFaultTest {
 
   @Test
   void anOverlapIsFound() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server, s -> s.partitionMaxBytes(1))) {
       fill(server, T0, 0, 7);
       consumer.assign(List.of(T0));
@@ -212,7 +211,7 @@ class ConsumerFaultTest {
 
   @Test
   void offsetsMaySkipInsideABatchThatWasCompacted() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.next(
@@ -238,7 +237,7 @@ class ConsumerFaultTest {
 
   @Test
   void aBatchOfAnotherPartitionIsFound() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.next(
@@ -258,7 +257,7 @@ class ConsumerFaultTest {
 
   @Test
   void aResponseWithoutACompleteRecordIsAnError() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.next(Api.FETCH, changed(entries -> entries.limit(BatchMarker.BYTES + 10)));
@@ -272,7 +271,7 @@ class ConsumerFaultTest {
 
   @Test
   void aCorruptRangeIsNamedAndCanBeSkipped() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.next(Api.FETCH, error(ErrorCode.DAMAGED_RANGE, 0, 4));
@@ -289,13 +288,13 @@ class ConsumerFaultTest {
 
   @Test
   void aTruncatedLogIsReportedWithItsValidEnd() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       consumer.assign(List.of(T0));
       read(consumer, 7);
       server.awaitReceived(Api.FETCH, 2);
-      Fetch.Request second = server.received(Api.FETCH).get(1).as(Fetch.Request.class);
+      Fetch.Request second = server.received(Api.FETCH).get(1).as(Fetch.RequestV2.class).request();
       assertEquals(FakeLog.EPOCH, second.partitions().getFirst().lastEpoch());
       server.next(Api.FETCH, error(ErrorCode.LOG_TRUNCATED, FakeLog.EPOCH, 5));
 
@@ -309,7 +308,7 @@ class ConsumerFaultTest {
 
   @Test
   void oneFailedPartitionDoesNotHoldBackTheOther() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         io.minikafka.client.Consumer consumer = consumer(server, s -> s.reset(ResetPolicy.FAIL))) {
       fill(server, T1, 0, 5);
       consumer.assign(List.of(T0, T1));
@@ -326,7 +325,7 @@ class ConsumerFaultTest {
 
   @Test
   void aLostConnectionNeitherSkipsNorRepeatsRecords() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server, s -> s.partitionMaxBytes(300))) {
       fill(server, T0, 0, 200);
       server.next(
@@ -347,7 +346,7 @@ class ConsumerFaultTest {
 
   @Test
   void readingResumesAtThePositionAfterAServerRestart() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 5);
       consumer.assign(List.of(T0));
@@ -364,7 +363,7 @@ class ConsumerFaultTest {
 
   @Test
   void aLastingOutageFailsThePollAndTheNextPollRetries() throws Exception {
-    FakeServer server = FakeServer.version1().topic("t", 1);
+    FakeServer server = new FakeServer().topic("t", 1);
     ClientSettings client = server.client().outageMs(1).build();
     try (server;
         io.minikafka.client.Consumer consumer =
@@ -382,10 +381,10 @@ class ConsumerFaultTest {
 
   @Test
   void aResponseWithoutTheRequestedPartitionIsIgnored() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         io.minikafka.client.Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 5);
-      server.next(Api.FETCH, request -> request.reply(new Fetch.Response(List.of())));
+      server.next(Api.FETCH, request -> request.reply(new Fetch.ResponseV2(true, List.of())));
       consumer.assign(List.of(T0));
 
       assertEquals(named(0, 5), read(consumer, 5));

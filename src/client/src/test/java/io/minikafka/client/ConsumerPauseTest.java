@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 class ConsumerPauseTest {
   @Test
   void pausedPartitionKeepsItsPositionWhileOthersAreRead() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer =
             Clients.consumer(server, s -> s.maxPollRecords(5).fetchMaxWaitMs(60_000))) {
       fill(server, T0, 0, 20);
@@ -39,7 +39,7 @@ class ConsumerPauseTest {
 
   @Test
   void pausingAllPartitionsKeepsFetchedRecords() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = Clients.consumer(server, s -> s.maxPollRecords(5).fetchMaxWaitMs(0))) {
       fill(server, T0, 0, 20);
       consumer.assign(List.of(T0));
@@ -57,7 +57,7 @@ class ConsumerPauseTest {
 
   @Test
   void pauseSurvivesARebalanceUnlessThePartitionIsRevoked() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         GroupReading member = GroupReading.of(server)) {
       member.pollUntilHeard("assigned t-0 t-1").consumer.pause(List.of(T0, T1));
       fill(server, T0, 0, 3);

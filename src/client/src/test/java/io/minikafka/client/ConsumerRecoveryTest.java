@@ -27,7 +27,7 @@ class ConsumerRecoveryTest {
   @Test
   void partitionAddedBetweenRunsIsNotSkipped() throws Exception {
     for (boolean autoCommit : List.of(true, false)) {
-      try (FakeServer server = FakeServer.version1().topic("t", 2)) {
+      try (FakeServer server = new FakeServer().topic("t", 2)) {
         server.group.commit(T0, 0);
         fill(server, T1, 0, 3);
         try (GroupReading member = latest(server, autoCommit)) {
@@ -42,7 +42,7 @@ class ConsumerRecoveryTest {
 
   @Test
   void historyOfAPartitionThatTheApplicationNeverCommittedIsNotReplayed() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Producer producer = Clients.producer(server)) {
       producer.send(Clients.record("old").inPartition(1).at(0)).get();
       server.group.commit(T0, 0);
@@ -57,7 +57,7 @@ class ConsumerRecoveryTest {
 
   @Test
   void partitionAddedWhileSubscribedIsNotSkipped() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = latest(server, false)) {
       member.pollUntilHeard("assigned t-0");
       server.grow("t", 2);
@@ -72,7 +72,7 @@ class ConsumerRecoveryTest {
 
   @Test
   void sessionLostBeforeTheFirstCommitSkipsNothing() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = latest(server, false)) {
       fill(server, T0, 0, 2);
       member.pollUntilHeard("assigned t-0");
@@ -89,7 +89,7 @@ class ConsumerRecoveryTest {
 
   @Test
   void autoCommitWithoutAResponseDoesNotFailPoll() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member =
             GroupReading.of(
                 Consumer.open(
@@ -107,7 +107,7 @@ class ConsumerRecoveryTest {
 
   @Test
   void lookupsAreRetriedOnANewConnection() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = Clients.consumer(server);
         Admin admin = Admin.open(server.client().build())) {
       fill(server, T0, 0, 3);
@@ -123,7 +123,7 @@ class ConsumerRecoveryTest {
 
   @Test
   void brokerShutdownDoesNotFailPoll() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = Clients.consumer(server)) {
       fill(server, T0, 0, 3);
       server.next(Api.FETCH, request -> request.refuse(ErrorCode.SHUTTING_DOWN, "stopping"));
@@ -135,7 +135,7 @@ class ConsumerRecoveryTest {
 
   @Test
   void offlinePartitionIsReportedAndDoesNotBlockTheOthers() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer = Clients.consumer(server)) {
       fill(server, T0, 0, 3);
       fill(server, T1, 3, 6);

@@ -23,7 +23,7 @@ class ConsumerSeekTest {
 
   @Test
   void seekMovesToAnOffset() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 20);
       consumer.assign(List.of(T0));
@@ -35,7 +35,7 @@ class ConsumerSeekTest {
 
   @Test
   void seekDropsPrefetchedRecords() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.maxPollRecords(3).partitionMaxBytes(200))) {
       fill(server, T0, 0, 40);
       consumer.assign(List.of(T0));
@@ -49,7 +49,7 @@ class ConsumerSeekTest {
 
   @Test
   void seekOfOnePartitionLeavesTheOthersAlone() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer = consumer(server, s -> s.maxPollRecords(1))) {
       fill(server, T0, 0, 5);
       fill(server, T1, 5, 10);
@@ -65,7 +65,7 @@ class ConsumerSeekTest {
 
   @Test
   void seekEndsAFetchThatIsParkedElsewhere() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.fetchMaxWaitMs(600_000))) {
       fill(server, T0, 0, 5);
       consumer.assign(List.of(T0));
@@ -80,7 +80,7 @@ class ConsumerSeekTest {
 
   @Test
   void aPartitionAssignedWhileAFetchIsParkedIsReadAtOnce() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer = consumer(server, s -> s.fetchMaxWaitMs(600_000))) {
       fill(server, T1, 0, 5);
       consumer.assign(List.of(T0));
@@ -94,7 +94,7 @@ class ConsumerSeekTest {
 
   @Test
   void partitionsThatStayAssignedKeepTheirPosition() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer = consumer(server, s -> s.maxPollRecords(3))) {
       fill(server, T0, 0, 5);
       consumer.assign(List.of(T0));
@@ -109,7 +109,7 @@ class ConsumerSeekTest {
 
   @Test
   void seekToEndSkipsExistingRecords() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 5);
       consumer.assign(List.of(T0));
@@ -124,7 +124,7 @@ class ConsumerSeekTest {
 
   @Test
   void seekToBeginningMovesToTheLogStart() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 7);
       server.log("t", 0).trimTo(2);
@@ -139,7 +139,7 @@ class ConsumerSeekTest {
 
   @Test
   void seekToTimeMovesToTheFirstRecordAtOrAfterItOrToTheEnd() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = Clients.producer(server);
         Consumer consumer = consumer(server)) {
       for (long time : new long[] {10, 20, 30}) {
@@ -157,7 +157,7 @@ class ConsumerSeekTest {
 
   @Test
   void withoutASeekTheResetPolicyChoosesTheStart() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer earliest = consumer(server, s -> s.reset(ResetPolicy.EARLIEST));
         Consumer latest = consumer(server, s -> s.reset(ResetPolicy.LATEST));
         Consumer fail = consumer(server, s -> s.reset(ResetPolicy.FAIL))) {
@@ -175,7 +175,7 @@ class ConsumerSeekTest {
   void offsetOutOfRangeFollowsTheResetPolicyAndReportsDeletedRecords() throws Exception {
     List<String> lost = new ArrayList<>();
     LossListener losses = (partition, from, to) -> lost.add(partition + " " + from + "-" + to);
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer earliest = consumer(server, s -> s.reset(ResetPolicy.EARLIEST).losses(losses));
         Consumer latest = consumer(server, s -> s.reset(ResetPolicy.LATEST).losses(losses));
         Consumer fail = consumer(server, s -> s.reset(ResetPolicy.FAIL))) {
@@ -211,7 +211,7 @@ class ConsumerSeekTest {
 
   @Test
   void aRecreatedTopicFollowsTheResetPolicy() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer earliest = consumer(server, s -> s.fetchMaxWaitMs(20));
         Consumer fail = consumer(server, s -> s.reset(ResetPolicy.FAIL).fetchMaxWaitMs(20))) {
       fill(server, T0, 0, 5);
@@ -233,7 +233,7 @@ class ConsumerSeekTest {
 
   @Test
   void seekOnAnUnassignedPartitionIsRefused() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Consumer consumer = consumer(server)) {
 
       assertThrows(IllegalArgumentException.class, () -> consumer.seek(T0, 0));

@@ -7,7 +7,6 @@ import io.minikafka.TopicPartition;
 import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Fetch;
-import io.minikafka.protocol.Hello;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -18,12 +17,8 @@ class ConsumerSessionTest {
 
   @Test
   void onlyChangesAreSentUntilTheSessionIsLost() throws Exception {
-    try (var server = FakeServer.version1().topic("t", 3);
+    try (var server = new FakeServer().topic("t", 3);
         var consumer = Clients.consumer(server, settings -> settings.reset(ResetPolicy.EARLIEST))) {
-      var apis = List.of(new Hello.ApiVersions(Api.FETCH.code(), 0, 2));
-      server.next(
-          Api.HELLO,
-          hello -> hello.reply(new Hello.Response("c", "1", 0, 1 << 20, false, List.of(), apis)));
       for (int i = 0; i < 5; i++) {
         server.next(Api.FETCH, request -> {});
       }

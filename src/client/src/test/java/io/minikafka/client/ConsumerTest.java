@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 class ConsumerTest {
   @Test
   void pollAcceptsExtremeTimeouts() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 3);
       consumer.assign(List.of(T0));
@@ -45,7 +45,7 @@ class ConsumerTest {
 
   @Test
   void producedRecordsAreConsumedInOrder() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.partitionMaxBytes(300))) {
       fill(server, T0, 0, 100);
       consumer.assign(List.of(T0));
@@ -57,25 +57,13 @@ class ConsumerTest {
   }
 
   @Test
-  void fallsBackToVersion0WithAnOldServer() throws Exception {
-    try (FakeServer server = FakeServer.version0().topic("t", 1);
-        Consumer consumer = consumer(server, s -> s.partitionMaxBytes(300))) {
-      fill(server, T0, 0, 100);
-      consumer.assign(List.of(T0));
-
-      assertEquals(named(0, 100), read(consumer, 100));
-      assertEquals(0, server.received(Api.FETCH).getFirst().call().version());
-    }
-  }
-
-  @Test
   void everyFieldOfARecordRoundTrips() throws Exception {
     List<Header> headers =
         List.of(
             Header.of("h", bytes("1")),
             new Header("", Optional.empty()),
             Header.of("h", new byte[0]));
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = Clients.producer(server);
         Consumer consumer = consumer(server)) {
       producer
@@ -106,14 +94,15 @@ class ConsumerTest {
 
   @Test
   void oneFetchRequestsAllPartitions() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 5);
       fill(server, T1, 5, 10);
       consumer.assign(List.of(T0, T1));
 
       assertEquals(Set.copyOf(named(0, 10)), Set.copyOf(read(consumer, 10)));
-      Fetch.Request first = server.received(Api.FETCH).getFirst().as(Fetch.Request.class);
+      Fetch.Request first =
+          server.received(Api.FETCH).getFirst().as(Fetch.RequestV2.class).request();
       assertEquals(2, first.partitions().size());
       assertEquals(List.of(5L, 5L), List.of(consumer.position(T0), consumer.position(T1)));
     }
@@ -121,7 +110,7 @@ class ConsumerTest {
 
   @Test
   void aPollReturnsAtMostMaxPollRecordsAndBuffersTheRest() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.maxPollRecords(4))) {
       fill(server, T0, 0, 10);
       consumer.assign(List.of(T0));
@@ -140,7 +129,7 @@ class ConsumerTest {
 
   @Test
   void aRecordWrittenWhileThePollWaitsEndsTheWait() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.fetchMaxWaitMs(60_000))) {
       consumer.assign(List.of(T0));
       CompletableFuture<List<String>> polled =
@@ -155,7 +144,7 @@ class ConsumerTest {
 
   @Test
   void aPollWithoutRecordsReturnsAtItsOwnTime() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server, s -> s.fetchMaxWaitMs(60_000))) {
       consumer.assign(List.of(T0));
 
@@ -165,7 +154,7 @@ class ConsumerTest {
 
   @Test
   void wakeupEndsAPollThatWaits() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       consumer.assign(List.of(T0));
       CompletableFuture<Void> polled =
@@ -184,7 +173,7 @@ class ConsumerTest {
 
   @Test
   void wakeupBeforeThePollEndsTheNextOneOnly() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 1);
       consumer.assign(List.of(T0));
@@ -198,7 +187,7 @@ class ConsumerTest {
 
   @Test
   void aSecondThreadIsRefused() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       consumer.assign(List.of(T0));
       CompletableFuture<Void> polled =
@@ -216,7 +205,7 @@ class ConsumerTest {
 
   @Test
   void anUnknownTopicIsAnError() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Consumer consumer = consumer(server)) {
       consumer.assign(List.of(T0));
 
@@ -229,7 +218,7 @@ class ConsumerTest {
 
   @Test
   void aPartitionThatDoesNotExistIsAnErrorThatNamesTheCount() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer = consumer(server)) {
       consumer.assign(List.of(new TopicPartition("t", 2)));
 
@@ -244,7 +233,7 @@ class ConsumerTest {
 
   @Test
   void beginningEndAndTimeAreLookedUp() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer = consumer(server);
         Producer producer = Clients.producer(server)) {
       for (long time : new long[] {10, 20, 30}) {
@@ -261,19 +250,8 @@ class ConsumerTest {
   }
 
   @Test
-  void version0LooksUpBothEndsButNoTimes() throws Exception {
-    try (FakeServer server = FakeServer.version0().topic("t", 2);
-        Consumer consumer = consumer(server)) {
-      fill(server, T0, 0, 3);
-
-      assertEquals(Map.of(T0, 3L, T1, 0L), consumer.endOffsets(List.of(T0, T1)));
-      assertThrows(UnsupportedByServerException.class, () -> consumer.offsetForTime(T0, 0));
-    }
-  }
-
-  @Test
   void lookupsFindARecreatedTopic() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       fill(server, T0, 0, 3);
       consumer.endOffsets(List.of(T0));
@@ -286,7 +264,7 @@ class ConsumerTest {
 
   @Test
   void closeIsIdempotentAndLaterPollsFail() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       Consumer consumer = consumer(server);
       consumer.assign(List.of(T0));
       consumer.poll(Duration.ZERO);

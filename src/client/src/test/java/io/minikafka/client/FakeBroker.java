@@ -1,11 +1,17 @@
 package io.minikafka.client;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summarizingInt;
+
 import io.minikafka.client.FakeServer.Request;
 import io.minikafka.codec.Bytes;
+import io.minikafka.protocol.Call;
+import io.minikafka.protocol.Calls;
 import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Hello;
+import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.ListOffsets;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.Produce;
@@ -13,11 +19,24 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Answers requests from the fake server's memory as a broker would. */
 final class FakeBroker {
+  private static final List<Hello.ApiVersions> APIS =
+      Calls.ALL.stream()
+          .collect(groupingBy(Call::api, summarizingInt(Call::version)))
+          .entrySet()
+          .stream()
+          .map(
+              api ->
+                  new Hello.ApiVersions(
+                      api.getKey().code(), api.getValue().getMin(), api.getValue().getMax()))
+          .toList();
+
   private final FakeServer server;
+  private final AtomicLong producerIds = new AtomicLong();
 
   FakeBroker(FakeServer server) {
     this.server = server;
@@ -26,39 +45,15 @@ final class FakeBroker {
   void answer(Request request) throws IOException, InterruptedException {
     switch (request.body()) {
       case Hello.Request ignored ->
-          request.reply(
-              new Hello.Response("cluster", "1.0", 0, 64 << 20, false, List.of(), List.of()));
-      case CreateTopic.RequestV0 create -> {
-        if (server.topics.containsKey(create.topic())) {
-          request.refuse(ErrorCode.TOPIC_EXISTS, "");
-        } else {
-          server.topic(create.topic(), create.partitions());
-          request.reply(new CreateTopic.ResponseV0());
-        }
-      }
+          request.reply(new Hello.Response("cluster", "1.0", 0, 64 << 20, false, List.of(), APIS));
       case CreateTopic.Request create -> create(request, create);
-      case Metadata.RequestV0 metadata -> {
-        if (server.topics.containsKey(metadata.topic())) {
-          request.reply(new Metadata.ResponseV0(server.partitions(metadata.topic())));
-        } else {
-          request.refuse(ErrorCode.UNKNOWN_TOPIC, "");
-        }
-      }
       case Metadata.Request metadata -> metadata(request, metadata);
-      case Produce.RequestV0 ignored -> append(request).run();
-      case Produce.Request ignored -> append(request).run();
-      case Fetch.RequestV0 fetch -> fetch(request, fetch);
-      case Fetch.Request fetch ->
-          // A parked fetch of version 1 holds back nothing behind it.
+      case InitProducer.Request _ ->
+          request.reply(new InitProducer.Response(producerIds.incrementAndGet()));
+      case Produce.Request _, Produce.RequestV2 _, Produce.RequestV3 _ -> append(request).run();
+      case Fetch.RequestV2 fetch ->
+          // A parked fetch does not delay later requests.
           Thread.ofVirtual().start(() -> fetch(request, fetch));
-      case ListOffsets.RequestV0 query -> {
-        FakeLog log = server.logs.get(server.key(query.topic(), query.partition()));
-        if (log == null) {
-          request.refuse(ErrorCode.UNKNOWN_TOPIC, "");
-        } else {
-          request.reply(new ListOffsets.ResponseV0(log.start(), log.end()));
-        }
-      }
       case ListOffsets.Request query -> offsets(request, query);
       default -> server.answerMember(request);
     }
@@ -99,27 +94,35 @@ final class FakeBroker {
             topics));
   }
 
-  /** Appends what a produce request brings; the answer is left to the caller. */
+  /** Appends the batches of a produce request. The returned action sends the response. */
   Runnable append(Request request) {
-    if (request.body() instanceof Produce.RequestV0 produce) {
-      FakeLog log = server.logs.get(server.key(produce.topic(), produce.partition()));
-      return append(request, log, produce.records());
+    List<Produce.BatchResult> results = request.batches().stream().map(this::append).toList();
+    if (request.body() instanceof Produce.RequestV3) {
+      return quietly(() -> request.reply(new Produce.ResponseV3(results)));
     }
-    Produce.Request produce = request.as(Produce.Request.class);
-    return append(request, server.find(produce.topic(), produce.partition()), produce.batch());
+    Produce.BatchResult only = results.getFirst();
+    return only.error() == 0
+        ? quietly(() -> request.reply(only.response()))
+        : quietly(() -> request.refuse(ErrorCode.of(only.error()), only.message()));
   }
 
-  private static Runnable append(Request request, @Nullable FakeLog log, Bytes batch) {
+  private Produce.BatchResult append(Produce.RequestV2 produce) {
+    FakeLog log = server.find(produce.request().topic(), produce.request().partition());
     if (log == null) {
-      return quietly(() -> request.refuse(ErrorCode.UNKNOWN_TOPIC, "no such topic"));
+      return refused(ErrorCode.UNKNOWN_TOPIC, "no such topic");
     }
-    long base = log.append(batch.buffer());
-    if (request.call().version() == 0) {
-      return quietly(() -> request.reply(new Produce.ResponseV0(base)));
+    Bytes batch = produce.request().batch();
+    if (Math.max(batch.length(), produce.precedingBytes()) > server.maxBatchBytes) {
+      return refused(ErrorCode.MESSAGE_TOO_LARGE, "too large");
     }
-    Produce.Response response =
-        new Produce.Response(base, log.end(), log.start(), 1_000 + base, FakeLog.EPOCH, 2, false);
-    return quietly(() -> request.reply(response));
+    return log.produce(batch.buffer())
+        .map(response -> new Produce.BatchResult(0, "", response))
+        .orElse(refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, "not the next sequence"));
+  }
+
+  private static Produce.BatchResult refused(ErrorCode error, String message) {
+    return new Produce.BatchResult(
+        error.code(), message, new Produce.Response(0, 0, 0, 0, 0, 0, false));
   }
 
   private interface Answer {
@@ -136,59 +139,31 @@ final class FakeBroker {
     };
   }
 
-  private void fetch(Request request, Fetch.RequestV0 fetch)
-      throws IOException, InterruptedException {
-    List<Fetch.AnswerV0> answers = new ArrayList<>();
-    boolean empty = true;
-    for (Fetch.PartitionV0 part : fetch.partitions()) {
-      Fetch.AnswerV0 answer = read(part);
-      empty &= answer.records().length() == 0 && answer.error() == 0;
-      answers.add(answer);
-    }
-    if (empty && fetch.maxWaitMs() > 0) {
-      awaitAny(
-          fetch.partitions().stream()
-              .map(part -> new Place(server.log(part.topic(), part.partition()), part.offset()))
-              .toList(),
-          fetch.maxWaitMs());
-      answers = fetch.partitions().stream().map(this::read).toList();
-    }
-    request.reply(new Fetch.ResponseV0(answers));
-  }
-
-  private Fetch.AnswerV0 read(Fetch.PartitionV0 part) {
-    FakeLog log = server.logs.get(server.key(part.topic(), part.partition()));
-    ErrorCode error = error(log, part.offset());
-    long end = log == null ? 0 : log.end();
-    long start = log == null ? 0 : log.start();
-    byte[] records =
-        log == null || error != ErrorCode.NONE
-            ? new byte[0]
-            : log.read(part.offset(), part.maxBytes(), false);
-    return new Fetch.AnswerV0(
-        part.topic(), part.partition(), error.code(), end, start, Bytes.of(records));
-  }
-
-  private void fetch(Request request, Fetch.Request fetch) {
+  private void fetch(Request request, Fetch.RequestV2 fetch) {
     try {
-      List<Fetch.Answer> answers = fetch.partitions().stream().map(this::read).toList();
-      boolean empty =
-          answers.stream().allMatch(answer -> answer.entries().length() + answer.error() == 0);
-      if (empty) {
+      List<Fetch.Answer> answers = request.fetched().stream().map(this::read).toList();
+      if (answers.stream().noneMatch(FakeBroker::hasNews)) {
         List<Place> places = new ArrayList<>();
-        for (Fetch.Partition part : fetch.partitions()) {
+        for (Fetch.Partition part : request.fetched()) {
           FakeLog log = server.find(part.topic(), part.partition());
           if (log != null) {
             places.add(new Place(log, part.offset()));
           }
         }
-        awaitAny(places, fetch.maxWaitMs());
-        answers = fetch.partitions().stream().map(this::read).toList();
+        awaitAny(places, fetch.request().maxWaitMs());
+        answers = request.fetched().stream().map(this::read).toList();
       }
-      request.reply(new Fetch.Response(answers));
+      boolean full = fetch.sequence() == 0;
+      request.reply(
+          new Fetch.ResponseV2(
+              true, answers.stream().filter(one -> full || hasNews(one)).toList()));
     } catch (IOException | InterruptedException e) {
       // The client went away.
     }
+  }
+
+  private static boolean hasNews(Fetch.Answer answer) {
+    return answer.entries().length() > 0 || answer.error() != 0;
   }
 
   private Fetch.Answer read(Fetch.Partition part) {
@@ -199,7 +174,7 @@ final class FakeBroker {
     byte[] entries =
         log == null || error != ErrorCode.NONE
             ? new byte[0]
-            : log.read(part.offset(), part.maxBytes(), true);
+            : log.read(part.offset(), part.maxBytes());
     return new Fetch.Answer(
         part.topic(),
         part.partition(),

@@ -20,13 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers what members of a {@link FakeGroup} say, in both versions. */
+/** Answers what members of a {@link FakeGroup} say. */
 final class FakeCoordinator {
   private final FakeServer server;
   private final FakeGroup group;
-
-  /** Guarded by the group. */
-  private int names;
 
   FakeCoordinator(FakeServer server, FakeGroup group) {
     this.server = server;
@@ -36,24 +33,13 @@ final class FakeCoordinator {
   void answer(Request request) throws IOException {
     switch (request.body()) {
       case JoinGroup.Request join -> request.reply(join(join));
-      case JoinGroup.RequestV0 join -> request.reply(join(join));
       case Heartbeat.Request beat -> beat(request, beat);
-      case Heartbeat.RequestV0 beat -> beat(request, beat);
       case LeaveGroup.Request leave -> {
         leave(leave.member(), leave.keepSeat() ? " keeping its seat" : "");
         request.reply(new LeaveGroup.Response());
       }
-      case LeaveGroup.RequestV0 leave -> {
-        leave(leave.member(), "");
-        request.reply(new LeaveGroup.ResponseV0());
-      }
       case OffsetCommit.Request commit -> commit(request, commit);
-      case OffsetCommit.RequestV0 commit -> commit(request, commit);
       case OffsetFetch.Request fetch -> request.reply(fetch(fetch));
-      case OffsetFetch.RequestV0 fetch -> {
-        long offset = group.committed(new TopicPartition(fetch.topic(), fetch.partition()));
-        request.reply(new OffsetFetch.ResponseV0(offset >= 0, Math.max(0, offset)));
-      }
       default -> throw new AssertionError("not of a group: " + request.body());
     }
   }
@@ -63,17 +49,6 @@ final class FakeCoordinator {
       Member member = join(join.member(), join.instance(), join.topics());
       return new JoinGroup.Response(
           group.generation, member.assignment, false, join.sessionMs() / 3, granted(member));
-    }
-  }
-
-  private JoinGroup.ResponseV0 join(JoinGroup.RequestV0 join) {
-    synchronized (group) {
-      String id = join.member().isEmpty() ? "v0-" + ++names : join.member();
-      Member member = join(id, "", join.topics());
-      member.mustRejoin = false;
-      member.has.retainAll(member.list.keySet());
-      return new JoinGroup.ResponseV0(
-          id, (int) group.generation, List.copyOf(member.list.keySet()));
     }
   }
 
@@ -181,21 +156,6 @@ final class FakeCoordinator {
     }
   }
 
-  private void beat(Request request, Heartbeat.RequestV0 beat) throws IOException {
-    synchronized (group) {
-      Member member = group.members.get(beat.member());
-      if (member == null) {
-        request.refuse(ErrorCode.UNKNOWN_MEMBER, "");
-      } else if (member.mustRejoin || beat.generation() != (int) group.generation) {
-        request.refuse(ErrorCode.REBALANCE_IN_PROGRESS, "");
-      } else {
-        member.heartbeats++;
-        request.reply(new Heartbeat.ResponseV0());
-      }
-      group.notifyAll();
-    }
-  }
-
   private void leave(String member, String how) {
     synchronized (group) {
       if (group.members.remove(member) != null) {
@@ -260,24 +220,6 @@ final class FakeCoordinator {
       }
     }
     return null;
-  }
-
-  private void commit(Request request, OffsetCommit.RequestV0 commit) throws IOException {
-    synchronized (group) {
-      Member member = group.members.get(commit.member());
-      TopicPartition partition = new TopicPartition(commit.topic(), commit.partition());
-      if (member == null) {
-        group.happened("refused commit");
-        request.refuse(ErrorCode.UNKNOWN_MEMBER, "");
-      } else if (commit.generation() != (int) group.generation || !member.has.contains(partition)) {
-        group.happened("refused commit");
-        request.refuse(ErrorCode.ILLEGAL_GENERATION, "");
-      } else {
-        group.commit(partition, commit.offset());
-        group.happened("commit %s=%d".formatted(partition, commit.offset()));
-        request.reply(new OffsetCommit.ResponseV0());
-      }
-    }
   }
 
   private OffsetFetch.Response fetch(OffsetFetch.Request fetch) {

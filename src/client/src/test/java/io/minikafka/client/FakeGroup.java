@@ -41,7 +41,6 @@ final class FakeGroup {
 
     long assignment;
     long heartbeats;
-    boolean mustRejoin;
 
     Member(String id, String instance) {
       this.id = id;
@@ -147,7 +146,6 @@ final class FakeGroup {
 
   private void changed(Member member) {
     member.assignment++;
-    member.mustRejoin = true;
     generation++;
     notifyAll();
   }

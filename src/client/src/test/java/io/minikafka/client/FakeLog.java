@@ -1,17 +1,20 @@
 package io.minikafka.client;
 
 import io.minikafka.PartitionId;
+import io.minikafka.protocol.Produce;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
 import io.minikafka.record.PartitionHash;
-import io.minikafka.record.RecordView;
-import io.minikafka.record.V0Entries;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** One partition in memory: entries with offsets and markers, as a broker would serve them. */
 final class FakeLog {
@@ -19,6 +22,8 @@ final class FakeLog {
 
   private final PartitionId id;
   private final List<Stored> records = new ArrayList<>();
+  private final Map<Sequence, Long> baseOffsets = new HashMap<>();
+  private final Set<Sequence> expected = new HashSet<>();
   private long logStart;
 
   /** A record, and its batch's marker if it is the first of one. */
@@ -26,8 +31,41 @@ final class FakeLog {
 
   private record Stored(Optional<byte[]> marker, byte[] entry) {}
 
+  private record Sequence(long producerId, short epoch, int first) {}
+
   FakeLog(PartitionId id) {
     this.id = id;
+  }
+
+  /**
+   * Appends a producer's batch unless it is a duplicate. Returns empty if it is out of sequence.
+   */
+  synchronized Optional<Produce.Response> produce(ByteBuffer batch) {
+    ByteBuffer header = batch.slice().order(ByteOrder.LITTLE_ENDIAN);
+    var sequence =
+        new Sequence(
+            header.getLong(BatchMarker.PRODUCER_ID),
+            header.getShort(BatchMarker.PRODUCER_EPOCH),
+            header.getInt(BatchMarker.BASE_SEQUENCE));
+    if (sequence.producerId == Sequencer.NO_ID) {
+      return Optional.of(response(append(batch), false));
+    }
+    Long stored = baseOffsets.get(sequence);
+    if (stored != null) {
+      return Optional.of(response(stored, true));
+    }
+    if (sequence.first != 0 && !expected.remove(sequence)) {
+      return Optional.empty();
+    }
+    long base = append(batch);
+    baseOffsets.put(sequence, base);
+    expected.add(
+        new Sequence(sequence.producerId, sequence.epoch, sequence.first + (int) (end() - base)));
+    return Optional.of(response(base, false));
+  }
+
+  private Produce.Response response(long base, boolean duplicate) {
+    return new Produce.Response(base, end(), start(), 1_000 + base, EPOCH, 2, duplicate);
   }
 
   /** Appends a produced batch (a marker first or not) and returns its base offset. */
@@ -54,18 +92,16 @@ final class FakeLog {
   }
 
   /** Records as they are on the wire, from {@code offset} on; at least one if there is one. */
-  synchronized byte[] read(long offset, int maxBytes, boolean version1) {
+  synchronized byte[] read(long offset, int maxBytes) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (int i = (int) (offset - logStart); i < records.size(); i++) {
       Stored stored = records.get(i);
-      byte[] entry = version1 ? stored.entry : version0(stored.entry);
-      int markerBytes = version1 ? stored.marker.map(marker -> marker.length).orElse(0) : 0;
+      byte[] entry = stored.entry;
+      int markerBytes = stored.marker.map(marker -> marker.length).orElse(0);
       if (out.size() > 0 && out.size() + markerBytes + entry.length > maxBytes) {
         break;
       }
-      if (version1) {
-        stored.marker.ifPresent(out::writeBytes);
-      }
+      stored.marker.ifPresent(out::writeBytes);
       out.writeBytes(entry);
     }
     return out.toByteArray();
@@ -106,14 +142,6 @@ final class FakeLog {
       records.removeFirst();
       logStart++;
     }
-  }
-
-  private static byte[] version0(byte[] entry) {
-    RecordView view = new RecordView(ByteBuffer.wrap(entry).order(ByteOrder.LITTLE_ENDIAN), 0);
-    ByteBuffer out =
-        ByteBuffer.allocate(V0Entries.convertedBytes(view)).order(ByteOrder.LITTLE_ENDIAN);
-    V0Entries.convert(view, out);
-    return out.array();
   }
 
   private static ByteBuffer copy(ByteBuffer in, int at, int bytes) {

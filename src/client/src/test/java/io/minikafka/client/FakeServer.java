@@ -8,7 +8,9 @@ import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Calls;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Frames;
+import io.minikafka.protocol.Produce;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -34,18 +37,23 @@ import org.jspecify.annotations.Nullable;
  * ({@link FakeBroker}).
  */
 final class FakeServer implements AutoCloseable {
-  private final boolean version1;
+
   final Map<String, UUID> topics = new ConcurrentHashMap<>();
   final Map<PartitionId, FakeLog> logs = new ConcurrentHashMap<>();
   final FakeGroup group = new FakeGroup(this);
   private final FakeCoordinator coordinator = new FakeCoordinator(this, group);
   private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
+  /** The {@code max.message.bytes} of every topic. */
+  volatile int maxBatchBytes = Integer.MAX_VALUE;
+
   /** Every request that came, in order. */
   final List<Request> received = new CopyOnWriteArrayList<>();
 
   private final Map<Api, ArrayDeque<Behaviour>> scripts = new ConcurrentHashMap<>();
   private final List<Socket> connections = new CopyOnWriteArrayList<>();
+  private final Map<Socket, Map<PartitionId, Fetch.Partition>> fetchSessions =
+      new ConcurrentHashMap<>();
   private final FakeBroker broker = new FakeBroker(this);
   private final Object arrivals = new Object();
   private Thread acceptor;
@@ -58,23 +66,9 @@ final class FakeServer implements AutoCloseable {
     void on(Request request) throws IOException, InterruptedException;
   }
 
-  private FakeServer(boolean version1) {
-    this.version1 = version1;
+  FakeServer() {
     this.listener = listen(port);
     this.acceptor = Thread.ofVirtual().start(() -> accept(listener));
-  }
-
-  static FakeServer version1() {
-    return new FakeServer(true);
-  }
-
-  /** Knows neither Hello nor any version but 0. */
-  static FakeServer version0() {
-    return new FakeServer(false);
-  }
-
-  boolean speaksVersion1() {
-    return version1;
   }
 
   ServerAddress address() {
@@ -87,7 +81,7 @@ final class FakeServer implements AutoCloseable {
   }
 
   FakeServer topic(String name, int partitions) {
-    UUID id = version1 ? UUID.randomUUID() : TopicInfo.NO_ID;
+    UUID id = UUID.randomUUID();
     topics.put(name, id);
     counts.put(name, 0);
     grow(name, partitions);
@@ -120,9 +114,7 @@ final class FakeServer implements AutoCloseable {
   }
 
   PartitionId key(String topic, int partition) {
-    UUID id = topics.getOrDefault(topic, TopicInfo.NO_ID);
-    // Without ids the name stands for one.
-    return new PartitionId(version1 ? id : UUID.nameUUIDFromBytes(topic.getBytes()), partition);
+    return new PartitionId(topics.getOrDefault(topic, TopicInfo.NO_ID), partition);
   }
 
   /** The next requests of this API are handled so, one behaviour each. */
@@ -250,13 +242,11 @@ final class FakeServer implements AutoCloseable {
     int version = frame.get() & 0xff;
     int correlationId = frame.getInt();
     Api api = Api.of(code).orElseThrow();
-    if (!version1 && (api == Api.HELLO || version > 0)) {
-      send(connection, head(correlationId, ErrorCode.UNKNOWN_API));
-      return;
-    }
     Call<?, ?> call = Calls.of(api, version).orElseThrow();
-    Request request =
-        new Request(this, connection, call, correlationId, call.request().readAll(frame));
+    Object body = call.request().readAll(frame);
+    List<Fetch.Partition> fetched =
+        body instanceof Fetch.RequestV2 fetch ? updateSession(connection, fetch) : List.of();
+    Request request = new Request(this, connection, call, correlationId, body, fetched);
     synchronized (arrivals) {
       received.add(request);
       arrivals.notifyAll();
@@ -271,6 +261,19 @@ final class FakeServer implements AutoCloseable {
     } else {
       answer(request);
     }
+  }
+
+  /** Applies a fetch to its connection's fetch session, and returns the session's partitions. */
+  private List<Fetch.Partition> updateSession(Socket connection, Fetch.RequestV2 fetch) {
+    var session = fetchSessions.computeIfAbsent(connection, key -> new LinkedHashMap<>());
+    if (fetch.sequence() == 0) {
+      session.clear();
+    }
+    fetch.forgotten().forEach(session::remove);
+    for (Fetch.Partition part : fetch.request().partitions()) {
+      session.put(new PartitionId(part.topic(), part.partition()), part);
+    }
+    return List.copyOf(session.values());
   }
 
   static BufferSink head(int correlationId, ErrorCode error) {
@@ -290,9 +293,27 @@ final class FakeServer implements AutoCloseable {
     }
   }
 
-  /** A request that came, and the ways to answer it. */
+  /**
+   * A request that came, and the ways to answer it.
+   *
+   * @param fetched for a fetch, all partitions of its session
+   */
   record Request(
-      FakeServer server, Socket connection, Call<?, ?> call, int correlationId, Object body) {
+      FakeServer server,
+      Socket connection,
+      Call<?, ?> call,
+      int correlationId,
+      Object body,
+      List<Fetch.Partition> fetched) {
+
+    /** The batches of a produce request, in any version that the client sends. */
+    List<Produce.RequestV2> batches() {
+      return switch (body) {
+        case Produce.Request one -> List.of(new Produce.RequestV2(0, one));
+        case Produce.RequestV2 one -> List.of(one);
+        default -> as(Produce.RequestV3.class).batches();
+      };
+    }
 
     <T> T as(Class<T> type) {
       return type.cast(body);
@@ -307,9 +328,7 @@ final class FakeServer implements AutoCloseable {
 
     void refuse(ErrorCode error, String message) throws IOException {
       BufferSink out = head(correlationId, error);
-      if (call.version() > 0) {
-        Frames.Failure.CODEC.write(new Frames.Failure(message, Bytes.EMPTY), out);
-      }
+      Frames.Failure.CODEC.write(new Frames.Failure(message, Bytes.EMPTY), out);
       send(connection, out);
     }
 

@@ -37,7 +37,7 @@ class GroupAutoCommitTest {
 
   @Test
   void autoCommitCoversOnlyRecordsOfEarlierPolls() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s.autoCommitIntervalMs(0))) {
         member.pollUntilRead(5);
@@ -57,7 +57,7 @@ class GroupAutoCommitTest {
 
   @Test
   void autoCommitDoesNotRunBetweenPolls() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       GroupReading member =
           GroupReading.of(
@@ -76,7 +76,7 @@ class GroupAutoCommitTest {
 
   @Test
   void autoCommitWaitsForItsInterval() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       GroupReading member =
           GroupReading.of(
@@ -96,7 +96,7 @@ class GroupAutoCommitTest {
 
   @Test
   void revocationAutoCommitsRegardlessOfTheInterval() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s)) {
         member.pollUntilRead(5);
@@ -113,7 +113,7 @@ class GroupAutoCommitTest {
 
   @Test
   void withoutAutoCommitNothingIsCommitted() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s.autoCommit(false).autoCommitIntervalMs(0))) {
         member.pollUntilRead(20);
@@ -125,7 +125,7 @@ class GroupAutoCommitTest {
 
   @Test
   void aRefusedAutoCommitFailsThePollAndIsRetried() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s.autoCommitIntervalMs(0))) {
         server.next(Api.OFFSET_COMMIT, request -> request.refuse(ErrorCode.DISK_FULL, "no room"));
@@ -142,7 +142,7 @@ class GroupAutoCommitTest {
 
   @Test
   void closeReportsARefusedLastCommitAndStillCloses() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 5);
       GroupReading member = GroupReading.of(server, s -> s).pollUntilRead(5);
       server.next(Api.OFFSET_COMMIT, request -> request.refuse(ErrorCode.DISK_FULL, "no room"));
@@ -158,7 +158,7 @@ class GroupAutoCommitTest {
 
   @Test
   void anInterruptedOrWokenUnsubscribeWaitsForItsCommitWithoutSpinning() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 5);
       CountDownLatch committing = new CountDownLatch(1);
       CountDownLatch stored = new CountDownLatch(1);
@@ -205,7 +205,7 @@ class GroupAutoCommitTest {
 
   @Test
   void closeRetriesACommitThatFailedAfterAWakeup() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 5);
       CountDownLatch woken = new CountDownLatch(1);
       try (GroupReading member = GroupReading.of(server, s -> s).pollUntilRead(5)) {
@@ -226,7 +226,7 @@ class GroupAutoCommitTest {
 
   @Test
   void closeRetriesACommitThatWasRefusedWhileACallbackThrew() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 5);
       CommitCallback throwing =
           new CommitCallback() {
@@ -253,7 +253,7 @@ class GroupAutoCommitTest {
 
   @Test
   void aCommittedOffsetOutOfRangeFollowsTheResetPolicy() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 5);
       server.group.commit(T0, 99);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(5)) {
@@ -273,7 +273,7 @@ class GroupAutoCommitTest {
 
   @Test
   void withoutACommitTheResetPolicyDecides() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 5);
       Consumer late = consumer(server, s -> s.reset(ResetPolicy.LATEST));
       try (GroupReading member = GroupReading.of(late, s -> s.autoCommit(false))) {

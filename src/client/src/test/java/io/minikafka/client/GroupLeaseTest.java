@@ -40,7 +40,7 @@ class GroupLeaseTest {
 
   @Test
   void aStalledProcessDropsItsFetchedRecords() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
         member.lookUntil(() -> member.read.size() == 5);
@@ -58,7 +58,7 @@ class GroupLeaseTest {
 
   @Test
   void aStalledProcessCommitsNothing() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
         member.lookUntil(() -> member.read.size() == 5);
@@ -80,7 +80,7 @@ class GroupLeaseTest {
 
   @Test
   void aLostPartitionIsReleasedAndReadAgainFromTheCommit() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
         member.lookUntil(() -> member.read.size() == 10);
@@ -101,7 +101,7 @@ class GroupLeaseTest {
 
   @Test
   void anExpelledMemberRejoinsWithANewIdAndResumesAtTheCommit() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
         member.lookUntil(() -> member.read.size() == 5);
@@ -123,7 +123,7 @@ class GroupLeaseTest {
 
   @Test
   void theSessionCountsFromTheSendTimeOfTheLastAcknowledgedHeartbeat() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = member(server)) {
       member.lookUntil(() -> member.heard.contains("assigned t-0"));
       String id = only(server);
@@ -148,7 +148,7 @@ class GroupLeaseTest {
 
   @Test
   void aSessionThatLapsesAndIsRenewedBetweenPollsKeepsItsPartitions() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = member(server)) {
         member.lookUntil(() -> member.read.size() == 5);
@@ -172,7 +172,7 @@ class GroupLeaseTest {
 
   @Test
   void anExpelledMemberCannotCommitAndRejoins() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 5);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(5)) {
         String before = only(server);
@@ -192,7 +192,7 @@ class GroupLeaseTest {
 
   @Test
   void aMemberPastItsPollIntervalLeavesAndReportsTheLossAtTheNextPoll() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       GroupReading member =
           GroupReading.of(
               consumer(server, timers, s -> s),
@@ -213,7 +213,7 @@ class GroupLeaseTest {
 
   @Test
   void aRestartOfTheServerChangesNothing() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 5);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(5)) {
         String id = only(server);
@@ -235,7 +235,7 @@ class GroupLeaseTest {
 
   @Test
   void aHeartbeatsWaitIsShorterThanTheRemainingLease() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = member(server)) {
       member.lookUntil(() -> member.heard.contains("assigned t-0"));
       server.awaitReceived(Api.HEARTBEAT, 1);
@@ -257,7 +257,7 @@ class GroupLeaseTest {
 
   @Test
   void aWakeUpEndsAnyWait() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
       // The request for the new partition's position may still be on its way, and take the first.
       FakeServer.Behaviour wakeUp = _ -> member.consumer.wakeup();
@@ -271,7 +271,7 @@ class GroupLeaseTest {
 
   @Test
   void aJoinWhoseResponseWasLostIsRetriedAsTheSameMember() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       server.next(
           Api.JOIN_GROUP,
           FakeServer.Request::drop,
@@ -298,7 +298,7 @@ class GroupLeaseTest {
 
   @Test
   void aJoinErrorFailsThePollAndIsRetried() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server)) {
       // More often than once: what is mended before anybody looks is not told.
       for (int i = 0; i < 30; i++) {
@@ -323,7 +323,7 @@ class GroupLeaseTest {
 
   @Test
   void anotherProcessWithTheSameInstanceIdFencesThisOne() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server, s -> s.autoCommit(false).instance("i"))) {
       member.pollUntilHeard("assigned t-0");
       server.group.fence(only(server));
@@ -340,7 +340,7 @@ class GroupLeaseTest {
 
   @Test
   void aStaticMemberKeepsItsMembershipOnCloseAndLeavesOnUnsubscribe() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       GroupReading.of(server, s -> s.autoCommit(false).instance("i"))
           .pollUntilHeard("assigned t-0")
           .close();
@@ -358,7 +358,7 @@ class GroupLeaseTest {
 
   @Test
   void aDeletedTopicDoesNotFailPollBeforeItIsRevoked() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       try (GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
         server.logs.remove(server.key("t", 0));
         member.poll().poll().poll();
@@ -372,7 +372,7 @@ class GroupLeaseTest {
 
   @Test
   void closingDoesNotWaitForAServerThatIsGone() throws Exception {
-    FakeServer server = FakeServer.version1().topic("t", 1);
+    FakeServer server = new FakeServer().topic("t", 1);
     GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0");
     server.close();
 
@@ -383,7 +383,7 @@ class GroupLeaseTest {
 
   @Test
   void aThreadThatIsInterruptedCanStillLeave() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0");
       Thread.currentThread().interrupt();
 

@@ -49,19 +49,16 @@ class GroupRebalanceTest {
 
   @Test
   void aMemberThatIsClosedWhileJoiningLeaves() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
-        FakeServer old = FakeServer.version0().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       closeWhileJoining(server);
-      closeWhileJoining(old);
 
       assertEquals(List.of("join t", "leave"), server.group.events());
-      assertEquals(List.of("join t", "leave"), old.group.events());
     }
   }
 
   @Test
   void aMemberReadsItsAssignmentAndTheNextResumesAtItsCommit() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2)) {
+    try (FakeServer server = new FakeServer().topic("t", 2)) {
       fill(server, T0, 0, 10);
       fill(server, T1, 10, 20);
       try (GroupReading first = GroupReading.of(server).pollUntilRead(20)) {
@@ -79,7 +76,7 @@ class GroupRebalanceTest {
 
   @Test
   void groupCallsHaveAConnectionOfTheirOwn() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 3);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(3)) {
         member.consumer.commitSync();
@@ -96,7 +93,7 @@ class GroupRebalanceTest {
 
   @Test
   void theJoinRequestCarriesTheGroupSettings() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member =
             GroupReading.of(
                 server,
@@ -115,7 +112,7 @@ class GroupRebalanceTest {
 
   @Test
   void retainedPartitionsContinueWithoutDuplicates() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2)) {
+    try (FakeServer server = new FakeServer().topic("t", 2)) {
       fill(server, T0, 0, 50);
       fill(server, T1, 50, 100);
       server.group.mean();
@@ -140,7 +137,7 @@ class GroupRebalanceTest {
 
   @Test
   void aRevokedPartitionCanBeCommittedInTheCallbackBeforeItIsReleased() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2)) {
+    try (FakeServer server = new FakeServer().topic("t", 2)) {
       fill(server, T0, 0, 5);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(5)) {
         member.onRevoked =
@@ -165,7 +162,7 @@ class GroupRebalanceTest {
 
   @Test
   void aWaitingPollWakesToReleaseARevokedPartition() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       try (GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
         CompletableFuture<Void> letGo =
             CompletableFuture.runAsync(
@@ -189,7 +186,7 @@ class GroupRebalanceTest {
 
   @Test
   void recordsOfARevokedPartitionAreNotReturnedThoughTheyWereFetched() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member =
           GroupReading.of(consumer(server, s -> s.maxPollRecords(5)), s -> s.autoCommit(false))) {
@@ -207,7 +204,7 @@ class GroupRebalanceTest {
 
   @Test
   void aPartitionAssignedAndRevokedBetweenPollsIsNeverSeen() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       server.group.mean();
       try (GroupReading member = GroupReading.of(server).poll()) {
         String id = server.group.awaitMember(1);
@@ -224,7 +221,7 @@ class GroupRebalanceTest {
 
   @Test
   void aPartitionWithANewAssignmentEpochIsReadAgainFromTheCommit() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member =
           GroupReading.of(consumer(server, s -> s.maxPollRecords(5)), s -> s.autoCommit(false))) {
@@ -257,7 +254,7 @@ class GroupRebalanceTest {
 
   @Test
   void aTopicThatWasCreatedAgainIsReadFromItsBeginning() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(20)) {
         String id = server.group.members().getFirst();
@@ -278,7 +275,7 @@ class GroupRebalanceTest {
   @Test
   void aPatternSubscriptionPicksUpNewTopics() throws Exception {
     TopicPartition added = new TopicPartition("log-b", 0);
-    try (FakeServer server = FakeServer.version1().topic("log-a", 1).topic("other", 1);
+    try (FakeServer server = new FakeServer().topic("log-a", 1).topic("other", 1);
         Consumer consumer = consumer(server)) {
       GroupReading member = new GroupReading(consumer);
       GroupSettings settings = GroupSettings.builder("g").topicRefreshMs(100).build();
@@ -297,7 +294,7 @@ class GroupRebalanceTest {
 
   @Test
   void aPatternWithoutTopicsWaitsForOne() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("other", 1);
+    try (FakeServer server = new FakeServer().topic("other", 1);
         Consumer consumer = consumer(server)) {
       GroupReading member = new GroupReading(consumer);
       GroupSettings settings = GroupSettings.builder("g").topicRefreshMs(100).build();
@@ -313,7 +310,7 @@ class GroupRebalanceTest {
 
   @Test
   void changingTheSubscriptionKeepsThePosition() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1).topic("u", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1).topic("u", 1)) {
       fill(server, T0, 0, 5);
       try (GroupReading member = GroupReading.of(server).pollUntilRead(5)) {
         GroupSettings same = GroupSettings.builder("g").autoCommit(false).build();
@@ -331,7 +328,7 @@ class GroupRebalanceTest {
 
   @Test
   void assignAndSubscribeAreMutuallyExclusive() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Consumer consumer = consumer(server)) {
       consumer.subscribe(List.of("t"), "g", RebalanceListener.NONE);
       Exception assigned =
@@ -363,7 +360,7 @@ class GroupRebalanceTest {
 
   @Test
   void aCallbackMayUseTheConsumerButNotPollIt() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 10);
       try (Consumer consumer = consumer(server)) {
         GroupReading member =

@@ -35,7 +35,7 @@ class GroupStressTest {
   @Test
   void reassignedPartitionsAreReadCompletelyAndOnlyByTheirOwners() throws Exception {
     System.out.println("GroupStressTest seed " + seed);
-    try (FakeServer server = FakeServer.version1().topic("t", PARTITIONS)) {
+    try (FakeServer server = new FakeServer().topic("t", PARTITIONS)) {
       server.group.mean();
       List<Thread> members = new ArrayList<>();
       for (int i = 0; i < MEMBERS; i++) {

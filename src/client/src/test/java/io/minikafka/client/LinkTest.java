@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.HandTimers;
@@ -34,7 +35,7 @@ class LinkTest {
 
   @Test
   void theHandshakeIdentifiesServerAndClient() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Link link = link(server.client().clientName("me").build())) {
 
       Session session = link.session().join();
@@ -46,17 +47,20 @@ class LinkTest {
   }
 
   @Test
-  void aServerWithoutTheHandshakeGetsVersion0() throws Exception {
-    try (FakeServer server = FakeServer.version0();
-        Link link = link(server.client().build())) {
+  void aRejectedHandshakeIsReported() throws Exception {
+    try (FakeServer server = new FakeServer();
+        Link link = link(server.client().outageMs(0).build())) {
+      server.next(Api.HELLO, hello -> hello.refuse(ErrorCode.UNKNOWN_API, "no such API"));
 
-      assertEquals(0, link.session().join().dialect().version());
+      var e = assertThrows(ConnectionException.class, () -> Failures.await(link.session()));
+
+      assertTrue(String.valueOf(e.getMessage()).contains("rejected the handshake"), e.getMessage());
     }
   }
 
   @Test
   void allCallersShareOneSession() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Link link = link(server.client().build())) {
       List<CompletableFuture<Session>> asked = new ArrayList<>();
       for (int i = 0; i < 10; i++) {
@@ -72,7 +76,7 @@ class LinkTest {
 
   @Test
   void aClosedSessionIsReplacedOnDemand() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Link link = link(server.client().build())) {
       Session first = link.session().join();
       first.connection().close(new ConnectionException("over", null));
@@ -86,7 +90,7 @@ class LinkTest {
 
   @Test
   void connectingIsRetriedUntilTheHandshakeSucceeds() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Link link = link(server.client().build())) {
       server.next(
           Api.HELLO, FakeServer.Request::drop, FakeServer.Request::drop, FakeServer.Request::drop);
@@ -99,7 +103,7 @@ class LinkTest {
 
   @Test
   void theOutageTimeoutReportsTheLastFailure() throws Exception {
-    FakeServer server = FakeServer.version1();
+    FakeServer server = new FakeServer();
     server.close();
     try (Link link = link(server.client().outageMs(5).build())) {
 
@@ -120,7 +124,7 @@ class LinkTest {
         };
     ClientRuntime runtime =
         new ClientRuntime(new HandTimers(), InstantSource.system(), factory, () -> {});
-    try (FakeServer server = FakeServer.version1()) {
+    try (FakeServer server = new FakeServer()) {
       server.next(Api.HELLO, request -> {});
       Link link = new Link(server.client().build(), runtime);
       CompletableFuture<Session> session = link.session();
@@ -146,7 +150,7 @@ class LinkTest {
         };
     ClientRuntime runtime =
         new ClientRuntime(new HandTimers(), InstantSource.system(), factory, () -> {});
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Link link = new Link(server.client().build(), runtime)) {
 
       String failure = failure(link.session());
@@ -168,7 +172,7 @@ class LinkTest {
 
   @Test
   void aServerThatRequiresAuthenticationIsNotRetried() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Link link = link(server.client().build())) {
       server.next(
           Api.HELLO,
@@ -185,7 +189,7 @@ class LinkTest {
 
   @Test
   void aRefusedHandshakeCarriesTheServersMessage() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Link link = link(server.client().outageMs(0).build())) {
       server.next(Api.HELLO, request -> request.refuse(ErrorCode.LIMIT_REACHED, "5 connections"));
 
@@ -195,7 +199,7 @@ class LinkTest {
 
   @Test
   void closingStopsReconnecting() throws Exception {
-    FakeServer server = FakeServer.version1();
+    FakeServer server = new FakeServer();
     server.close();
     Link link = link(server.client().backoffMs(60_000, 60_000).build());
     CompletableFuture<Session> asked = link.session();
@@ -208,7 +212,7 @@ class LinkTest {
 
   @Test
   void backoffDoesNotExceedTheOutageTimeout() throws Exception {
-    FakeServer server = FakeServer.version1();
+    FakeServer server = new FakeServer();
     server.close();
     ClientSettings settings =
         server.client().outageMs(100).backoffMs(60_000, 60_000).connectTimeoutMs(1_000).build();
@@ -220,7 +224,7 @@ class LinkTest {
 
   @Test
   void sessionAtOnceFailsAfterOneAttemptEvenDuringBackoff() throws Exception {
-    FakeServer server = FakeServer.version1();
+    FakeServer server = new FakeServer();
     server.close();
     try (Link link = link(server.client().backoffMs(60_000, 60_000).outageMs(600_000).build())) {
       CompletableFuture<Session> patient = link.session();
@@ -236,7 +240,7 @@ class LinkTest {
 
   @Test
   void sessionAtOnceReturnsTheCurrentSessionOrOpensANewOne() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Link link = link(server.client().build())) {
       Session first = link.sessionAtOnce().join();
 
@@ -271,7 +275,7 @@ class LinkTest {
             "-ERR unknown command\r\n",
             "another protocol");
     for (Map.Entry<String, String> reply : replies.entrySet()) {
-      try (FakeServer server = FakeServer.version1();
+      try (FakeServer server = new FakeServer();
           Link link = link(server.client().build())) {
         server.next(
             Api.HELLO,

@@ -38,9 +38,9 @@ class LossListenerTest {
   /** All records of partition 1, and those of partition 0 with two lost ones behind them. */
   private static void answerWithLoss(FakeServer.Request request) throws IOException {
     List<Fetch.Answer> answers = new ArrayList<>();
-    for (Fetch.Partition part : request.as(Fetch.Request.class).partitions()) {
+    for (Fetch.Partition part : request.fetched()) {
       FakeLog log = request.server().log("t", part.partition());
-      byte[] entries = log.read(part.offset(), part.maxBytes(), true);
+      byte[] entries = log.read(part.offset(), part.maxBytes());
       if (part.partition() == 0) {
         byte[] gap = lost(log.end(), 2);
         ByteBuffer both = ByteBuffer.allocate(entries.length + gap.length);
@@ -50,7 +50,7 @@ class LossListenerTest {
           new Fetch.Answer(
               part.topic(), part.partition(), 0, 9, 0, FakeLog.EPOCH, 0, 0, Bytes.of(entries)));
     }
-    request.reply(new Fetch.Response(answers));
+    request.reply(new Fetch.ResponseV2(true, answers));
   }
 
   @Test
@@ -63,7 +63,7 @@ class LossListenerTest {
             throw new IllegalStateException("from the listener");
           }
         };
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Consumer consumer = consumer(server, s -> s.losses(listener))) {
       fill(server, T0, 0, 7);
       fill(server, T1, 0, 7);

@@ -61,7 +61,7 @@ class MemberCommitTest {
 
   @Test
   void aCommitCarriesTheEpochOfTheLastRecordAndItsMetadata() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       try (GroupReading member = fives(server, s -> s.autoCommit(false)).pollUntilRead(5)) {
         member.consumer.commitSync();
@@ -78,7 +78,7 @@ class MemberCommitTest {
 
   @Test
   void committedOmitsPartitionsWithoutACommitAndNeedsNoAssignment() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         GroupReading member = GroupReading.of(server)) {
       server.group.commit(T1, 7);
 
@@ -95,7 +95,7 @@ class MemberCommitTest {
 
   @Test
   void laterCommitsDoNotOvertakeEvenOverALostConnection() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       Heard heard = new Heard();
       try (GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
         fill(server, T0, 0, 20);
@@ -134,7 +134,7 @@ class MemberCommitTest {
 
   @Test
   void commitSyncRunsTheCallbacksOfEarlierCommitsFirst() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       Heard heard = new Heard();
       try (GroupReading member = fives(server, s -> s.autoCommit(false)).pollUntilRead(5)) {
@@ -150,7 +150,7 @@ class MemberCommitTest {
 
   @Test
   void closeRunsPendingCallbacksAfterThePartitionsAreLost() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       Heard heard = new Heard();
       try (GroupReading member =
           GroupReading.of(consumer(server, timers, s -> s), s -> s.autoCommit(false))) {
@@ -167,7 +167,7 @@ class MemberCommitTest {
 
   @Test
   void unsubscribeRunsPendingCallbacksWithoutPartitions() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server)) {
       Heard heard = new Heard();
       member.consumer.commitAsync(heard);
@@ -180,7 +180,7 @@ class MemberCommitTest {
 
   @Test
   void onlyTheInvalidOneOfSeveralCombinedCommitsFails() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2)) {
+    try (FakeServer server = new FakeServer().topic("t", 2)) {
       CountDownLatch go = new CountDownLatch(1);
       Heard heard = new Heard();
       try (GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0 t-1")) {
@@ -222,7 +222,7 @@ class MemberCommitTest {
 
   @Test
   void aCommitOfAnUnassignedPartitionIsRefusedByName() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
 
       CommitRefusedException e =
@@ -239,7 +239,7 @@ class MemberCommitTest {
 
   @Test
   void aRefusedCommitCarriesTheServersMessage() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
       server.next(
           Api.OFFSET_COMMIT,
@@ -264,7 +264,7 @@ class MemberCommitTest {
 
   @Test
   void aCommitIsRetriedIfTheServerIsShuttingDown() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
       server.next(
           Api.OFFSET_COMMIT, request -> request.refuse(ErrorCode.SHUTTING_DOWN, "stopping"));
@@ -277,7 +277,7 @@ class MemberCommitTest {
 
   @Test
   void aWakeUpEndsTheWaitForACommit() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
       server.next(Api.OFFSET_COMMIT, request -> member.consumer.wakeup());
 
@@ -290,7 +290,7 @@ class MemberCommitTest {
 
   @Test
   void aTimedOutCommitEndsTheMembershipSoThatItCannotOverwriteALaterOne() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       fill(server, T0, 0, 20);
       Heard heard = new Heard();
       GroupReading member =

@@ -22,7 +22,7 @@ class MembershipTest {
 
   @Test
   void heartbeatsHaveAThreadThatBusyVirtualOnesCannotHoldUp() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         GroupReading member = GroupReading.of(server)) {
       member.pollUntilHeard("assigned t-0");
 

@@ -22,14 +22,14 @@ class ProducerBatchingTest {
   /** Records in each batch the server received. */
   private static List<Integer> batches(FakeServer server) {
     return server.received(Api.PRODUCE).stream()
-        .map(request -> request.as(Produce.Request.class).batch().buffer())
+        .map(request -> request.batches().getFirst().request().batch().buffer())
         .map(batch -> BatchMarker.read(batch, 0).span())
         .toList();
   }
 
   @Test
   void aBatchIsSentAtItsRecordLimit() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.lingerMs(60_000).batchRecords(100))) {
       List<CompletableFuture<Ack>> futures = new ArrayList<>();
       for (int i = 0; i < 250; i++) {
@@ -50,7 +50,7 @@ class ProducerBatchingTest {
   @Test
   void aBatchIsSentWhenTheNextRecordWouldNotFit() throws Exception {
     int recordBytes = Entry.PLAIN_OVERHEAD_BYTES + 10;
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer =
             producer(server, s -> s.lingerMs(60_000).batchBytes(3 * recordBytes + 1))) {
       CompletableFuture<Ack> third = new CompletableFuture<>();
@@ -67,7 +67,7 @@ class ProducerBatchingTest {
 
   @Test
   void aRecordLargerThanABatchIsSentAlone() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.lingerMs(60_000).batchBytes(100))) {
       producer.send(record("small"));
       producer.send(record("x".repeat(1_000)));
@@ -82,7 +82,7 @@ class ProducerBatchingTest {
   @Test
   void aPartialBatchIsSentExactlyAtItsLingerTime() throws Exception {
     HandTimers timers = new HandTimers();
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, timers, s -> s.lingerMs(20))) {
       CompletableFuture<Ack> first = producer.send(record("a"));
       timers.advanceMs(19);
@@ -101,7 +101,7 @@ class ProducerBatchingTest {
   @Test
   void withoutLingerTheFirstRecordIsSentAtOnceAndLaterOnesAreBatched() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server)) {
       server.next(
           Api.PRODUCE,
@@ -125,7 +125,7 @@ class ProducerBatchingTest {
   @Test
   void inFlightBatchesOfAPartitionAreLimited() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1))) {
       FakeServer.Behaviour held =
           request ->
@@ -156,9 +156,33 @@ class ProducerBatchingTest {
   }
 
   @Test
+  void batchesShareARequestOnceManyAreInFlight() throws Exception {
+    int partitions = ProduceCombiner.WINDOW + 3;
+    try (FakeServer server = new FakeServer().topic("t", partitions);
+        Producer producer = producer(server, s -> s.batchRecords(1))) {
+      producer.send(record("connects")).join();
+      CountDownLatch allSent = new CountDownLatch(1);
+      server.next(
+          Api.PRODUCE,
+          first -> {
+            allSent.await();
+            first.answer();
+          });
+      List<CompletableFuture<Ack>> acks = new ArrayList<>();
+      for (int i = 0; i < partitions; i++) {
+        acks.add(producer.send(record("x").inPartition(i)));
+      }
+      allSent.countDown();
+
+      acks.forEach(CompletableFuture::join);
+      assertEquals(3, server.received(Api.PRODUCE).getLast().batches().size());
+    }
+  }
+
+  @Test
   void callbacksRunInRecordOrderAlthoughResponsesAreReordered() throws Exception {
     List<FakeServer.Request> held = new ArrayList<>();
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1))) {
       server.next(
           Api.PRODUCE,

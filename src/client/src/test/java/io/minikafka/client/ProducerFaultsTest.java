@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random faults, by seed: connections lost before and after a batch was written, refusals, answers
@@ -32,29 +33,33 @@ class ProducerFaultsTest {
   /** What the application was told of one record. */
   private record Told(int number, String outcome, long offset) {}
 
-  @Test
-  void logAndReceiptsAgreeUnderRandomFaults() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void logAndReceiptsAgreeUnderRandomFaults(boolean idempotence) throws Exception {
     long seed = Long.getLong("seed", 1);
     System.out.println("ProducerFaultsTest seed " + seed);
     for (int round = 0; round < 30; round++) {
-      run(new Random(seed + round), "seed " + seed + " round " + round);
+      run(new Random(seed + round), idempotence, "seed " + seed + " round " + round);
     }
   }
 
-  private static void run(Random random, String name) throws Exception {
+  private static void run(Random random, boolean idempotence, String name) throws Exception {
     int count = 300;
     Map<Integer, ConcurrentLinkedQueue<Told>> told = new HashMap<>();
     for (int i = 0; i < PARTITIONS; i++) {
       told.put(i, new ConcurrentLinkedQueue<>());
     }
-    try (FakeServer server = FakeServer.version1().topic("t", PARTITIONS)) {
+    try (FakeServer server = new FakeServer().topic("t", PARTITIONS)) {
       for (int i = 0; i < 200; i++) {
         server.next(Api.PRODUCE, behaviour(random));
       }
       int batchRecords = 1 + random.nextInt(10);
       int maxInFlight = 1 + random.nextInt(5);
       try (Producer producer =
-          producer(server, s -> s.batchRecords(batchRecords).maxInFlight(maxInFlight))) {
+          producer(
+              server,
+              s ->
+                  s.batchRecords(batchRecords).maxInFlight(maxInFlight).idempotence(idempotence))) {
         for (int i = 0; i < count; i++) {
           int partition = random.nextInt(PARTITIONS);
           ConcurrentLinkedQueue<Told> list =
@@ -143,7 +148,7 @@ class ProducerFaultsTest {
   private static List<Integer> log(FakeServer server, int partition) {
     FakeLog log = server.log("t", partition);
     ByteBuffer entries =
-        ByteBuffer.wrap(log.read(0, Integer.MAX_VALUE, true)).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer.wrap(log.read(0, Integer.MAX_VALUE)).order(ByteOrder.LITTLE_ENDIAN);
     RecordReader reader = new RecordReader(entries, 0);
     List<Integer> numbers = new ArrayList<>();
     for (RecordView view = reader.next(); view != null; view = reader.next()) {

@@ -33,7 +33,7 @@ class ProducerMemoryTest {
   @Test
   void aFullBufferFailsTheRecordAtOnceIfSoConfigured() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer =
             producer(
                 server, s -> s.whenFull(WhenFull.FAIL).maxBufferedBytes(2 * RECORD_BYTES + 5))) {
@@ -62,7 +62,7 @@ class ProducerMemoryTest {
   @Test
   void aFullBufferBlocksTheSenderUntilMemoryIsFree() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.maxBufferedBytes(RECORD_BYTES))) {
       server.next(
           Api.PRODUCE,
@@ -89,7 +89,7 @@ class ProducerMemoryTest {
 
   @Test
   void aSenderBlocksNoLongerThanConfigured() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer =
             producer(server, s -> s.maxBufferedBytes(RECORD_BYTES).maxBlockMs(500))) {
       awaitMetadata(producer);
@@ -120,7 +120,7 @@ class ProducerMemoryTest {
 
   @Test
   void anInterruptedSenderFailsItsRecordAndStaysInterrupted() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.maxBufferedBytes(RECORD_BYTES))) {
       server.next(Api.PRODUCE, request -> {});
       producer.send(record(TEN_BYTES));
@@ -136,7 +136,7 @@ class ProducerMemoryTest {
 
   @Test
   void aSendFromACallbackFailsInsteadOfBlocking() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1).topic("new", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1).topic("new", 1);
         Producer producer =
             producer(server, s -> s.maxBufferedBytes(RECORD_BYTES).maxBlockMs(3_600_000))) {
       CompletableFuture<Ack> first = new CompletableFuture<>();
@@ -173,7 +173,7 @@ class ProducerMemoryTest {
 
   @Test
   void aRecordLargerThanTheBufferIsRefusedWithTheLimit() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.maxBufferedBytes(30))) {
 
       CompletableFuture<Ack> future = producer.send(record(TEN_BYTES));
@@ -186,7 +186,7 @@ class ProducerMemoryTest {
 
   @Test
   void aFullBufferEndsTheLinger() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer =
             producer(server, s -> s.lingerMs(600_000).maxBufferedBytes(RECORD_BYTES))) {
       CompletableFuture<Ack> first = producer.send(record(TEN_BYTES));
@@ -201,7 +201,7 @@ class ProducerMemoryTest {
   @Test
   void aFullBufferEndsTheLingerOfAQueuedBatch() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer =
             producer(
                 server,
@@ -242,7 +242,7 @@ class ProducerMemoryTest {
   @Test
   void aSingleRecordBatchAllocatesNoSpareCapacity() throws Exception {
     int records = 5_000;
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1))) {
       producer.partitionCount("t");
       server.next(Api.PRODUCE, request -> {});
@@ -284,7 +284,7 @@ class ProducerMemoryTest {
         };
     ClientRuntime real = ClientRuntime.real("producer-memory-test");
     ClientRuntime runtime = new ClientRuntime(real.timers(), clock, real.threads(), real.onClose());
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer =
             new Producer(
                 ProducerSettings.builder(server.client().build())
@@ -301,7 +301,7 @@ class ProducerMemoryTest {
   @Test
   void bufferMemoryIsReleasedAfterSuccessAndFailure() throws Exception {
     int bound = 3 * RECORD_BYTES;
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.maxBufferedBytes(bound).maxBlockMs(20_000))) {
       for (int round = 0; round < 20; round++) {
         if (round % 3 == 1) {

@@ -11,14 +11,11 @@ import io.minikafka.Timers;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Hello;
-import io.minikafka.protocol.Produce;
-import io.minikafka.record.Header;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,17 +32,12 @@ class ProducerOutcomeTest {
     List<String> values = new ArrayList<>();
     for (FakeServer.Request request : server.received(Api.PRODUCE)) {
       RecordReader reader =
-          new RecordReader(request.as(Produce.Request.class).batch().buffer(), 0, true);
+          new RecordReader(request.batches().getFirst().request().batch().buffer(), 0, true);
       for (RecordView view = reader.next(); view != null; view = reader.next()) {
         values.add(new String(view.value().orElseThrow().toArray(), StandardCharsets.UTF_8));
       }
     }
     return values;
-  }
-
-  /** A record as version 0 can say it. */
-  private static ProducerRecord keyed(String value) {
-    return ProducerRecord.of("t", Clients.bytes("k"), Clients.bytes(value)).inPartition(0);
   }
 
   private static FakeServer.Behaviour refuse(ErrorCode error) {
@@ -54,7 +46,7 @@ class ProducerOutcomeTest {
 
   @Test
   void aRefusedBatchFailsAlone() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1))) {
       server.next(Api.PRODUCE, refuse(ErrorCode.MESSAGE_TOO_LARGE));
       Outcomes outcomes = new Outcomes(2);
@@ -97,7 +89,7 @@ class ProducerOutcomeTest {
             return hand.after(delayNanos, work);
           }
         };
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, timers, s -> s.batchRecords(1))) {
       Outcomes outcomes = new Outcomes(3);
       producer.send(record("a"), outcomes.of("a"));
@@ -113,7 +105,7 @@ class ProducerOutcomeTest {
 
   @Test
   void aBatchAboveTheServersFrameLimitFailsAloneAndNamesTheLimit() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
+    try (FakeServer server = new FakeServer().topic("t", 2);
         Producer producer = producer(server)) {
       server.next(
           Api.HELLO,
@@ -138,7 +130,7 @@ class ProducerOutcomeTest {
 
   @Test
   void aRefusedBatchCarriesTheServersMessage() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server)) {
       server.next(Api.PRODUCE, refuse(ErrorCode.DISK_FULL));
 
@@ -150,8 +142,9 @@ class ProducerOutcomeTest {
 
   @Test
   void aLostConnectionLeavesSentBatchesUnknownAndTheRestNotSent() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
-        Producer producer = producer(server, s -> s.batchRecords(1).maxInFlight(3))) {
+    try (FakeServer server = new FakeServer().topic("t", 1);
+        Producer producer =
+            producer(server, s -> s.idempotence(false).batchRecords(1).maxInFlight(3))) {
       CompletableFuture<Void> allTaken = new CompletableFuture<>();
       server.next(
           Api.PRODUCE,
@@ -175,12 +168,39 @@ class ProducerOutcomeTest {
     }
   }
 
+  @Test
+  void anIdempotentProducerResendsAfterALostConnectionAndStoresNothingTwice() throws Exception {
+    try (FakeServer server = new FakeServer().topic("t", 1);
+        Producer producer = producer(server, s -> s.batchRecords(1))) {
+      server.next(
+          Api.PRODUCE,
+          request -> {
+            server.append(request);
+            request.drop();
+          });
+      Outcomes outcomes = new Outcomes(2);
+
+      producer.send(record("a"), outcomes.of("a"));
+      producer.send(record("b"), outcomes.of("b"));
+
+      assertEquals(List.of("a@0", "b@1"), outcomes.await());
+      assertEquals(List.of("a", "a", "b"), received(server));
+      assertEquals(2, server.log("t", 0).end());
+    }
+  }
+
   /** The large one does not fit into the socket, so what is behind it has not begun to leave. */
   @Test
   void unsentBatchesAfterAnUnknownOutcomeFailInOrder() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer =
-            producer(server, s -> s.batchRecords(1).maxInFlight(3).maxBufferedBytes(100 << 20))) {
+            producer(
+                server,
+                s ->
+                    s.idempotence(false)
+                        .batchRecords(1)
+                        .maxInFlight(3)
+                        .maxBufferedBytes(100 << 20))) {
       CompletableFuture<Void> allTaken = new CompletableFuture<>();
       CompletableFuture<Ack> first = new CompletableFuture<>();
       server.next(
@@ -206,36 +226,9 @@ class ProducerOutcomeTest {
   }
 
   @Test
-  void anUnsupportedRecordFailsAfterEarlierUnsentOnes() throws Exception {
-    try (FakeServer server = FakeServer.version0().topic("t", 1);
-        Producer producer =
-            producer(server, s -> s.batchRecords(1).maxInFlight(4).maxBufferedBytes(100 << 20))) {
-      CompletableFuture<Void> allTaken = new CompletableFuture<>();
-      server.next(
-          Api.PRODUCE,
-          request -> {
-            allTaken.join();
-            request.awaitMoreBytes();
-            request.drop();
-          });
-      Outcomes outcomes = new Outcomes(4);
-      producer.send(keyed("a"), outcomes.of("a"));
-      producer.send(keyed("b".repeat(15 << 20)), outcomes.of("b"));
-      producer.send(keyed("c"), outcomes.of("c"));
-      producer.send(
-          keyed("d").withHeaders(List.of(new Header("h", Optional.empty()))), outcomes.of("d"));
-      allTaken.complete(null);
-
-      assertEquals(
-          List.of("a!UnknownOutcome", "b!UnknownOutcome", "c!NotSent", "d!UnsupportedByServer"),
-          outcomes.await());
-    }
-  }
-
-  @Test
   void afterAnUnknownOutcomeNewRecordsUseANewConnection() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
-        Producer producer = producer(server)) {
+    try (FakeServer server = new FakeServer().topic("t", 1);
+        Producer producer = producer(server, s -> s.idempotence(false))) {
       server.next(Api.PRODUCE, FakeServer.Request::drop);
       Outcomes outcomes = new Outcomes(1);
       producer.send(record("a"), outcomes.of("a"));
@@ -250,8 +243,8 @@ class ProducerOutcomeTest {
 
   @Test
   void onePartitionsUnknownOutcomeLeavesAnotherOnesQueueAlone() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
-        Producer producer = producer(server, s -> s.lingerMs(60_000))) {
+    try (FakeServer server = new FakeServer().topic("t", 2);
+        Producer producer = producer(server, s -> s.idempotence(false).lingerMs(60_000))) {
       Outcomes outcomes = new Outcomes(2);
       server.next(Api.PRODUCE, FakeServer.Request::drop);
       producer.send(record("a"), outcomes.of("a"));
@@ -275,8 +268,8 @@ class ProducerOutcomeTest {
 
   @Test
   void unsentRecordsAreSentAfterReconnecting() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2);
-        Producer producer = producer(server)) {
+    try (FakeServer server = new FakeServer().topic("t", 2);
+        Producer producer = producer(server, s -> s.idempotence(false))) {
       producer.partitionCount("t");
       disconnect(server, producer);
       Outcomes outcomes = new Outcomes(2);
@@ -292,10 +285,11 @@ class ProducerOutcomeTest {
 
   @Test
   void recordsFailAsNotSentAfterTheOutageTimeout() throws Exception {
-    FakeServer server = FakeServer.version1().topic("t", 2);
+    FakeServer server = new FakeServer().topic("t", 2);
     ClientSettings client = server.client().outageMs(1).build();
     try (server;
-        Producer producer = Producer.open(ProducerSettings.builder(client).build())) {
+        Producer producer =
+            Producer.open(ProducerSettings.builder(client).idempotence(false).build())) {
       producer.partitionCount("t");
       disconnect(server, producer);
       Outcomes outcomes = new Outcomes(1);
@@ -309,8 +303,9 @@ class ProducerOutcomeTest {
   @Test
   void aTimedOutBatchHasAnUnknownOutcomeAndItsConnectionIsNotReused() throws Exception {
     HandTimers timers = new HandTimers();
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
-        Producer producer = producer(server, timers, s -> s.batchRecords(1).maxInFlight(1))) {
+    try (FakeServer server = new FakeServer().topic("t", 1);
+        Producer producer =
+            producer(server, timers, s -> s.idempotence(false).batchRecords(1).maxInFlight(1))) {
       server.next(Api.PRODUCE, SILENT);
       Outcomes outcomes = new Outcomes(2);
       producer.send(record("a"), outcomes.of("a"));
@@ -328,7 +323,7 @@ class ProducerOutcomeTest {
 
   @Test
   void aStorageFailureLeavesTheOutcomeUnknown() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.batchRecords(1).maxInFlight(1))) {
       server.next(Api.PRODUCE, refuse(ErrorCode.STORAGE_FAILED));
       Outcomes outcomes = new Outcomes(2);
@@ -345,8 +340,8 @@ class ProducerOutcomeTest {
 
   @Test
   void aMalformedResponseLeavesTheOutcomeUnknown() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
-        Producer producer = producer(server)) {
+    try (FakeServer server = new FakeServer().topic("t", 1);
+        Producer producer = producer(server, s -> s.idempotence(false))) {
       server.next(
           Api.PRODUCE,
           request ->

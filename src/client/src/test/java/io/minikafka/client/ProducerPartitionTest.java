@@ -26,7 +26,7 @@ class ProducerPartitionTest {
 
   @Test
   void aKeysPartitionIsItsHashModuloTheCount() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 12);
+    try (FakeServer server = new FakeServer().topic("t", 12);
         Producer producer = producer(server)) {
       List<CompletableFuture<Ack>> futures = new ArrayList<>();
 
@@ -41,7 +41,7 @@ class ProducerPartitionTest {
 
   @Test
   void anExplicitPartitionWinsOverTheKey() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 12);
+    try (FakeServer server = new FakeServer().topic("t", 12);
         Producer producer = producer(server)) {
 
       Ack ack = producer.send(ProducerRecord.of("t", bytes("a"), bytes("v")).inPartition(9)).join();
@@ -52,7 +52,7 @@ class ProducerPartitionTest {
 
   @Test
   void aPartitionThatDoesNotExistIsNamedWithTheCount() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 3);
+    try (FakeServer server = new FakeServer().topic("t", 3);
         Producer producer = producer(server)) {
 
       CompletableFuture<Ack> future =
@@ -67,7 +67,7 @@ class ProducerPartitionTest {
 
   @Test
   void anAddedPartitionIsFoundWhenItIsNamed() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server)) {
       producer.send(ProducerRecord.of("t", bytes("v"))).join();
       server.grow("t", 2);
@@ -81,7 +81,7 @@ class ProducerPartitionTest {
   @Test
   void anAddedPartitionGetsRecordsOnceTheMetadataExpires() throws Exception {
     HandTimers timers = new HandTimers();
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer =
             producer(
                 server,
@@ -106,7 +106,7 @@ class ProducerPartitionTest {
   @Test
   void aFailedMetadataRefreshIsRetriedSoon() throws Exception {
     HandTimers timers = new HandTimers();
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, timers, s -> s.metadataMaxAgeMs(60_000))) {
       partitionOfNext(producer);
       server.grow("t", 2);
@@ -129,7 +129,7 @@ class ProducerPartitionTest {
 
   @Test
   void recordsWithoutAKeyStickToAPartitionUntilItsBatchIsSealed() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 3);
+    try (FakeServer server = new FakeServer().topic("t", 3);
         Producer producer = producer(server, s -> s.lingerMs(600_000).batchRecords(4))) {
       List<CompletableFuture<Ack>> futures = new ArrayList<>();
 
@@ -147,7 +147,7 @@ class ProducerPartitionTest {
 
   @Test
   void roundRobinTakesThePartitionsInTurn() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 3);
+    try (FakeServer server = new FakeServer().topic("t", 3);
         Producer producer = producer(server, s -> s.keyless(Keyless.ROUND_ROBIN))) {
       List<CompletableFuture<Ack>> futures = new ArrayList<>();
 
@@ -164,7 +164,7 @@ class ProducerPartitionTest {
 
   @Test
   void recordsOfOneKeyStayInOrder() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 4);
+    try (FakeServer server = new FakeServer().topic("t", 4);
         Producer producer = producer(server, s -> s.batchRecords(3))) {
       List<CompletableFuture<Ack>> futures = new ArrayList<>();
 

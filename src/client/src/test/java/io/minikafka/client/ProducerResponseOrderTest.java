@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.ErrorCode;
-import io.minikafka.protocol.Hello;
-import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.Produce;
 import io.minikafka.record.BatchMarker;
 import java.io.IOException;
@@ -22,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 /** A batch that shares a request with a slow partition is acknowledged after later batches. */
 @Timeout(120)
 class ProducerResponseOrderTest {
-  private final FakeServer server = FakeServer.version1().topic("t", 1);
+  private final FakeServer server = new FakeServer().topic("t", 1);
 
   @AfterEach
   void stop() throws Exception {
@@ -52,14 +50,7 @@ class ProducerResponseOrderTest {
   /** The connection ends after the responses to the second to fifth batch. */
   private List<CompletableFuture<Ack>> produce(int batches, FakeServer.Behaviour onRetry)
       throws Exception {
-    var apis = List.of(new Hello.ApiVersions(Api.INIT_PRODUCER.code(), 1, 1));
-    FakeServer.Behaviour hello =
-        request ->
-            request.reply(
-                new Hello.Response("cluster", "1.0", 0, 64 << 20, false, List.of(), apis));
     var queued = new CountDownLatch(1);
-    server.next(Api.HELLO, hello, hello);
-    server.next(Api.INIT_PRODUCER, request -> request.reply(new InitProducer.Response(7)));
     server.next(
         Api.PRODUCE,
         first -> {
@@ -92,7 +83,7 @@ class ProducerResponseOrderTest {
 
   private List<Integer> sequences() {
     return server.received(Api.PRODUCE).stream()
-        .map(request -> request.as(Produce.Request.class).batch().buffer().slice())
+        .map(request -> request.batches().getFirst().request().batch().buffer().slice())
         .map(batch -> batch.order(ByteOrder.LITTLE_ENDIAN).getInt(BatchMarker.BASE_SEQUENCE))
         .toList();
   }

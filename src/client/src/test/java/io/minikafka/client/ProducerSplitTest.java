@@ -7,15 +7,18 @@ import io.minikafka.protocol.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The producer against brokers without Produce v2, and failures during a retry. */
+/** Splitting a batch that is too large, and failures during its retry. */
 @Timeout(60)
 class ProducerSplitTest {
   private static final FakeServer.Behaviour TOO_LARGE =
       request -> request.refuse(ErrorCode.MESSAGE_TOO_LARGE, "too large");
 
-  private static Producer pairs(FakeServer server) {
-    return Clients.producer(server, s -> s.batchRecords(2).lingerMs(600_000));
+  private static Producer pairs(FakeServer server, boolean idempotence) {
+    return Clients.producer(
+        server, s -> s.batchRecords(2).lingerMs(600_000).idempotence(idempotence));
   }
 
   /** Sends a large batch (a, b) and then a small one (c, d). */
@@ -29,22 +32,21 @@ class ProducerSplitTest {
     return outcomes.await();
   }
 
-  @Test
-  void rejectedBatchIsSplitAndNotOvertaken() throws Exception {
-    for (FakeServer server : List.of(FakeServer.version0(), FakeServer.version1())) {
-      try (server;
-          Producer producer = pairs(server.topic("t", 1))) {
-        server.next(Api.PRODUCE, TOO_LARGE);
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void rejectedBatchIsSplitAndNotOvertaken(boolean idempotence) throws Exception {
+    try (FakeServer server = new FakeServer().topic("t", 1);
+        Producer producer = pairs(server, idempotence)) {
+      server.maxBatchBytes = 3_000;
 
-        assertEquals(List.of("a@0", "b@1", "c@2", "d@3"), sendLargeThenSmall(producer));
-      }
+      assertEquals(List.of("a@0", "b@1", "c@2", "d@3"), sendLargeThenSmall(producer));
     }
   }
 
   @Test
   void overtakenBatchFailsInsteadOfBeingReordered() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
-        Producer producer = pairs(server)) {
+    try (FakeServer server = new FakeServer().topic("t", 1);
+        Producer producer = pairs(server, false)) {
       sendLargeThenSmall(producer);
       server.next(
           Api.PRODUCE,
@@ -59,8 +61,8 @@ class ProducerSplitTest {
 
   @Test
   void rejectedBatchIsNotRetriedIfALaterOneMayHaveBeenWritten() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
-        Producer producer = pairs(server)) {
+    try (FakeServer server = new FakeServer().topic("t", 1);
+        Producer producer = pairs(server, false)) {
       sendLargeThenSmall(producer);
       server.next(
           Api.PRODUCE,

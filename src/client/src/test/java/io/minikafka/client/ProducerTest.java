@@ -12,8 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.TopicPartition;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.ErrorCode;
-import io.minikafka.protocol.Produce;
-import io.minikafka.record.Header;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +29,7 @@ class ProducerTest {
 
   @Test
   void aRecordIsAcknowledgedWithItsReceipt() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server)) {
       producer.send(record("before")).join();
 
@@ -42,31 +40,20 @@ class ProducerTest {
   }
 
   @Test
-  void fallsBackToVersion0WithAnOldServer() throws Exception {
-    try (FakeServer server = FakeServer.version0().topic("t", 1);
-        Producer producer = producer(server)) {
-
-      Ack ack = producer.send(record("x").at(5)).join();
-
-      assertEquals(new Ack(new TopicPartition("t", 0), 0, 5, -1, Durability.TOPIC_POLICY, 0), ack);
-    }
-  }
-
-  @Test
   void theConfiguredDurabilityIsSentToTheServer() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.durability(Durability.FLUSHED))) {
 
       producer.send(record("x")).join();
 
       FakeServer.Request request = server.received(Api.PRODUCE).getFirst();
-      assertEquals(2, request.as(Produce.Request.class).durability());
+      assertEquals(2, request.batches().getFirst().request().durability());
     }
   }
 
   @Test
   void anUnknownTopicFailsTheRecord() throws Exception {
-    try (FakeServer server = FakeServer.version1();
+    try (FakeServer server = new FakeServer();
         Producer producer = producer(server)) {
 
       CompletableFuture<Ack> future = producer.send(record("x"));
@@ -79,7 +66,7 @@ class ProducerTest {
 
   @Test
   void aTopicDeletedAndCreatedAgainIsFoundAgain() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server)) {
       producer.send(record("old")).join();
       server.topic("t", 1);
@@ -94,23 +81,8 @@ class ProducerTest {
   }
 
   @Test
-  void version0RefusesRecordsWithHeaders() throws Exception {
-    try (FakeServer server = FakeServer.version0().topic("t", 1);
-        Producer producer = producer(server)) {
-
-      CompletableFuture<Ack> future =
-          producer.send(record("x").withHeaders(List.of(Header.of("h", new byte[0]))));
-
-      MinikafkaException e = assertInstanceOf(UnsupportedByServerException.class, failure(future));
-      assertTrue(
-          String.valueOf(e.getMessage()).contains("headers are not supported"), e.getMessage());
-      assertEquals(List.of(), server.received(Api.PRODUCE));
-    }
-  }
-
-  @Test
   void aPayloadAboveTheFormatsLimitIsRefusedAtOnce() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server)) {
       ProducerRecord giant = ProducerRecord.of("t", new byte[16 << 20]);
 
@@ -122,7 +94,7 @@ class ProducerTest {
 
   @Test
   void anUnreachableServerIsNamedAfterTheOutageTimeout() throws Exception {
-    FakeServer server = FakeServer.version1();
+    FakeServer server = new FakeServer();
     server.close();
     ClientSettings client = server.client().outageMs(0).build();
     try (Producer producer = Producer.open(ProducerSettings.builder(client).build())) {
@@ -138,7 +110,7 @@ class ProducerTest {
 
   @Test
   void flushReturnsWhenAllEarlierSendsHaveCompleted() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.lingerMs(60_000))) {
       CompletableFuture<Ack> first = producer.send(record("a"));
       CompletableFuture<Ack> second = producer.send(record("b"));
@@ -152,7 +124,7 @@ class ProducerTest {
 
   @Test
   void closeSendsBufferedRecords() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       CompletableFuture<Ack> future;
       try (Producer producer = producer(server, s -> s.lingerMs(60_000))) {
         future = producer.send(record("a"));
@@ -164,7 +136,7 @@ class ProducerTest {
 
   @Test
   void closeFailsPendingRecordsInOrderAtItsTimeout() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       server.next(Api.PRODUCE, request -> {}, request -> {});
       Outcomes outcomes = new Outcomes(3);
       Producer producer = producer(server, s -> s.batchRecords(1).maxInFlight(2));
@@ -182,7 +154,7 @@ class ProducerTest {
   @Test
   void closeFailsQueuedRequestsAsNotSent() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
-    try (FakeServer server = FakeServer.version1().topic("t", 2)) {
+    try (FakeServer server = new FakeServer().topic("t", 2)) {
       server.next(Api.PRODUCE, request -> over.await());
       Producer producer = producer(server);
       CompletableFuture<Ack> sent = producer.send(record("a"));
@@ -204,7 +176,7 @@ class ProducerTest {
 
   @Test
   void closeMayWaitForEver() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       Producer producer = producer(server, s -> s.lingerMs(600_000));
       CompletableFuture<Ack> sent = producer.send(record("a"));
 
@@ -216,7 +188,7 @@ class ProducerTest {
 
   @Test
   void aClosedProducerRefusesRecords() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1)) {
+    try (FakeServer server = new FakeServer().topic("t", 1)) {
       Producer producer = producer(server);
       producer.close();
 
@@ -228,7 +200,7 @@ class ProducerTest {
 
   @Test
   void aCallbackThatThrowsDoesNotAffectOtherCallbacks() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1);
+    try (FakeServer server = new FakeServer().topic("t", 1);
         Producer producer = producer(server, s -> s.lingerMs(60_000))) {
       Outcomes outcomes = new Outcomes(1);
       producer.send(

@@ -1,6 +1,6 @@
 /**
- * The client against a server written by hand, which speaks both versions of the protocol, keeps
- * its records in memory and does what a test tells it: answer late, refuse, forget, break bytes.
+ * The client against a server written by hand, which keeps its records in memory and does what a
+ * test tells it: answer late, refuse, forget, break bytes.
  */
 @NullMarked
 package io.minikafka.client;

@@ -3,10 +3,20 @@ package io.minikafka.client;
 import static io.minikafka.client.Clients.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.TopicPartition;
+import io.minikafka.codec.Bytes;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.protocol.Call;
+import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.Fetch;
+import io.minikafka.protocol.Heartbeat;
+import io.minikafka.protocol.JoinGroup;
+import io.minikafka.protocol.LeaveGroup;
 import io.minikafka.protocol.ListOffsets;
+import io.minikafka.protocol.Metadata;
+import io.minikafka.protocol.OffsetCommit;
+import io.minikafka.protocol.OffsetFetch;
+import io.minikafka.protocol.Produce;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
@@ -14,18 +24,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client's version 0 against the real broker, which would rather be spoken to in version 1. */
+/** The broker serves version 0 of the native protocol, which the Java client does not use. */
 @Timeout(120)
 public class Version0IT {
-  private static final TopicPartition T0 = new TopicPartition("t", 0);
 
   @TempDir Path dir;
 
@@ -36,33 +43,24 @@ public class Version0IT {
             new Link(
                 ClientSettings.of(new ServerAddress("127.0.0.1", broker.port())),
                 ClientRuntime.real("version0"))) {
-      Version0 dialect = new Version0(link.session().join().connection(), 30_000);
-      dialect.createTopic("t", 1, false, Map.of()).join();
-      TopicInfo topic = dialect.topic("t").join();
-      ProducerBatch batch = new ProducerBatch(topic, T0, new BatchBuilder(64), 10);
+      Connection connection = link.session().join().connection();
+      call(connection, CreateTopic.V0, new CreateTopic.RequestV0("t", 1));
+      assertEquals(1, call(connection, Metadata.V0, new Metadata.RequestV0("t")).partitions());
+      BatchBuilder batch = new BatchBuilder(64);
       for (String value : List.of("a", "b", "c")) {
-        batch.append(1, new byte[0], bytes(value), List.of(), 0, new Receipt());
+        batch.append(1, new byte[0], bytes(value), List.of());
       }
-      assertEquals(Optional.empty(), dialect.objection(batch));
 
-      ProduceReceipt receipt =
-          dialect.produce(batch, Durability.TOPIC_POLICY, 30_000).answer().join();
+      var produce = new Produce.RequestV0("t", 0, 3, Bytes.of(batch.version0()));
+      assertEquals(0, call(connection, Produce.V0, produce).baseOffset());
 
-      assertEquals(new ProduceReceipt(0, 0, -1, Durability.TOPIC_POLICY), receipt);
-      FetchRequest request =
-          new FetchRequest(
-              1_000,
-              1,
-              1 << 20,
-              List.of(new FetchRequest.Part(T0, TopicInfo.NO_ID, 1, 0, 1 << 20)));
-      PartitionResponse response = dialect.fetch(request, 30_000).join().getFirst();
-      assertEquals(ErrorCode.NONE, response.error());
+      var fetch = new Fetch.RequestV0(1_000, List.of(new Fetch.PartitionV0("t", 0, 1, 1 << 20)));
+      Fetch.AnswerV0 response = call(connection, Fetch.V0, fetch).answers().getFirst();
+      assertEquals(ErrorCode.NONE.code(), response.error());
       assertEquals(List.of("b@1", "c@2"), records(response));
-      List<OffsetRequest> ends =
-          List.of(
-              new OffsetRequest(T0, TopicInfo.NO_ID, ListOffsets.START),
-              new OffsetRequest(T0, TopicInfo.NO_ID, ListOffsets.HIGH_WATERMARK));
-      assertEquals(List.of(0L, 3L), dialect.offsets(ends).join());
+      assertEquals(
+          new ListOffsets.ResponseV0(0, 3),
+          call(connection, ListOffsets.V0, new ListOffsets.RequestV0("t", 0)));
     }
   }
 
@@ -73,35 +71,36 @@ public class Version0IT {
       try (Link link = new Link(settings, ClientRuntime.real("version0"));
           Consumer consumer = Consumer.open(ConsumerSettings.builder(settings).build())) {
         Connection connection = link.session().join().connection();
-        new Version0(connection, 30_000).createTopic("t", 2, false, Map.of()).join();
-        GroupVersion0 dialect = new GroupVersion0(connection, 30_000);
+        call(connection, CreateTopic.V0, new CreateTopic.RequestV0("t", 2));
         GroupSettings group = GroupSettings.builder("g").sessionMs(10_000).build();
-        MemberAssignment alone = dialect.join(group, dialect.newMember(), List.of("t")).join();
-        assertEquals(2, alone.granted().size());
-        dialect.heartbeat(beat(alone), 30_000).join();
+        JoinGroup.ResponseV0 alone = join(connection, "");
+        assertEquals(2, alone.partitions().size());
+        var beat = new Heartbeat.RequestV0("g", alone.member(), alone.generation());
+        call(connection, Heartbeat.V0, beat);
         consumer.subscribe(List.of("t"), group, RebalanceListener.NONE);
 
         ServerException told = null;
         while (told == null) {
           consumer.poll(Duration.ofMillis(10));
-          told = refusal(dialect.heartbeat(beat(alone), 30_000));
+          told = refusal(connection.call(Heartbeat.V0, beat, 30_000).answer());
         }
-        MemberAssignment shared = alone;
+        JoinGroup.ResponseV0 shared = alone;
         while (consumer.assignment().isEmpty()) {
-          shared = dialect.join(group, alone.member(), List.of("t")).join();
+          shared = join(connection, alone.member());
           consumer.poll(Duration.ofMillis(10));
         }
 
         assertEquals(ErrorCode.REBALANCE_IN_PROGRESS, told.error());
-        assertEquals(1, shared.granted().size());
-        TopicPartition own = new TopicPartition("t", shared.granted().getFirst().partition());
-        PartitionClaim claim = new PartitionClaim(own, TopicInfo.NO_ID, 0);
-        Map<PartitionClaim, CommittedOffset> offsets = Map.of(claim, CommittedOffset.of(0));
-        dialect.commit("g", shared.member(), shared.generation(), offsets).join();
+        assertEquals(1, shared.partitions().size());
+        int own = shared.partitions().getFirst().partition();
+        call(
+            connection,
+            OffsetCommit.V0,
+            new OffsetCommit.RequestV0("g", shared.member(), shared.generation(), "t", own, 0));
         assertEquals(
-            Map.of(own, CommittedOffset.of(0)),
-            dialect.committed("g", Map.of(own, TopicInfo.NO_ID)).join());
-        dialect.leave("g", shared.member(), false).join();
+            new OffsetFetch.ResponseV0(true, 0),
+            call(connection, OffsetFetch.V0, new OffsetFetch.RequestV0("g", "t", own)));
+        call(connection, LeaveGroup.V0, new LeaveGroup.RequestV0("g", shared.member()));
         while (consumer.assignment().size() < 2) {
           consumer.poll(Duration.ofMillis(10));
         }
@@ -109,8 +108,13 @@ public class Version0IT {
     }
   }
 
-  private static GroupDialect.Beat beat(MemberAssignment joined) {
-    return new GroupDialect.Beat("g", joined.member(), joined.generation(), 0, 0, List.of());
+  private static JoinGroup.ResponseV0 join(Connection connection, String member) {
+    return call(
+        connection, JoinGroup.V0, new JoinGroup.RequestV0("g", member, 10_000, List.of("t")));
+  }
+
+  private static <Q, R> R call(Connection connection, Call<Q, R> call, Q request) {
+    return connection.call(call, request, 30_000).answer().join();
   }
 
   private static @Nullable ServerException refusal(CompletableFuture<?> answer) {
@@ -120,8 +124,8 @@ public class Version0IT {
         : null;
   }
 
-  private static List<String> records(PartitionResponse response) {
-    RecordReader reader = new RecordReader(response.entries().buffer(), 1);
+  private static List<String> records(Fetch.AnswerV0 response) {
+    RecordReader reader = new RecordReader(((Bytes) response.records()).buffer(), 1);
     List<String> records = new ArrayList<>();
     for (RecordView view = reader.next(); view != null; view = reader.next()) {
       records.add(new String(view.value().orElseThrow().toArray()) + "@" + view.offset());

@@ -12,21 +12,15 @@ import io.minikafka.protocol.Produce;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Version 1 of the native protocol, which adds topic ids, detailed acknowledgements, timestamp
- * lookups and record headers.
+ * The client's requests on one connection. Thread-safe and non-blocking.
+ *
+ * <p>Futures complete on the connection's reader thread. They fail with a {@link
+ * MinikafkaException}, which may be wrapped.
  */
-record Version1(
-    Connection connection,
-    int requestTimeoutMs,
-    boolean hasProduceV2,
-    boolean hasIdempotence,
-    boolean hasFetchSessions,
-    ProduceCombiner combiner)
-    implements Dialect {
+record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner combiner) {
   /**
    * A bit mask of the entry kinds that the client reads besides plain records: batch headers,
    * attributed records (with headers or a null value) and gaps (placeholders for removed offsets).
@@ -36,18 +30,11 @@ record Version1(
           | 1 << io.minikafka.record.Entry.KIND_ATTRIBUTED
           | 1 << io.minikafka.record.Entry.KIND_GAP;
 
-  @Override
-  public int version() {
-    return 1;
+  GroupApi groups() {
+    return new GroupApi(connection, requestTimeoutMs);
   }
 
-  @Override
-  public GroupDialect groups() {
-    return new GroupVersion1(connection, requestTimeoutMs);
-  }
-
-  @Override
-  public CompletableFuture<TopicInfo> topic(String name) {
+  CompletableFuture<TopicInfo> topic(String name) {
     return connection
         .call(Metadata.V1, new Metadata.Request(List.of(name)), requestTimeoutMs)
         .answer()
@@ -73,21 +60,19 @@ record Version1(
             });
   }
 
-  @Override
-  public CompletableFuture<List<TopicInfo>> topics() {
+  CompletableFuture<List<TopicInfo>> topics() {
     return connection
         .call(Metadata.V1, new Metadata.Request(List.of()), requestTimeoutMs)
         .answer()
-        .thenApply(response -> response.topics().stream().map(Version1::info).toList());
+        .thenApply(response -> response.topics().stream().map(BrokerApi::info).toList());
   }
 
   private static TopicInfo info(Metadata.Topic topic) {
     boolean internal = (topic.flags() & Metadata.INTERNAL) != 0;
-    return new TopicInfo(topic.topic(), topic.id(), topic.partitions().size(), internal, 1);
+    return new TopicInfo(topic.topic(), topic.id(), topic.partitions().size(), internal);
   }
 
-  @Override
-  public CompletableFuture<TopicInfo> createTopic(
+  CompletableFuture<TopicInfo> createTopic(
       String name, int partitions, boolean validateOnly, Map<String, String> settings) {
     List<CreateTopic.Setting> list = new ArrayList<>();
     settings.forEach((key, value) -> list.add(new CreateTopic.Setting(key, value)));
@@ -97,26 +82,17 @@ record Version1(
             new CreateTopic.Request(name, partitions, validateOnly, list),
             requestTimeoutMs)
         .answer()
-        .thenApply(created -> new TopicInfo(name, created.id(), created.partitions(), false, 1));
+        .thenApply(created -> new TopicInfo(name, created.id(), created.partitions(), false));
   }
 
-  @Override
-  public CompletableFuture<Long> initProducer() {
+  CompletableFuture<Long> initProducer() {
     return connection
         .call(InitProducer.V1, new InitProducer.Request(), requestTimeoutMs)
         .answer()
         .thenApply(InitProducer.Response::producerId);
   }
 
-  @Override
-  public Optional<String> objection(ProducerBatch batch) {
-    return batch.topic().version() == 1
-        ? Optional.empty()
-        : Optional.of("the batch was built for protocol version 0");
-  }
-
-  @Override
-  public Sent<ProduceReceipt> produce(ProducerBatch batch, Durability durability, int timeoutMs) {
+  Sent<ProduceReceipt> produce(ProducerBatch batch, Durability durability, int timeoutMs) {
     Produce.Request request =
         new Produce.Request(
             batch.topic().id(),
@@ -127,25 +103,20 @@ record Version1(
     return combiner.add(new Produce.RequestV2(batch.precedingBytes(), request), timeoutMs);
   }
 
-  @Override
-  public void sendQueued() {
+  /**
+   * Sends the batches that {@link #produce} queued to share a request, unless they must wait
+   * longer. Call this without a lock after each {@code produce}, and again when that batch
+   * completes.
+   */
+  void sendQueued() {
     combiner.sendQueued();
-  }
-
-  @Override
-  public CompletableFuture<List<PartitionResponse>> fetch(FetchRequest fetch, int timeoutMs) {
-    Fetch.Request request = request(fetch);
-    return connection
-        .call(Fetch.V1, request, timeoutMs)
-        .answer()
-        .thenApply(response -> responses(request.partitions(), response.answers()));
   }
 
   /**
    * Fetches within a fetch session. A {@code sequence} of 0 starts the session, and that first
    * response lists every partition in request order.
    */
-  CompletableFuture<FetchSet.Response> fetchInSession(
+  CompletableFuture<FetchSet.Response> fetch(
       int sequence, FetchRequest fetch, List<PartitionId> forgotten, int timeoutMs) {
     Fetch.Request request = request(fetch);
     return connection
@@ -160,7 +131,7 @@ record Version1(
                         .toList(),
                     sequence == 0
                         ? responses(request.partitions(), response.answers())
-                        : response.answers().stream().map(Version1::response).toList()));
+                        : response.answers().stream().map(BrokerApi::response).toList()));
   }
 
   private static Fetch.Request request(FetchRequest fetch) {
@@ -185,7 +156,7 @@ record Version1(
         answer.logStart(),
         answer.from(),
         answer.to(),
-        Dialect.inMemory(answer.entries()));
+        (Bytes) answer.entries());
   }
 
   private static List<PartitionResponse> responses(
@@ -204,8 +175,8 @@ record Version1(
     return responses;
   }
 
-  @Override
-  public CompletableFuture<List<Long>> offsets(List<OffsetRequest> requests) {
+  /** Looks up offsets. The results are in request order, with −1 where there is none. */
+  CompletableFuture<List<Long>> offsets(List<OffsetRequest> requests) {
     List<ListOffsets.Query> queries = new ArrayList<>(requests.size());
     for (OffsetRequest request : requests) {
       queries.add(

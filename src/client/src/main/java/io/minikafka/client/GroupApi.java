@@ -9,31 +9,21 @@ import io.minikafka.protocol.LeaveGroup;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The group requests of protocol version 1. Heartbeats are long polls that return the assignment. A
- * commit covers several partitions, each with its fencing token.
+ * A group member's requests, which complete like those of {@link BrokerApi}. Heartbeats are long
+ * polls that return the assignment. A commit covers several partitions, each with its fencing
+ * token.
  */
-record GroupVersion1(Connection connection, int requestTimeoutMs) implements GroupDialect {
+record GroupApi(Connection connection, int requestTimeoutMs) {
 
-  @Override
-  public int version() {
-    return 1;
-  }
-
-  @Override
-  public String newMember() {
-    return UUID.randomUUID().toString();
-  }
-
-  @Override
-  public CompletableFuture<MemberAssignment> join(
+  CompletableFuture<MemberAssignment> join(
       GroupSettings settings, String member, List<String> topics) {
     JoinGroup.Request request =
         new JoinGroup.Request(
@@ -50,43 +40,30 @@ record GroupVersion1(Connection connection, int requestTimeoutMs) implements Gro
         .thenApply(
             answer ->
                 new MemberAssignment(
-                    member,
                     answer.generation(),
                     answer.assignment(),
                     answer.pending(),
                     answer.maxHeartbeatWaitMs(),
-                    granted(answer.owned())));
+                    answer.owned()));
   }
 
-  @Override
-  public CompletableFuture<Optional<MemberAssignment>> heartbeat(Beat beat, int timeoutMs) {
-    Heartbeat.Request request =
-        new Heartbeat.Request(
-            beat.group(), beat.member(), beat.assignment(), beat.waitMs(), beat.owned());
+  /** Sends a heartbeat and returns the current assignment. */
+  CompletableFuture<MemberAssignment> heartbeat(Heartbeat.Request request, int timeoutMs) {
     return connection
         .call(Heartbeat.V1, request, timeoutMs)
         .answer()
         .thenApply(
             answer ->
-                Optional.of(
-                    new MemberAssignment(
-                        beat.member(),
-                        answer.generation(),
-                        answer.assignment(),
-                        answer.pending(),
-                        0,
-                        granted(answer.owned()))));
+                new MemberAssignment(
+                    answer.generation(), answer.assignment(), answer.pending(), 0, answer.owned()));
   }
 
-  private static List<MemberAssignment.Granted> granted(List<JoinGroup.Granted> owned) {
-    return owned.stream()
-        .map(one -> new MemberAssignment.Granted("", one.topic(), one.partition(), one.grant()))
-        .toList();
-  }
-
-  @Override
-  public CompletableFuture<Void> commit(
-      String group, String member, long generation, Map<PartitionClaim, CommittedOffset> offsets) {
+  /**
+   * Commits the offsets atomically. Fails with {@link CommitRefusedException} if any partition is
+   * rejected.
+   */
+  CompletableFuture<Void> commit(
+      String group, String member, Map<PartitionClaim, CommittedOffset> offsets) {
     List<PartitionClaim> claims = List.copyOf(offsets.keySet());
     List<OffsetCommit.Partition> parts = new ArrayList<>(claims.size());
     offsets.forEach(
@@ -106,7 +83,7 @@ record GroupVersion1(Connection connection, int requestTimeoutMs) implements Gro
             (answer, thrown) -> {
               if (thrown != null) {
                 throw Failures.of(thrown) instanceof ServerException refusal
-                    ? GroupDialect.refused(group, claims, refusal)
+                    ? refused(group, claims, refusal)
                     : Failures.of(thrown);
               }
               check(group, claims, answer);
@@ -124,14 +101,13 @@ record GroupVersion1(Connection connection, int requestTimeoutMs) implements Gro
       ErrorCode error = ErrorCode.of(answer.answers().get(i).error());
       if (error != ErrorCode.NONE) {
         List<PartitionClaim> refused = List.of(claims.get(i));
-        throw GroupDialect.refused(
+        throw refused(
             group, refused, new ServerException(error, "%s; nothing was stored".formatted(error)));
       }
     }
   }
 
-  @Override
-  public CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
+  CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
       String group, Map<TopicPartition, UUID> partitions) {
     List<TopicPartition> names = List.copyOf(partitions.keySet());
     List<PartitionId> ids = new ArrayList<>(names.size());
@@ -162,11 +138,36 @@ record GroupVersion1(Connection connection, int requestTimeoutMs) implements Gro
             });
   }
 
-  @Override
-  public CompletableFuture<Void> leave(String group, String member, boolean keepSeat) {
+  CompletableFuture<Void> leave(String group, String member, boolean keepSeat) {
     return connection
         .call(LeaveGroup.V1, new LeaveGroup.Request(group, member, keepSeat), requestTimeoutMs)
         .answer()
         .thenApply(left -> null);
+  }
+
+  /**
+   * Converts a commit's rejection to {@link CommitRefusedException}. Other errors are returned
+   * unchanged.
+   */
+  private static MinikafkaException refused(
+      String group, Collection<PartitionClaim> claims, ServerException refusal) {
+    return switch (refusal.error()) {
+      case UNKNOWN_MEMBER,
+          NOT_OWNER,
+          ILLEGAL_GENERATION,
+          REBALANCE_IN_PROGRESS,
+          FENCED_INSTANCE,
+          UNKNOWN_TOPIC,
+          OFFSET_OUT_OF_RANGE,
+          INVALID_REQUEST ->
+          new CommitRefusedException(
+              refusal.error(),
+              "group %s rejected the commit of %s: %s"
+                  .formatted(
+                      group,
+                      claims.stream().map(PartitionClaim::partition).toList(),
+                      refusal.getMessage()));
+      default -> refusal;
+    };
   }
 }
