@@ -5,11 +5,13 @@ import io.minikafka.broker.records.RawRecord;
 import io.minikafka.broker.schedule.Window.Job;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.PartitionStore;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Partitioner;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
@@ -38,11 +40,11 @@ final class Copies {
   private final Topic target;
   private final Executor executor;
   private final NavigableMap<Long, Job> unread = new TreeMap<>();
-  private final Map<Integer, List<Copy>> byPartition = new TreeMap<>();
+  private final List<Copy> ready = new ArrayList<>();
   private final List<Job> finished = new ArrayList<>();
   private Optional<Refusal> problem = Optional.empty();
 
-  private record Copy(Job job, ByteBuffer entry) {}
+  private record Copy(Job job, int partition, ByteBuffer entry) {}
 
   /**
    * @param finished the jobs whose copies are durable, and those that have left the log
@@ -100,23 +102,41 @@ final class Copies {
     record.writeEntry(entry);
     byte[] key = Bytes.of(Objects.requireNonNull(record.key())).toArray();
     int partition = Partitioner.MURMUR2.partition(key, target.partitions().size());
-    byPartition.computeIfAbsent(partition, _ -> new ArrayList<>()).add(new Copy(job, entry.flip()));
+    ready.add(new Copy(job, partition, entry.flip()));
   }
 
   private CompletableFuture<Outcome> write(Arena arena) {
     List<CompletableFuture<?>> appends = new ArrayList<>();
-    byPartition.forEach(
-        (partition, copies) -> {
-          copies.sort(Comparator.comparing(copy -> copy.job.position()));
-          appends.add(
-              target
-                  .partitions()
-                  .get(partition)
-                  .appendUnchecked(batch(copies, arena))
-                  .thenAcceptAsync(result -> onAppended(partition, copies, result), executor));
-        });
+    byPartition()
+        .forEach(
+            (partition, copies) -> {
+              appends.add(
+                  target
+                      .partitions()
+                      .get(partition)
+                      .appendUnchecked(batch(copies, arena))
+                      .thenAcceptAsync(result -> onAppended(partition, copies, result), executor));
+            });
     return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> new Outcome(finished, problem));
+  }
+
+  /**
+   * Stops at the first job for an offline partition. No mark could cover the copies after that job,
+   * so the restart that brings the partition back would repeat them.
+   */
+  private Map<Integer, List<Copy>> byPartition() {
+    Map<Integer, List<Copy>> batches = new TreeMap<>();
+    ready.sort(Comparator.comparing(copy -> copy.job.position()));
+    for (Copy copy : ready) {
+      PartitionStore.Snapshot state = target.partitions().get(copy.partition).snapshot();
+      if (state.isOffline()) {
+        refuse(copy.partition, BrokerError.PARTITION_OFFLINE, "it is offline: " + state.offline());
+        break;
+      }
+      batches.computeIfAbsent(copy.partition, _ -> new ArrayList<>()).add(copy);
+    }
+    return batches;
   }
 
   /**
@@ -138,12 +158,15 @@ final class Copies {
 
   private void onAppended(int partition, List<Copy> copies, AppendResult result) {
     if (result instanceof AppendResult.Refused(Refusal why)) {
-      String message =
-          "cannot append to %s-%d: %s".formatted(target.name(), partition, why.message());
-      problem = Optional.of(Refusal.of(why.error(), message));
+      refuse(partition, why.error(), why.message());
     } else {
       copies.forEach(copy -> finished.add(copy.job));
     }
+  }
+
+  private void refuse(int partition, BrokerError error, String cause) {
+    String message = "cannot append to %s-%d: %s".formatted(target.name(), partition, cause);
+    problem = Optional.of(Refusal.of(error, message));
   }
 
   private static ByteBuffer allocate(Arena arena, int bytes) {

@@ -11,7 +11,9 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -31,23 +33,37 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cancellation that was acknowledged before its job's due time is below the high watermark of
  * step 1, so it always wins. A crash between steps 3 and 4 repeats step 3, so a job can be
- * duplicated but not lost.
+ * duplicated but not lost. At most {@link #MAX_REPEATS} copies lack a mark at any time. If the
+ * target refuses a job, no mark can pass it, so the schedule waits when it has reached that limit.
  *
- * <p>Compaction may run meanwhile. If it removes a cancellation that step 2 has not seen yet, it
- * has removed the job before, and step 3 does not find that job in the log.
+ * <p>Between rounds, a refill reads the log again for the jobs that did not fit into the window.
+ * Step 3 sees them only when the refill has caught up with step 2, so they have passed the same
+ * cancellations. No job is late as long as half a window lasts longer than the refill.
+ *
+ * <p>Compaction may run meanwhile. If it removes a cancellation that step 2 or a refill has not
+ * seen yet, it has removed the job before, and step 3 does not find that job in the log.
  *
  * <p>One thread, and one {@link #step} at a time.
  */
 final class Delivery {
-  /** A step copies at most this much, or one job of any size. It also reads this much. */
+  /** A step copies at most this much, or one job of any size. */
   private static final int STEP_BYTES = 1 << 20;
 
-  private static final int STEP_JOBS = 1_000;
+  /** Small, because each step of another schedule can wait for several such reads. */
+  private static final int READ_BYTES = 128 << 10;
+
+  private static final int MAX_REPEATS = 1_000;
+
+  /** A refill reads for this long between two rounds. */
+  private static final long REFILL_TURN_MS = 250;
 
   private final Target schedule;
   private final Partition log;
   private final Dependencies dependencies;
   private final Window window = new Window();
+
+  /** The finished jobs that no mark covers, because an earlier job was refused. */
+  private final NavigableSet<Position> unmarked = new TreeSet<>();
 
   private Marks marks;
   private boolean marksAreStored = true;
@@ -55,6 +71,12 @@ final class Delivery {
 
   /** The window has seen the records below this offset. */
   private long next;
+
+  /** The running refill has seen the records below this offset. */
+  private long refillNext;
+
+  /** When the last round ended, unless the next one is to begin at once. */
+  private OptionalLong refillTurnFromMs = OptionalLong.empty();
 
   /** No job waits below this offset, so a refill starts here. */
   private long firstWaiting;
@@ -123,6 +145,9 @@ final class Delivery {
           BrokerError.PARTITION_OFFLINE, "the schedule is offline: " + log.snapshot().offline());
     }
     if (round == null) {
+      if (isTurnOfRefill()) {
+        return completedFuture(refill());
+      }
       round = beginRound();
     }
     return next < round.endOffset ? completedFuture(read(round)) : deliver(round, target);
@@ -134,6 +159,7 @@ final class Delivery {
   }
 
   private Round beginRound() {
+    refillTurnFromMs = OptionalLong.empty();
     long timeMs = dependencies.clock.getAsLong();
     PartitionStore.Snapshot now = log.snapshot();
     if (marks.exceeds(log.resumeOffset())) {
@@ -143,10 +169,9 @@ final class Delivery {
     }
     if (now.epoch() != filledFrom.epoch()) {
       firstWaiting = 0;
+      unmarked.clear();
     }
-    if (window.needsRefill()
-        || now.epoch() != filledFrom.epoch()
-        || now.start() != filledFrom.start()) {
+    if (now.epoch() != filledFrom.epoch() || now.start() != filledFrom.start()) {
       window.clear();
       next = firstWaiting;
       filledFrom = now;
@@ -163,41 +188,82 @@ final class Delivery {
       }
       return Result.done(Next.AWAIT_TRANSACTION);
     }
-    return RawRecord.scanCommitted(schedule, next, to, STEP_BYTES, this::apply)
+    return RawRecord.scanCommitted(schedule, next, to, READ_BYTES, this::apply)
         .map(
             offset -> {
-              advanceTo(offset, false);
+              next = advance(next, offset);
               return Next.READ_MORE;
             });
   }
 
   private boolean apply(long offset, RawRecord record) {
-    boolean waits = record.value() != null && !marks.isFinished(offset, record.timestamp());
+    boolean waits = waits(offset, record);
     window.apply(offset, record, waits);
-    advanceTo(offset, false);
-    advanceTo(offset + 1, waits);
+    next = advancePast(next, offset, waits);
     return true;
   }
 
-  private void advanceTo(long offset, boolean passesWaitingJob) {
-    if (firstWaiting == next && !passesWaitingJob) {
-      firstWaiting = offset;
+  private boolean waits(long offset, RawRecord record) {
+    return record.value() != null
+        && !marks.isFinished(offset, record.timestamp())
+        && !unmarked.contains(new Position(record.timestamp(), offset));
+  }
+
+  /** Moves a scan over offsets without a waiting job, and returns its new offset. */
+  private long advance(long from, long to) {
+    if (firstWaiting == from) {
+      firstWaiting = to;
     }
-    next = offset;
+    return to;
+  }
+
+  private long advancePast(long from, long offset, boolean waits) {
+    advance(from, waits ? offset : offset + 1);
+    return offset + 1;
+  }
+
+  private boolean isTurnOfRefill() {
+    if (!window.isRefilling() || refillTurnFromMs.isEmpty()) {
+      return false;
+    }
+    // The clock may have been set back.
+    return Math.abs(dependencies.clock.getAsLong() - refillTurnFromMs.getAsLong()) < REFILL_TURN_MS;
+  }
+
+  private Result<Next> refill() {
+    if (refillNext >= next) {
+      window.endRefill();
+      return Result.done(Next.READ_MORE);
+    }
+    return switch (RawRecord.scanCommitted(schedule, refillNext, next, READ_BYTES, this::reapply)) {
+      case Result.Done<Long>(Long offset) -> {
+        refillNext = advance(refillNext, offset);
+        yield Result.done(Next.READ_MORE);
+      }
+      case Result.Refused<Long>(var why) -> {
+        // The jobs in the window do not depend on this read, which the next turn retries.
+        refillTurnFromMs = OptionalLong.empty();
+        boolean jobsWait =
+            window.needsRefill() && window.first().dueMs() <= dependencies.clock.getAsLong();
+        yield jobsWait ? Result.refused(why) : Result.done(Next.PAUSE);
+      }
+    };
+  }
+
+  private boolean reapply(long offset, RawRecord record) {
+    boolean waits = waits(offset, record);
+    window.reapply(offset, record, waits);
+    refillNext = advancePast(refillNext, offset, waits);
+    return true;
   }
 
   private CompletableFuture<Result<Next>> deliver(Round current, Result<Topic> target) {
     // The clock may have been set back during the round.
     Position due = Position.endOf(Math.min(current.timeMs, dependencies.clock.getAsLong()));
     noteProgress(due);
-    List<Job> jobs = window.firstJobs(due, STEP_JOBS, STEP_BYTES);
+    List<Job> jobs = window.firstJobs(due, MAX_REPEATS - unmarked.size(), STEP_BYTES);
     if (jobs.isEmpty()) {
-      round = null;
-      // If cancellations have emptied the window, a refill without this mark would fill it with
-      // the same jobs, and empty it again.
-      return window.needsRefill()
-          ? mark(current, window.first())
-          : completedFuture(Result.done(Next.PAUSE));
+      return endRound(current, due);
     }
     return target.compose(
         topic -> {
@@ -210,6 +276,24 @@ final class Delivery {
               .whenComplete((_, _) -> dependencies.largeCopy.release(permits))
               .thenCompose(outcome -> finish(current, due, outcome));
         });
+  }
+
+  private CompletableFuture<Result<Next>> endRound(Round current, Position due) {
+    Position finishedTo = Position.min(window.first(), due);
+    if (unmarked.lower(finishedTo) != null) {
+      // The refused job was cancelled or replaced.
+      return mark(current, finishedTo);
+    }
+    round = null;
+    refillTurnFromMs = OptionalLong.of(dependencies.clock.getAsLong());
+    if (window.tryBeginRefill()) {
+      refillNext = firstWaiting;
+      if (window.needsRefill()) {
+        // If cancellations have emptied the window, a restart would fill it with the same jobs.
+        return mark(current, window.first());
+      }
+    }
+    return completedFuture(window.isRefilling() ? refill() : Result.done(Next.PAUSE));
   }
 
   private void noteProgress(Position due) {
@@ -235,14 +319,18 @@ final class Delivery {
     if (copies.finished().isEmpty()) {
       return completedFuture(result);
     }
-    copies.finished().forEach(window::remove);
+    for (Job job : copies.finished()) {
+      window.remove(job);
+      unmarked.add(job.position());
+    }
     // A mark beyond the clock would be true too, but the following marks would not cover it.
-    return mark(current, window.first().isBefore(due) ? window.first() : due)
+    return mark(current, Position.min(window.first(), due))
         .thenApply(stored -> stored.flatMap(_ -> result));
   }
 
   private CompletableFuture<Result<Next>> mark(Round current, Position before) {
     marks = marks.with(current.endOffset, before);
+    unmarked.headSet(before).clear();
     marksAreStored = false;
     return storeMarks();
   }

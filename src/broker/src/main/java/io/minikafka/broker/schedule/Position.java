@@ -10,6 +10,10 @@ record Position(long dueMs, long offset) implements Comparable<Position> {
     return new Position(timeMs, Long.MAX_VALUE);
   }
 
+  static Position min(Position one, Position other) {
+    return one.isBefore(other) ? one : other;
+  }
+
   boolean isBefore(Position other) {
     return compareTo(other) < 0;
   }

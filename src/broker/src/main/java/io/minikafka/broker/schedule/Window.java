@@ -16,8 +16,12 @@ import java.util.TreeMap;
  *
  * <p>The window has every waiting job before its <em>horizon</em>, among the records that it was
  * given. When it overflows, it evicts its latest job and lowers the horizon to that job. Later jobs
- * are only in the log, so the caller must {@link #clear} the window and read the log again once the
- * window is empty.
+ * are only in the log.
+ *
+ * <p>A <em>refill</em> raises the horizon. The caller gives the window the same records again, and
+ * it collects the earliest jobs from the horizon on in its free space. These are only
+ * <em>candidates</em> until the refill ends, because a record that it has not reached may cancel
+ * them. A refill leaves the jobs before the horizon alone, so they can be delivered meanwhile.
  */
 final class Window {
   /** The heap for one job: its three objects, and its entries in the two maps. */
@@ -27,6 +31,10 @@ final class Window {
   private final MessageDigest sha256;
   private Map<Key, Job> byKey = new HashMap<>();
   private Position horizon = Position.END;
+
+  /** The candidates are between the horizon and this position. Without a refill, they are equal. */
+  private Position refillHorizon = Position.END;
+
   private int capacity = 1;
 
   /**
@@ -61,6 +69,18 @@ final class Window {
    * @param waits whether the record is a job that is not finished
    */
   void apply(long offset, RawRecord record, boolean waits) {
+    var position = new Position(record.timestamp(), offset);
+    update(position, record, waits && position.isBefore(horizon));
+  }
+
+  /** Like {@link #apply}, for the next record of a refill. */
+  void reapply(long offset, RawRecord record, boolean waits) {
+    var position = new Position(record.timestamp(), offset);
+    boolean isCandidate = !position.isBefore(horizon) && position.isBefore(refillHorizon);
+    update(position, record, waits && isCandidate);
+  }
+
+  private void update(Position position, RawRecord record, boolean adds) {
     ByteBuffer keyBytes = record.key();
     if (keyBytes == null) {
       // Only an import can append such a record.
@@ -69,12 +89,15 @@ final class Window {
     sha256.update(keyBytes.duplicate());
     ByteBuffer digest = ByteBuffer.wrap(sha256.digest());
     var key = new Key(digest.getLong(), digest.getLong());
-    Job replaced = byKey.get(key);
-    if (replaced != null) {
-      remove(replaced);
+    Job other = byKey.get(key);
+    if (other != null) {
+      if (other.position.offset() >= position.offset()) {
+        // A refill has found this job again, or one that it replaced.
+        return;
+      }
+      remove(other);
     }
-    var position = new Position(record.timestamp(), offset);
-    if (waits && position.isBefore(horizon)) {
+    if (adds) {
       var job = new Job(position, key, Math.toIntExact(record.entryBytes()));
       byPosition.put(position, job);
       byKey.put(key, job);
@@ -86,7 +109,8 @@ final class Window {
     while (byPosition.size() > capacity) {
       Job latest = byPosition.lastEntry().getValue();
       remove(latest);
-      horizon = latest.position;
+      refillHorizon = latest.position;
+      horizon = Position.min(horizon, refillHorizon);
     }
   }
 
@@ -99,7 +123,7 @@ final class Window {
   List<Job> firstJobs(Position before, int maxJobs, int maxBytes) {
     List<Job> jobs = new ArrayList<>();
     long bytes = 0;
-    for (Job job : byPosition.headMap(before).values()) {
+    for (Job job : byPosition.headMap(Position.min(before, horizon)).values()) {
       bytes += job.bytes;
       if (jobs.size() == maxJobs || (bytes > maxBytes && !jobs.isEmpty())) {
         break;
@@ -111,17 +135,40 @@ final class Window {
 
   /** No job waits before this position, which is {@link Position#END} if none waits at all. */
   Position first() {
-    return byPosition.isEmpty() ? horizon : byPosition.firstKey();
+    return byPosition.isEmpty() ? horizon : Position.min(horizon, byPosition.firstKey());
   }
 
-  /** Whether the window is empty although jobs may wait in the log. */
+  /** Whether the window has no job before its horizon, although jobs may wait in the log. */
   boolean needsRefill() {
-    return byPosition.isEmpty() && horizon.isBefore(Position.END);
+    return first().equals(horizon) && horizon.isBefore(Position.END);
+  }
+
+  /**
+   * Begins a refill if none runs, jobs may wait in the log, and half of the window is free. One
+   * half then has to last while the log is read, and the other half takes the candidates.
+   */
+  boolean tryBeginRefill() {
+    if (isRefilling() || horizon.equals(Position.END) || byPosition.size() > capacity / 2) {
+      return false;
+    }
+    refillHorizon = Position.END;
+    return true;
+  }
+
+  /** A refill ends by itself if earlier jobs leave no space for a candidate. */
+  boolean isRefilling() {
+    return horizon.isBefore(refillHorizon);
+  }
+
+  /** Call when the refill has reached the last record that was applied. */
+  void endRefill() {
+    horizon = refillHorizon;
   }
 
   void clear() {
     byPosition.clear();
     byKey.clear();
     horizon = Position.END;
+    refillHorizon = Position.END;
   }
 }
