@@ -103,7 +103,7 @@ public final class GroupTable {
       case GroupRecord.ConfigKey _ -> {
         long before = Footprint.ofConfig(name, config(name));
         if (record instanceof GroupRecord.Config config) {
-          configs.put(name, new GroupConfig(config.values(), limits.defaults().brokerDefaults()));
+          configs.put(name, limits.defaults().withOverrides(config.values()));
         } else {
           configs.remove(name);
         }

@@ -10,6 +10,7 @@ import io.minikafka.broker.data.slowclient.WriteSchedule;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.directory.LeaderEpochs;
+import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.security.Security;
 import io.minikafka.topic.Topics;
 import java.util.Optional;
@@ -45,7 +46,16 @@ public record DataPlane(
   }
 
   public Session open(Caller caller, Endpoint endpoint, Session.Peer peer) {
-    return new Session(this, caller, endpoint, peer);
+    return new Session(this, caller, endpoint, peer, Optional.empty());
+  }
+
+  /**
+   * Opens a session that lasts for one request. The coordinator does not track it as a connection.
+   *
+   * @param coldReader outlives the session, so that later requests find its downloads
+   */
+  public Session openForRequest(Caller caller, Session.Peer peer, NonBlockingReader coldReader) {
+    return new Session(this, caller, Endpoint.DEFAULT, peer, Optional.of(coldReader));
   }
 
   public LeaderEpochs epochs() {
@@ -54,6 +64,10 @@ public record DataPlane(
 
   public Locator locator() {
     return new Locator(topics);
+  }
+
+  public boolean isStopping() {
+    return parkedFetches.shareFetches.isDraining();
   }
 
   /** Completes every parked request and parks no more: the broker is shutting down. */

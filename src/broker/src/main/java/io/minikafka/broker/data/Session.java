@@ -74,7 +74,10 @@ public final class Session {
   final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
   final FetchTurn fetchTurn = new FetchTurn();
   final ReadAhead readAhead = new ReadAhead(this);
-  final NonBlockingReader coldReader = new NonBlockingReader();
+  final NonBlockingReader coldReader;
+
+  /** False for a session of {@link DataPlane#openForRequest}. */
+  private final boolean isConnection;
 
   final NativeDivergence divergence = new NativeDivergence();
 
@@ -127,7 +130,14 @@ public final class Session {
     }
   }
 
-  Session(DataPlane data, Caller caller, Endpoint endpoint, Peer peer) {
+  Session(
+      DataPlane data,
+      Caller caller,
+      Endpoint endpoint,
+      Peer peer,
+      Optional<NonBlockingReader> sharedReader) {
+    this.isConnection = sharedReader.isEmpty();
+    this.coldReader = sharedReader.orElseGet(NonBlockingReader::new);
     this.endpoint = endpoint;
     this.data = data;
     this.caller = caller;
@@ -232,7 +242,9 @@ public final class Session {
   /** Abandons the waiting requests and frees their resources, after the connection has closed. */
   public void close() {
     authentication.close();
-    coldReader.close();
+    if (isConnection) {
+      coldReader.close();
+    }
     readAhead.clear();
     burst.drain();
     List.copyOf(waiting).forEach(FetchRun::abandon);
@@ -358,6 +370,10 @@ public final class Session {
       Function<GroupResult, Reply<R>> reply) {
     GroupCall<R> call = new GroupCall<>(this, done, reply);
     groupCalls.add(call);
+    if (!isConnection) {
+      data.coordinator().ask(0, event, call);
+      return;
+    }
     data.clients().onGroupRequest(caller);
     data.coordinator().ask(caller.connection(), event, call);
     if (!inGroups) {

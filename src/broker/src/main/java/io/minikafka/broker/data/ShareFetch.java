@@ -3,7 +3,6 @@ package io.minikafka.broker.data;
 import static io.minikafka.security.Operation.READ;
 
 import io.minikafka.PartitionId;
-import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.codec.Blob;
@@ -17,6 +16,7 @@ import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareRequest.Adjustment;
 import io.minikafka.group.share.ShareResponse;
 import io.minikafka.partition.Partition;
+import io.minikafka.record.RecordView;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Handles one fetch or acknowledgement request from a share group's member, on the connection's
@@ -72,7 +73,7 @@ public final class ShareFetch {
       boolean wholeBatch,
       boolean closes) {}
 
-  /** Kafka batches, and the offsets in them that the member now holds. */
+  /** The records that were read, and the offsets in them that the member now holds. */
   public record Delivery(Blob records, List<DeliveredRange> acquired) {}
 
   /**
@@ -94,7 +95,8 @@ public final class ShareFetch {
   private final DataPlane data;
   private final ActiveShareFetches active;
   private final Request request;
-  private final FetchEncoder encoder;
+  private final ShareFormat format;
+  private final Function<ShareRequest.Fetch, ShareRequest> toEvent;
   private final Consumer<Reply<Response>> done;
   private final Map<PartitionId, Refusal> acknowledgementErrors = new HashMap<>();
   private final Map<PartitionId, Refusal> fetchErrors = new HashMap<>();
@@ -107,12 +109,42 @@ public final class ShareFetch {
   /** {@code encoder} must return Kafka batches in pooled memory. */
   public ShareFetch(
       ShareSession session, Request request, FetchEncoder encoder, Consumer<Reply<Response>> done) {
+    this(session, request, new ShareFormat.KafkaBatches(encoder), fetch -> fetch, done);
+  }
+
+  /**
+   * Joins the group, and fetches one record of the topic for a worker with a token. The delivery
+   * consists of native log entries.
+   *
+   * @param onRecord sees the record within those entries, on any thread. It may be called again.
+   */
+  public static ShareFetch ofOneRecord(
+      ShareSession session,
+      String topic,
+      int maxWaitMs,
+      Consumer<RecordView> onRecord,
+      Consumer<Reply<Response>> done) {
+    return new ShareFetch(
+        session,
+        new Request(Map.of(), 1, 1, maxWaitMs, false, false),
+        new ShareFormat.OneRecord(session.connection.data(), onRecord),
+        fetch -> new ShareRequest.JoinAndFetch(topic, fetch),
+        done);
+  }
+
+  private ShareFetch(
+      ShareSession session,
+      Request request,
+      ShareFormat format,
+      Function<ShareRequest.Fetch, ShareRequest> toEvent,
+      Consumer<Reply<Response>> done) {
     this.session = session;
     this.connection = session.connection;
     this.data = connection.data();
     this.active = data.parkedFetches().shareFetches;
     this.request = request;
-    this.encoder = encoder;
+    this.format = format;
+    this.toEvent = toEvent;
     this.done = done;
   }
 
@@ -136,6 +168,22 @@ public final class ShareFetch {
     }
     active.add(this);
     acquire(acknowledgements, wanted, Map.of());
+  }
+
+  /**
+   * After the response, the partitions whose acquired records could not be read yet, for example
+   * because they are still in the bucket.
+   */
+  public List<PartitionId> postponed() {
+    return reads.entrySet().stream()
+        .filter(entry -> !entry.getValue().madeProgress())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** After the response, whether the fetch acquired any offsets, with or without records. */
+  public boolean hasAcquired() {
+    return !reads.isEmpty();
   }
 
   /** Any thread. */
@@ -180,7 +228,8 @@ public final class ShareFetch {
             id -> data.topics().partition(id).filter(this::isReady).map(ShareFetch::bounds),
             send);
     ask(
-        new ShareRequest.Fetch(session.worker, acknowledgements, demand, request.closes),
+        toEvent.apply(
+            new ShareRequest.Fetch(session.worker, acknowledgements, demand, request.closes)),
         result -> onFetched((ShareResponse.Fetched) result, wanted),
         why -> {
           acknowledgements.keySet().forEach(id -> acknowledgementErrors.put(id, why));
@@ -279,17 +328,11 @@ public final class ShareFetch {
     Fetcher.fetchNow(
         connection,
         positions,
-        new Fetcher.Limits(
-            0, 0, request.maxBytes, overhead, Fetcher.Api.KAFKA_SHARE_FETCH, false, isolation),
-        (entries, partition, fromOffset, aborted) -> {
-          int storedBytes = entries.length();
-          Blob records = encoder.encode(entries, partition, fromOffset, aborted);
-          if (records.length() > 0) {
-            Objects.requireNonNull(reads.get(partition.id()))
-                .scan((BufferPool.Loan) records, storedBytes);
-          }
-          return records;
-        },
+        format.limits(request.maxBytes, overhead, isolation),
+        (entries, partition, fromOffset, aborted) ->
+            format
+                .encoderFor(Objects.requireNonNull(reads.get(partition.id())))
+                .encode(entries, partition, fromOffset, aborted),
         reply -> {
           switch (reply) {
             case Reply.Answer<List<Fetcher.PartitionData>>(var results) ->

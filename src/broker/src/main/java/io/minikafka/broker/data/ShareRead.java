@@ -86,6 +86,18 @@ final class ShareRead {
             all.stream().mapToInt(BatchSpan::bytes).max().orElseThrow());
   }
 
+  /** Notes a read that found no record before offset {@code next}. */
+  void onAbsent(long next) {
+    batches.clear();
+    coveredEnd = next;
+  }
+
+  /** Notes a read that found a record at the first acquired offset. */
+  void onRecord(int bytes) {
+    onAbsent(first + 1);
+    batches.add(new BatchSpan(first, first + 1, bytes, true));
+  }
+
   /** Records the result. The fetcher may have dropped the batches that {@link #scan} saw. */
   void complete(Fetcher.PartitionData read) {
     if (read.records().length() == 0) {

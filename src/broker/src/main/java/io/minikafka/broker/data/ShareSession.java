@@ -41,10 +41,10 @@ public final class ShareSession {
   private int nextEpoch = 1;
   private boolean abandoned;
 
-  private ShareSession(Session connection, String group, String member) {
+  private ShareSession(Session connection, String group, Worker worker) {
     this.connection = connection;
     this.group = group;
-    this.worker = new Worker(member, connection.id());
+    this.worker = worker;
     this.shared = connection.data().parkedFetches();
   }
 
@@ -53,9 +53,13 @@ public final class ShareSession {
    * locks.
    */
   public static ShareSession open(Session connection, String group, String member) {
-    find(connection, group, member).ifPresent(ShareSession::remove);
-    var opened = new ShareSession(connection, group, member);
-    connection.shareSessions.put(new Key(group, member), opened);
+    return open(connection, group, new Worker(member, connection.id()));
+  }
+
+  public static ShareSession open(Session connection, String group, Worker worker) {
+    find(connection, group, worker.member()).ifPresent(ShareSession::remove);
+    var opened = new ShareSession(connection, group, worker);
+    connection.shareSessions.put(new Key(group, worker.member()), opened);
     return opened;
   }
 
@@ -107,7 +111,7 @@ public final class ShareSession {
   }
 
   /** Frees the session, but keeps its record locks. */
-  void remove() {
+  public void remove() {
     connection.shareSessions.remove(new Key(group, worker.member()), this);
     partitions.values().forEach(shared.shareWatches::remove);
     partitions.clear();

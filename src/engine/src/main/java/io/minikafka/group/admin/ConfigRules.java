@@ -29,7 +29,7 @@ final class ConfigRules {
     if (values.keySet().stream().noneMatch(GroupConfigKey::controlsDeadLetters)) {
       values.remove(GroupConfigKey.DEAD_LETTER_USER);
     }
-    var after = new GroupConfig(values, before.brokerDefaults());
+    GroupConfig after = before.withOverrides(values);
     if (Checks.refused(context, alter.ticket(), check(name, before, after))) {
       return;
     }

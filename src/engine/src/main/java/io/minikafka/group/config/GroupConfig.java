@@ -19,7 +19,6 @@ import static io.minikafka.group.config.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
 
 import io.minikafka.caller.Caller;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -29,9 +28,12 @@ import java.util.Optional;
  *
  * @param overrides the values that are set for the group
  * @param brokerDefaults the defaults that broker settings replace
+ * @param kafkaDefaults whether {@link #KAFKA_DEFAULTS} apply where no broker setting does
  */
 public record GroupConfig(
-    Map<GroupConfigKey, String> overrides, Map<GroupConfigKey, String> brokerDefaults) {
+    Map<GroupConfigKey, String> overrides,
+    Map<GroupConfigKey, String> brokerDefaults,
+    boolean kafkaDefaults) {
   /** The built-in defaults. */
   public static final GroupConfig DEFAULT = new GroupConfig(Map.of(), Map.of());
 
@@ -50,6 +52,11 @@ public record GroupConfig(
     brokerDefaults = Map.copyOf(brokerDefaults);
   }
 
+  public GroupConfig(
+      Map<GroupConfigKey, String> overrides, Map<GroupConfigKey, String> brokerDefaults) {
+    this(overrides, brokerDefaults, false);
+  }
+
   /** Where a share group starts in a topic that it has not read before. */
   public sealed interface OffsetReset {
     /** At the log start. */
@@ -62,11 +69,12 @@ public record GroupConfig(
     record ByDuration(Duration age) implements OffsetReset {}
   }
 
-  /** Adds {@link #KAFKA_DEFAULTS} for the configs whose default no broker setting replaces. */
-  public GroupConfig overKafkaDefaults() {
-    Map<GroupConfigKey, String> defaults = new HashMap<>(KAFKA_DEFAULTS);
-    defaults.putAll(brokerDefaults);
-    return new GroupConfig(overrides, defaults);
+  public GroupConfig withKafkaDefaults(boolean apply) {
+    return new GroupConfig(overrides, brokerDefaults, apply);
+  }
+
+  public GroupConfig withOverrides(Map<GroupConfigKey, String> values) {
+    return new GroupConfig(values, brokerDefaults, kafkaDefaults);
   }
 
   public boolean acknowledgesWrittenCommits() {
@@ -152,7 +160,8 @@ public record GroupConfig(
   }
 
   public String byDefault(GroupConfigKey key) {
-    return brokerDefaults.getOrDefault(key, key.byDefault());
+    return brokerDefaults.getOrDefault(
+        key, kafkaDefaults ? KAFKA_DEFAULTS.getOrDefault(key, key.byDefault()) : key.byDefault());
   }
 
   /** The property that holds the default on a Kafka broker, if it has one. */

@@ -9,6 +9,7 @@ import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.group.share.RecordLocks.Lock;
 import io.minikafka.group.share.ShareRequest.Adjustment;
@@ -16,6 +17,7 @@ import io.minikafka.group.share.ShareRequest.Demand;
 import io.minikafka.group.share.ShareResponse.Acquired;
 import io.minikafka.group.share.ShareResponse.LimitReached;
 import io.minikafka.group.share.ShareResponse.Outcome;
+import io.minikafka.result.BrokerError;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,8 @@ final class DeliveryRules {
   static final int MAX_WAITING_RANGES = 5_000;
 
   private static final String NOT_HELD = "The member holds no records of this partition.";
+
+  private static final String NO_RENEWAL = "The group has share.renew.acknowledge.enable=false.";
 
   private final EventContext context;
   private final ShareGroup group;
@@ -92,7 +96,7 @@ final class DeliveryRules {
     }
     if (list.stream().anyMatch(one -> one.action() == Acknowledgement.Action.RENEW)
         && !config.shareRenewEnabled()) {
-      return Optional.of("The group has share.renew.acknowledge.enable=false.");
+      return Optional.of(NO_RENEWAL);
     }
     SharePartition partition = load(id);
     group.changed.add(id);
@@ -101,11 +105,37 @@ final class DeliveryRules {
         .or(() -> saveIfItFits(id, partition));
   }
 
+  /**
+   * Applies a receipt. Unlike {@link #fetch}, this never confirms an offset that is already
+   * finished, so success means that this request has changed this attempt.
+   */
+  GroupResult settle(ShareRequest.Settle request) {
+    PartitionId id = request.partition();
+    Worker holder =
+        group
+            .offsets
+            .get(id)
+            .flatMap(_ -> load(id).holder(request.offset()))
+            .filter(worker -> request.token().equals(worker.token()))
+            .orElse(null);
+    if (holder == null) {
+      return ShareRequest.Settle.STALE;
+    }
+    if (request.action() == Acknowledgement.Action.RENEW && !config.shareRenewEnabled()) {
+      return new Refused(BrokerError.NOT_POSSIBLE, NO_RENEWAL);
+    }
+    group.onActivity(holder, context.nowMs);
+    var one = new Acknowledgement(request.offset(), request.offset() + 1, request.action());
+    return acknowledge(id, List.of(one), holder)
+        .<GroupResult>map(full -> new Refused(BrokerError.LIMIT_REACHED, full))
+        .orElseGet(GroupResult.Done::new);
+  }
+
   private Outcome acquire(Worker worker, Demand demand) {
     if (group.member(worker.member()) == null) {
       return new ShareResponse.NotMember();
     }
-    Outcome started = new StartOffsets(context, group).startFor(demand);
+    Outcome started = new StartOffsets(context, group).startFor(worker, demand);
     if (started instanceof ShareResponse.TimeLookup) {
       return started;
     }

@@ -1,11 +1,13 @@
 package io.minikafka.group.share;
 
+import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.ShareRequest.Heartbeat;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.Objects;
@@ -60,6 +62,22 @@ final class HeartbeatRules {
           "The group epoch is %d, not %d. Rejoin.".formatted(group.epoch(), request.epoch()));
     }
     return update(known, request);
+  }
+
+  /**
+   * Joins or renews the member of workers with tokens. They run on many hosts, so the member names
+   * none: each change of it would be written to the offsets log.
+   */
+  Optional<GroupResult.Refused> join(String member, String topic) {
+    var join = new Heartbeat(member, Heartbeat.JOIN, null, "http", "", List.of(topic));
+    return Checks.groupName(table, name)
+        .or(
+            () ->
+                on(join) instanceof ShareResponse.Failed failed
+                    ? Checks.refuse(
+                        isOtherKind() ? BrokerError.NOT_POSSIBLE : BrokerError.LIMIT_REACHED,
+                        failed.message())
+                    : Optional.empty());
   }
 
   ShareResponse create() {

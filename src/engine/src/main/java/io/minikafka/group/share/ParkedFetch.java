@@ -32,6 +32,7 @@ final class ParkedFetch extends Timed {
   void complete(EventContext context, ShareResponse.Outcome outcome) {
     if (group.parked.remove(this)) {
       context.table.deadlines.forget(this);
+      group.onActivity(worker, context.nowMs);
       context.answer(
           ticket, new ShareResponse.Fetched(rejected, outcome, context.table.config(group.name)));
     }

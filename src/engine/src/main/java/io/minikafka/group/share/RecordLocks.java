@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The locks on the records that the members of one group have acquired and not yet acknowledged.
@@ -42,7 +43,11 @@ final class RecordLocks extends Timed {
   }
 
   static long bytes(List<LockedRange> ranges) {
-    return ranges.isEmpty() ? 0 : PARTITION_BYTES + (long) RANGE_BYTES * ranges.size();
+    long bytes = ranges.isEmpty() ? 0 : PARTITION_BYTES;
+    for (LockedRange range : ranges) {
+      bytes += RANGE_BYTES + range.lock.worker.tokenBytes();
+    }
+    return bytes;
   }
 
   long bytes() {
@@ -76,6 +81,10 @@ final class RecordLocks extends Timed {
     return byPartition.keySet().stream()
         .filter(id -> of(id).stream().map(LockedRange::lock).anyMatch(which))
         .toList();
+  }
+
+  Stream<Worker> holders() {
+    return byPartition.values().stream().flatMap(List::stream).map(range -> range.lock.worker);
   }
 
   Map<PartitionId, Long> counts() {

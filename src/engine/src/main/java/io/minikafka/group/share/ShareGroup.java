@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A share group (kind 3): its members, locks and parked fetches. */
@@ -81,6 +82,13 @@ final class ShareGroup extends Group {
   void renew(String member, long nowMs) {
     sessionEndMs.put(member, nowMs + table.config(name).shareSessionMs());
     table.deadlines.watch(this);
+  }
+
+  /** A worker with a token sends no heartbeats, so its work renews its member's session. */
+  void onActivity(Worker worker, long nowMs) {
+    if (worker.hasToken() && members.containsKey(worker.member())) {
+      renew(worker.member(), nowMs);
+    }
   }
 
   /**
@@ -154,7 +162,12 @@ final class ShareGroup extends Group {
         .filter(changes::containsKey)
         .findFirst()
         .map(changes::get)
-        .ifPresent(reason -> nextEpoch(context, reason));
+        .ifPresent(
+            reason -> {
+              nextEpoch(context, reason);
+              // These workers get no assignment. They look up their topic for each fetch.
+              new DeliveryRules(context, this).stopWaiting(Worker::hasToken);
+            });
   }
 
   /**
@@ -201,6 +214,8 @@ final class ShareGroup extends Group {
 
   @Override
   protected void expire(EventContext context) {
+    Stream.concat(locks.holders(), parked.stream().map(fetch -> fetch.worker))
+        .forEach(worker -> onActivity(worker, context.nowMs));
     for (String id : memberIds()) {
       if (sessionEndMs.getOrDefault(id, Long.MAX_VALUE) <= context.nowMs) {
         remove(context, List.of(id), id + " timed out");

@@ -149,12 +149,11 @@ final class SharePartition {
 
   /** Applies all acknowledgements, or returns why this copy must be discarded. */
   Optional<String> acknowledge(List<Acknowledgement> acknowledgements, Lock renewed) {
-    String member = renewed.worker().member();
     for (Acknowledgement one : acknowledgements) {
       // As in Kafka, offsets below the start are ignored: they are never delivered again.
       for (Map.Entry<Long, State> entry : slice(one.first(), one.end()).entrySet()) {
         State old = entry.getValue();
-        if (old.lock == null || !old.lock.worker().member().equals(member)) {
+        if (old.lock == null || !renewed.worker().mayAcknowledgeFor(old.lock.worker())) {
           return Optional.of(
               "The member does not hold offset %d. Its lock may have expired."
                   .formatted(entry.getKey()));
@@ -169,6 +168,13 @@ final class SharePartition {
       }
     }
     return Optional.empty();
+  }
+
+  /** The worker that has the offset locked, if any. */
+  Optional<Worker> holder(long offset) {
+    return Optional.ofNullable(states.floorEntry(offset))
+        .map(entry -> entry.getValue().lock)
+        .map(Lock::worker);
   }
 
   /** Releases the matching locks. If the records were never sent, their delivery does not count. */

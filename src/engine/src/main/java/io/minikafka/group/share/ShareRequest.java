@@ -9,6 +9,7 @@ import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,24 @@ public sealed interface ShareRequest extends KafkaRequest {
       Demand demand,
       boolean closes)
       implements ShareRequest {}
+
+  /**
+   * The fetch of a worker with a token, which first joins the group. It is refused with
+   * NOT_POSSIBLE if the group is of another kind.
+   */
+  record JoinAndFetch(String topic, Fetch fetch) implements ShareRequest {}
+
+  /**
+   * Acknowledges one offset, if the worker with this token has it locked. It is refused with
+   * NOT_POSSIBLE if the group does not allow the action.
+   */
+  record Settle(PartitionId partition, long offset, UUID token, Acknowledgement.Action action)
+      implements ShareRequest {
+    public static final GroupResult.Refused STALE =
+        new GroupResult.Refused(
+            BrokerError.NOT_OWNER,
+            "The receipt's lock has ended: it was settled, it expired, or the broker restarted");
+  }
 
   /**
    * What a fetch wants to acquire.
@@ -120,6 +139,14 @@ public sealed interface ShareRequest extends KafkaRequest {
               () ->
                   context.answer(
                       ticket, DeliveryRules.withoutGroup(fetch, context.table.config(group))));
+      case JoinAndFetch(String topic, Fetch fetch) ->
+          new HeartbeatRules(context, group)
+              .join(fetch.worker.member(), topic)
+              .ifPresentOrElse(
+                  refused -> context.answer(ticket, refused),
+                  () -> fetch.handle(context, ticket, group));
+      case Settle settle ->
+          context.answer(ticket, delivery.map(rules -> rules.settle(settle)).orElse(Settle.STALE));
       case Adjust adjust ->
           context.answer(
               ticket,
@@ -153,6 +180,7 @@ public sealed interface ShareRequest extends KafkaRequest {
     return switch (this) {
       case Heartbeat beat -> beat.epoch() > 0 ? Effect.MAY_WRITE : Effect.WRITE;
       case Create _, Fetch _, DeadLettersWritten _, Redrive _, RedriveFailed _ -> Effect.WRITE;
+      case JoinAndFetch _, Settle _ -> Effect.WRITE;
       case Adjust _, Appended _, StopWaiting _ -> Effect.MAY_WRITE;
     };
   }

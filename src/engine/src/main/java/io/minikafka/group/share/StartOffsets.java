@@ -3,6 +3,7 @@ package io.minikafka.group.share;
 import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfig.OffsetReset;
 import io.minikafka.group.share.ShareRequest.Demand;
 import io.minikafka.group.share.ShareResponse.Acquired;
@@ -49,7 +50,7 @@ final class StartOffsets {
    * @return {@link TimeLookup} or {@link LimitReached} if some could not be stored, and otherwise
    *     {@link Acquired#NOTHING}
    */
-  Outcome startFor(Demand demand) {
+  Outcome startFor(Worker worker, Demand demand) {
     Outcome outcome = Acquired.NOTHING;
     Stream<PartitionId> unstarted =
         demand.partitions().stream().filter(id -> group.offsets.get(id).isEmpty());
@@ -58,7 +59,7 @@ final class StartOffsets {
       Outcome started =
           partitions.size() < topic.partitions()
               ? commit(partitions, _ -> 0)
-              : startNewTopic(partitions, demand);
+              : startNewTopic(partitions, offsetReset(worker), demand);
       if (started instanceof TimeLookup) {
         return started;
       }
@@ -67,8 +68,17 @@ final class StartOffsets {
     return outcome;
   }
 
-  private Outcome startNewTopic(List<PartitionId> partitions, Demand demand) {
-    return switch (context.table.config(group.name).shareOffsetReset()) {
+  /**
+   * An HTTP worker is not a Kafka client, so it has no reason to expect Kafka's default, which
+   * skips the jobs that were sent before the first worker.
+   */
+  private OffsetReset offsetReset(Worker worker) {
+    GroupConfig config = context.table.config(group.name);
+    return (worker.hasToken() ? config.withKafkaDefaults(false) : config).shareOffsetReset();
+  }
+
+  private Outcome startNewTopic(List<PartitionId> partitions, OffsetReset reset, Demand demand) {
+    return switch (reset) {
       case OffsetReset.Earliest _ ->
           commit(partitions, id -> demand.logs().apply(id).map(LogBounds::start).orElse(0L));
       case OffsetReset.Latest _ ->

@@ -78,8 +78,7 @@ public record KafkaEnv(
    * those of an earlier release.
    */
   public GroupConfig groupDefaults(BrokerSettings settings) {
-    GroupConfig own = GroupDefaults.of(settings);
-    return active ? own.overKafkaDefaults() : own;
+    return GroupDefaults.of(settings).withKafkaDefaults(active);
   }
 
   /**

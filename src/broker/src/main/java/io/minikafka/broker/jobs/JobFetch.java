@@ -1,0 +1,215 @@
+package io.minikafka.broker.jobs;
+
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.ResourceType.TOPIC;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.minikafka.PartitionId;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.data.Session;
+import io.minikafka.broker.data.ShareFetch;
+import io.minikafka.broker.data.ShareSession;
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.share.Worker;
+import io.minikafka.partition.Partition;
+import io.minikafka.record.RecordView;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request for the next job, on one thread. It repeats a {@link ShareFetch} of one record until
+ * that delivers a job or the wait is over.
+ *
+ * <p>A fetch can acquire an offset that has no record, such as a transaction's marker, or one that
+ * cannot be read. Another fetch then follows even after the wait, because an empty response
+ * promises that no job was available. For the same reason, a partition that failed is reported if
+ * the others have no job.
+ */
+final class JobFetch {
+  /** The fetcher delays a read this long for a quota. A longer delay is left to the client. */
+  private static final int MAX_QUOTA_DELAY_MS = 500;
+
+  private static final Refusal POSTPONED =
+      Refusal.of(BrokerError.PARTITION_OFFLINE, "The next job cannot be read yet; retry");
+
+  private final DataPlane data;
+  private final Session session;
+  private final ShareSession share;
+  private final String group;
+  private final String topic;
+  private final UUID token;
+  private final long deadlineNanos;
+  private final Consumer<Reply<Optional<Job>>> done;
+
+  /** The partitions that later fetches of this request leave out. */
+  private final Map<PartitionId, Refusal> failed = new LinkedHashMap<>();
+
+  /** The partitions in {@link #share}. */
+  private List<PartitionId> watched = List.of();
+
+  private @Nullable ShareFetch fetch;
+  private boolean finished;
+
+  // Written by the thread that reads the record, before the fetch responds.
+  private @Nullable JobHead head;
+  private int recordEnd;
+
+  JobFetch(
+      DataPlane data,
+      Session session,
+      String group,
+      String topic,
+      UUID token,
+      long waitMs,
+      Consumer<Reply<Optional<Job>>> done) {
+    this.data = data;
+    this.session = session;
+    String member = "http:" + session.caller().principal() + ":" + topic;
+    this.share = ShareSession.open(session, group, Worker.withToken(member, token));
+    this.group = group;
+    this.topic = topic;
+    this.token = token;
+    this.deadlineNanos = data.timers().nanoTime() + MILLISECONDS.toNanos(waitMs);
+    this.done = done;
+  }
+
+  void start() {
+    switch (admit()) {
+      case Result.Refused<Topic>(Refusal why) -> finish(Reply.failure(why));
+      case Result.Done<Topic>(Topic found) -> fetchFrom(found);
+    }
+  }
+
+  void abandon() {
+    finish(new Reply.Abandoned<>());
+  }
+
+  /** Runs before each fetch, because the ACLs and the topic can change during a wait. */
+  private Result<Topic> admit() {
+    Optional<Refusal> denied =
+        session
+            .access()
+            .check(READ, GROUP, group)
+            .or(() -> session.access().check(READ, TOPIC, topic));
+    if (denied.isPresent()) {
+      return Result.refused(denied.get());
+    }
+    if (data.isStopping()) {
+      return Result.refused(BrokerError.SHUTTING_DOWN, "The broker is shutting down");
+    }
+    if (session.fetchDelayMs() > MAX_QUOTA_DELAY_MS) {
+      return Result.refused(BrokerError.THROTTLED, "The user's fetch quota is used up; retry");
+    }
+    return data.topics()
+        .topic(topic)
+        .filter(found -> !found.isInternal())
+        .map(Result::done)
+        .orElseGet(() -> Result.refused(Refusal.unknownTopic(topic)));
+  }
+
+  private void fetchFrom(Topic found) {
+    List<PartitionId> partitions = new ArrayList<>();
+    found.partitions().stream().map(Partition::id).forEach(partitions::add);
+    // The token is random, so a backlog in one partition cannot starve the others.
+    Collections.rotate(partitions, token.hashCode());
+    failed.keySet().removeIf(id -> !id.topicId().equals(found.id()));
+    partitions.removeIf(failed::containsKey);
+    if (partitions.isEmpty()) {
+      finishWithoutJob();
+      return;
+    }
+    List<PartitionId> forgotten =
+        watched.stream()
+            .filter(id -> failed.containsKey(id) || !id.topicId().equals(found.id()))
+            .toList();
+    watched = partitions;
+    if (!share.update(partitions, forgotten)) {
+      finish(Reply.failure(BrokerError.THROTTLED, "The memory for fetch sessions is full; retry"));
+      return;
+    }
+    fetch = ShareFetch.ofOneRecord(share, topic, waitLeftMs(), this::onRecord, this::onReply);
+    fetch.start();
+  }
+
+  private int waitLeftMs() {
+    return Math.clamp(
+        NANOSECONDS.toMillis(deadlineNanos - data.timers().nanoTime()), 0, Integer.MAX_VALUE);
+  }
+
+  private void onRecord(RecordView record) {
+    head = JobHead.of(record);
+    recordEnd = record.at() + record.bytes();
+  }
+
+  private void onReply(Reply<ShareFetch.Response> reply) {
+    if (!(reply instanceof Reply.Answer<ShareFetch.Response>(var response))) {
+      finish(reply.map(_ -> Optional.empty()));
+    } else if (!response.deliveries().isEmpty()) {
+      deliver(response);
+    } else if (!finished) {
+      fetchAgain(Objects.requireNonNull(fetch), response.fetchErrors());
+    }
+  }
+
+  private void deliver(ShareFetch.Response response) {
+    var delivery = response.deliveries().entrySet().iterator().next();
+    DeliveredRange range = delivery.getValue().acquired().getFirst();
+    JobHead read = Objects.requireNonNull(head);
+    var job =
+        new Job(
+            new Receipt(group, delivery.getKey(), range.first(), token),
+            range.count(),
+            response.lockMs(),
+            read,
+            delivery.getValue().records(),
+            recordEnd - Math.max(0, read.valueBytes()));
+    finish(Reply.answer(Optional.of(job)));
+  }
+
+  private void fetchAgain(ShareFetch previous, Map<PartitionId, Refusal> errors) {
+    failed.putAll(errors);
+    if (waitLeftMs() > 0) {
+      start();
+    } else if (previous.hasAcquired()) {
+      previous.postponed().forEach(id -> failed.putIfAbsent(id, POSTPONED));
+      start();
+    } else {
+      finishWithoutJob();
+    }
+  }
+
+  private void finishWithoutJob() {
+    finish(
+        failed.isEmpty()
+            ? Reply.answer(Optional.empty())
+            : Reply.failure(failed.values().iterator().next()));
+  }
+
+  private void finish(Reply<Optional<Job>> reply) {
+    if (finished) {
+      return;
+    }
+    finished = true;
+    if (!(reply instanceof Reply.Abandoned<?>)) {
+      // Closing the session would otherwise release the job's lock.
+      share.remove();
+    }
+    session.close();
+    done.accept(reply);
+  }
+}

@@ -1,0 +1,107 @@
+package io.minikafka.broker.jobs;
+
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.GROUP;
+
+import io.minikafka.Pressure;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.data.Session;
+import io.minikafka.caller.Caller;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.result.GroupResult;
+import io.minikafka.group.share.Acknowledgement;
+import io.minikafka.group.share.ShareRequest;
+import io.minikafka.partition.NonBlockingReader;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Takes jobs and settles their receipts. Both need READ on the group and topic. Thread-safe. */
+public final class JobQueues {
+  private static final Refusal TOPIC_GONE =
+      Refusal.of(BrokerError.NOT_OWNER, "The receipt's topic does not exist any more");
+
+  private final DataPlane data;
+  private final SecureRandom random = new SecureRandom();
+
+  /** With a reader for each request, the bucket's cache would drop a part after every job. */
+  private final NonBlockingReader coldReader = new NonBlockingReader();
+
+  public JobQueues(DataPlane data) {
+    this.data = data;
+  }
+
+  /**
+   * Locks the group's next job, and creates the group if necessary.
+   *
+   * @param thread the thread of this call, of {@code done} and of the returned action
+   * @param done receives empty if no job was available within {@code waitMs}
+   * @return the action that abandons the request, without using an attempt of any job
+   */
+  public Runnable next(
+      Caller caller,
+      String group,
+      String topic,
+      long waitMs,
+      Executor thread,
+      Consumer<Reply<Optional<Job>>> done) {
+    Session session = data.openForRequest(caller, new RequestPeer(thread), coldReader);
+    var token = new UUID(random.nextLong(), random.nextLong());
+    var fetch = new JobFetch(data, session, group, topic, token, waitMs, done);
+    fetch.start();
+    return fetch::abandon;
+  }
+
+  /** How long the caller must wait until its fetch quota allows another job. */
+  public int quotaDelayMs(Caller caller) {
+    return data.security().quotas().fetch().delayMs(caller.principal());
+  }
+
+  /**
+   * Applies the action to the attempt that the receipt names, durably. The refusal is NOT_OWNER if
+   * that attempt is over. The future completes on any thread.
+   */
+  public CompletableFuture<Result<GroupResult>> settle(
+      Caller caller, Receipt receipt, Acknowledgement.Action action) {
+    Access access = data.security().access(caller);
+    Optional<String> topic = data.topics().nameOf(receipt.partition().topicId());
+    Optional<Refusal> refusal =
+        access
+            .check(READ, GROUP, receipt.group())
+            .or(
+                () ->
+                    topic.isEmpty()
+                        ? Optional.of(TOPIC_GONE)
+                        : access.checkResolvedTopic(READ, topic.get()));
+    if (refusal.isPresent()) {
+      return CompletableFuture.completedFuture(Result.refused(refusal.get()));
+    }
+    var settle =
+        new ShareRequest.Settle(receipt.partition(), receipt.offset(), receipt.token(), action);
+    return data.coordinator().ask(ticket -> new GroupEvent.Kafka(ticket, receipt.group(), settle));
+  }
+
+  /** A session of one request has no further requests to slow down. */
+  private record RequestPeer(Executor thread) implements Session.Peer {
+    @Override
+    public void execute(Runnable work) {
+      thread.execute(work);
+    }
+
+    @Override
+    public void slowDown(Pressure pressure) {}
+
+    @Override
+    public boolean congested() {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,238 @@
+package io.minikafka.broker.jobs;
+
+import static io.minikafka.group.share.Acknowledgement.Action.FINISH;
+import static io.minikafka.group.share.Acknowledgement.Action.RENEW;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.broker.Entries;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.jobs.JobsRig.Request;
+import io.minikafka.broker.jobs.JobsRig.Taken;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.group.result.GroupDescription.MemberView;
+import io.minikafka.group.share.Acknowledgement;
+import io.minikafka.group.share.ShareRequest;
+import io.minikafka.group.share.Worker;
+import io.minikafka.result.BrokerError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@NullMarked
+class JobQueuesTest {
+  private static final int SESSION_MS = 45_000;
+
+  private JobsRig rig;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    rig = new JobsRig(directory, 2);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    rig.close();
+  }
+
+  @Test
+  void waitingWorkersGetOneJobEach() {
+    List<Request> waiting = List.of(rig.next(20_000), rig.next(20_000), rig.next(20_000));
+    rig.send(1, "a", "b");
+    rig.advanceMs(19_900);
+    assertEquals("a", waiting.get(0).job().orElseThrow().value());
+    assertEquals("b", waiting.get(1).job().orElseThrow().value());
+    assertFalse(waiting.get(2).reply().isDone());
+    rig.advanceMs(100);
+    assertEquals(Optional.empty(), waiting.get(2).job());
+  }
+
+  @Test
+  void waitMayExceedTheLimitOfAFetchAndTheSessionTimeout() {
+    Request waiting = rig.next(60_000);
+    long generation = rig.describe().orElseThrow().summary().generation();
+    rig.advanceMs(59_000);
+    rig.send(0, "late");
+    rig.advanceMs(0);
+    assertEquals("late", waiting.job().orElseThrow().value());
+    assertEquals(generation, rig.describe().orElseThrow().summary().generation());
+  }
+
+  @Test
+  void memberStaysForOneSessionAfterItsLastWork() {
+    rig.configure(GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS, 10 * SESSION_MS);
+    rig.send(0, "slow");
+    Receipt receipt = rig.take().orElseThrow().receipt();
+    rig.advanceMs(5 * SESSION_MS / 2);
+    assertEquals(List.of("http:ann:t"), members());
+    assertEquals(Map.of(rig.partition(0), 1L), rig.describe().orElseThrow().inFlight());
+    assertEquals(BrokerError.NONE, rig.settle(receipt, FINISH));
+    rig.advanceMs(SESSION_MS - 100);
+    assertEquals(BrokerError.GROUP_IN_USE, deleteGroup());
+    rig.advanceMs(100);
+    assertEquals(List.of(), members());
+    assertEquals(BrokerError.NONE, deleteGroup());
+    assertEquals(BrokerError.NOT_OWNER, rig.settle(receipt, FINISH));
+    assertEquals(Optional.empty(), rig.describe());
+  }
+
+  @Test
+  void requestsOfAKnownMemberWriteNothingWhileTheQueueIsEmpty() {
+    rig.take();
+    long end = offsetsLogEnd();
+    rig.take();
+    rig.next(100);
+    rig.advanceMs(100);
+    assertEquals(end, offsetsLogEnd());
+  }
+
+  @Test
+  void disconnectUsesNoAttempt() {
+    Request waiting = rig.next(20_000);
+    waiting.abandon().run();
+    assertInstanceOf(Reply.Abandoned.class, waiting.reply().resultNow());
+    rig.send(0, "job");
+    for (int i = 0; i < 10; i++) {
+      // The coordinator has locked the job, but the response has not left.
+      rig.begin(20_000).abandon().run();
+      rig.advanceMs(0);
+    }
+    assertEquals(1, rig.take().orElseThrow().attempt());
+  }
+
+  @Test
+  void disconnectAfterTheResponseKeepsTheLock() {
+    rig.send(0, "job");
+    Request request = rig.next(0);
+    request.abandon().run();
+    assertEquals(Optional.empty(), rig.take());
+    assertEquals(BrokerError.NONE, rig.settle(request.job().orElseThrow().receipt(), FINISH));
+  }
+
+  @Test
+  void backlogInOnePartitionDoesNotStarveAnother() {
+    for (int i = 0; i < 64; i++) {
+      rig.send(0, "first");
+      rig.send(1, "second");
+    }
+    Set<String> values = new HashSet<>();
+    for (int i = 0; i < 64; i++) {
+      values.add(rig.take().orElseThrow().value());
+    }
+    assertEquals(Set.of("first", "second"), values);
+  }
+
+  @Test
+  void failedPartitionIsReportedOnlyIfNoOtherHasAJob() {
+    rig.take();
+    rig.send(0, "unreadable");
+    rig.broker.store(rig.topic, 0).readFailure = Optional.of(new IOException("a deliberate fault"));
+    for (int i = 0; i < 20; i++) {
+      rig.send(1, "readable");
+      assertEquals("readable", rig.take().orElseThrow().value());
+    }
+    assertEquals(BrokerError.STORAGE_FAILED, rig.next(0).reply().resultNow().error());
+    rig.broker.store(rig.topic, 0).readFailure = Optional.empty();
+    assertEquals(1, rig.take().orElseThrow().attempt());
+  }
+
+  @Test
+  void waitingWorkerNoticesAnAddedPartition() throws Exception {
+    Request waiting = rig.next(20_000);
+    rig.broker.topics.addPartitions("t", 3, false).get();
+    rig.onTopicsChanged();
+    Entries.append(
+        rig.broker.topics.topic("t").orElseThrow().partitions().get(2), Entries.batch("job"));
+    rig.advanceMs(0);
+    assertEquals("job", waiting.job().orElseThrow().value());
+  }
+
+  @Test
+  void waitingWorkerNoticesADeletedTopic() throws Exception {
+    Request waiting = rig.next(20_000);
+    rig.broker.delete("t");
+    rig.onTopicsChanged();
+    assertEquals(BrokerError.UNKNOWN_TOPIC, waiting.reply().resultNow().error());
+  }
+
+  @Test
+  void unknownTopicCreatesNoGroup() throws Exception {
+    rig.broker.delete("t");
+    assertEquals(BrokerError.UNKNOWN_TOPIC, rig.next(0).reply().resultNow().error());
+    assertEquals(Optional.empty(), rig.describe());
+  }
+
+  @Test
+  void shutdownEndsTheWait() {
+    Request waiting = rig.next(20_000);
+    rig.data.stop();
+    rig.advanceMs(0);
+    assertEquals(BrokerError.SHUTTING_DOWN, waiting.reply().resultNow().error());
+  }
+
+  @Test
+  void disabledRenewalKeepsTheLock() {
+    rig.configure(GroupConfigKey.SHARE_RENEW_ACKNOWLEDGE_ENABLE, false);
+    rig.send(0, "job");
+    Receipt receipt = rig.take().orElseThrow().receipt();
+    assertEquals(BrokerError.NOT_POSSIBLE, rig.settle(receipt, RENEW));
+    assertEquals(BrokerError.NONE, rig.settle(receipt, FINISH));
+    assertEquals(BrokerError.NOT_OWNER, rig.settle(receipt, RENEW));
+  }
+
+  @Test
+  void kafkaClientWithTheSameMemberIdCannotAcknowledge() {
+    rig.send(0, "job");
+    Taken job = rig.take().orElseThrow();
+    rig.askGroup(
+        new ShareRequest.Fetch(
+            new Worker("http:ann:t", 0),
+            Map.of(rig.partition(0), List.of(new Acknowledgement(0, 1, FINISH))),
+            ShareRequest.Demand.NONE,
+            true));
+    assertEquals(BrokerError.NONE, rig.settle(job.receipt(), FINISH));
+  }
+
+  @Test
+  void malformedReceiptIsNotParsed() {
+    rig.send(0, "job");
+    String text = rig.take().orElseThrow().receipt().text();
+    assertTrue(text.matches("[\\w-]+"), text);
+    for (int length = 0; length < text.length(); length++) {
+      assertEquals(Optional.empty(), Receipt.parse(text.substring(0, length)));
+    }
+    for (String bad : List.of(text + "AAAA", "not Base64", "_".repeat(text.length()))) {
+      assertEquals(Optional.empty(), Receipt.parse(bad));
+    }
+  }
+
+  private List<String> members() {
+    return rig.describe().orElseThrow().members().stream().map(MemberView::member).toList();
+  }
+
+  private BrokerError deleteGroup() {
+    return JobsRig.error(rig.ask(ticket -> new GroupEvent.DeleteGroup(ticket, "g", false)));
+  }
+
+  private long offsetsLogEnd() {
+    return rig.broker
+        .topics
+        .topic("__consumer_offsets")
+        .orElseThrow()
+        .partitions()
+        .getFirst()
+        .highWatermark();
+  }
+}
