@@ -180,6 +180,12 @@ public final class Groups {
         .anyMatch(member -> member.topics().contains(topic));
   }
 
+  /** Whether any group has a committed offset in the partition. */
+  public boolean hasCommits(PartitionId partition) {
+    return table.groups.values().stream()
+        .anyMatch(group -> group.offsets.get(partition).isPresent());
+  }
+
   /** The partitions in which a commit was beyond the end of the recovered or repaired log. */
   public Set<PartitionId> loweredCommits() {
     return Set.copyOf(table.loweredCommits);

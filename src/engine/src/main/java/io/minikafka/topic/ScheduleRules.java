@@ -17,8 +17,8 @@ import java.util.Optional;
 /**
  * The rules for the configs of a schedule, which is a topic with {@code schedule.target.topic}.
  *
- * <p>A topic is a schedule from its creation to its deletion. If an existing topic became one, all
- * its records would be delivered as jobs. If a schedule became an ordinary topic, retention would
+ * <p>An existing topic becomes a schedule only on an explicit request, because all its records are
+ * then delivered as jobs. A schedule never becomes an ordinary topic, because retention would
  * delete its jobs. An empty target pauses a schedule instead.
  */
 public final class ScheduleRules {
@@ -78,12 +78,10 @@ public final class ScheduleRules {
   static Optional<Refusal> check(TopicEntry entry, Registry topics, int format, int limit) {
     Optional<TopicSettings> before = topics.topic(entry.name()).map(old -> old.entry().own());
     boolean isSchedule = entry.own().isSchedule();
-    if (before.isPresent() && before.get().isSchedule() != isSchedule) {
+    if (before.filter(TopicSettings::isSchedule).isPresent() && !isSchedule) {
       return invalid(
-          isSchedule
-              ? TARGET + " can be added only when a topic is created; create a new topic"
-              : TARGET
-                  + " cannot be removed, because retention would delete the waiting jobs; make it empty to pause the schedule, or delete the topic");
+          TARGET
+              + " cannot be removed, because retention would delete the waiting jobs; make it empty to pause the schedule, or delete the topic");
     }
     if (!isSchedule) {
       return Optional.empty();
@@ -113,6 +111,38 @@ public final class ScheduleRules {
         .flatMap(ScheduleRules::targetError)
         .flatMap(ScheduleRules::invalid)
         .or(() -> oldTarget.isEmpty() ? limitError(topics, limit) : Optional.empty());
+  }
+
+  /**
+   * Checks a change that turns an ordinary topic into a schedule. The caller checks its records and
+   * its groups.
+   *
+   * @param confirmed whether the request has asked for the conversion
+   */
+  static Optional<Refusal> conversionError(Topic topic, Registry topics, boolean confirmed) {
+    if (topic.partitions().size() != 1) {
+      return Optional.of(
+          cannotConvert(
+              topic,
+              "it has %d partitions, and a schedule has one".formatted(topic.partitions().size())));
+    }
+    if (topics.topics().stream()
+        .anyMatch(one -> one.entry().own().scheduleTarget().equals(Optional.of(topic.name())))) {
+      return Optional.of(cannotConvert(topic, "it is the target of a schedule"));
+    }
+    return confirmed
+        ? Optional.empty()
+        : invalid(
+            "%s would turn the existing topic '%s' into a schedule, and run its records as jobs. A producer may have auto-created it. This cannot be undone, so use 'minikafka topic alter', or 'minikafka apply --allow-data-loss'"
+                .formatted(TARGET, topic.name()));
+  }
+
+  /** The error for an ordinary topic that must stay one. */
+  public static Refusal cannotConvert(Topic topic, String reason) {
+    return Refusal.invalid(
+        "settings." + TARGET,
+        "%s cannot be added to the existing topic '%s', because %s. If a producer has auto-created it, create another schedule with an empty target, copy the jobs with 'minikafka search --resend-to', and then set the target"
+            .formatted(TARGET, topic.name(), reason));
   }
 
   private static Optional<Refusal> limitError(Registry topics, int limit) {

@@ -286,7 +286,7 @@ public enum SettingKey {
       "schedule.target.topic",
       FormatVersion.SCHEDULES,
       range(Unit.TOPIC, 0, 0).imported(Import.NEVER).kafka(Kafka.EXTENSION),
-      "Makes a new topic a schedule, which copies each record to this topic at the record's"
+      "Makes the topic a schedule, which copies each record to this topic at the record's"
           + " timestamp. An empty value pauses a schedule.");
 
   private static final String TOPIC_NAME_STRATEGY =

@@ -40,6 +40,7 @@ final class TopicChanges {
   private final Published published;
   private final Supplier<UUID> ids;
   private final MetadataLimit memory;
+  private final DeletedSchedules deletedSchedules;
 
   /** The state that lookups see, which {@link Topics} holds. */
   interface Published {
@@ -74,7 +75,8 @@ final class TopicChanges {
       ChangeQueue queue,
       Published published,
       Supplier<UUID> ids,
-      MetadataLimit memory) {
+      MetadataLimit memory,
+      DeletedSchedules deletedSchedules) {
     this.stores = stores;
     this.opener = opener;
     this.catalog = catalog;
@@ -82,6 +84,7 @@ final class TopicChanges {
     this.published = published;
     this.ids = ids;
     this.memory = memory;
+    this.deletedSchedules = deletedSchedules;
   }
 
   /**
@@ -112,15 +115,29 @@ final class TopicChanges {
         });
   }
 
+  /**
+   * @param convertible the ID of a topic that may become a schedule
+   */
   CompletableFuture<Result<TopicEntry>> alter(
-      String name, List<SettingChange> changes, boolean validateOnly) {
+      String name, List<SettingChange> changes, Optional<UUID> convertible, boolean validateOnly) {
     return withTopic(
         name,
-        topic -> topic.entry().own().with(changes).compose(own -> alter(topic, own, validateOnly)));
+        topic ->
+            topic
+                .entry()
+                .own()
+                .with(changes)
+                .compose(
+                    own ->
+                        alter(
+                            topic,
+                            own,
+                            convertible.equals(Optional.of(topic.id())),
+                            validateOnly)));
   }
 
   private CompletableFuture<Result<TopicEntry>> alter(
-      Topic before, TopicSettings own, boolean validateOnly) {
+      Topic before, TopicSettings own, boolean mayConvert, boolean validateOnly) {
     TopicEntry entry = before.entry();
     if (own.equals(entry.own())) {
       return now(Result.done(entry));
@@ -129,6 +146,11 @@ final class TopicChanges {
     Optional<Refusal> invalid =
         bucketError(entry.own(), own)
             .or(() -> registryError(entry.own(), changed))
+            .or(
+                () ->
+                    own.isSchedule() && !entry.own().isSchedule()
+                        ? ScheduleRules.conversionError(before, published.now(), mayConvert)
+                        : Optional.empty())
             .or(() -> scheduleError(changed));
     if (invalid.isPresent() || validateOnly) {
       return now(answer(invalid, changed));
@@ -244,6 +266,7 @@ final class TopicChanges {
             CompletableFuture<Void> nothing = CompletableFuture.completedFuture(null);
             return now(Result.done(new Deleted(topic.entry(), nothing)));
           }
+          deletedSchedules.beforeDeletion(topic.entry());
           return batch.store(
               content -> content.deleting(topic.entry()),
               error -> now(publishDeletion(topic, error)));

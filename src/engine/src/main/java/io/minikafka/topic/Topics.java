@@ -80,6 +80,7 @@ public final class Topics {
   private final Deletions deletions;
   private final StagedTopics staged;
   private final MetadataLimit memory;
+  private final DeletedSchedules deletedSchedules;
   private final long metadataBytes;
   private final boolean acceptMissingCatalog;
   private final int maxBatchBytes;
@@ -129,6 +130,7 @@ public final class Topics {
     this.maxBatchBytes = start.maxBatchBytes;
     this.metadataBytes = start.metadataBytes;
     this.memory = new MetadataLimit(() -> start.metadataBytes - sharedBytes.getAsLong());
+    this.deletedSchedules = new DeletedSchedules(stores.meta());
     this.queue = new ChangeQueue(dependencies.worker());
     this.deletions = new Deletions(stores, dependencies.worker(), this::forget, () -> stopping);
     this.staged = new StagedTopics(this, deletions, dependencies.worker());
@@ -172,6 +174,7 @@ public final class Topics {
     if (catalog.isMissing()) {
       new MissingCatalog(stores, catalog).begin(acceptMissingCatalog);
     }
+    deletedSchedules.load();
     dynamicDefaults = catalog.content().defaults();
     if (!dynamicDefaults.isEmpty()) {
       LOG.log(
@@ -208,7 +211,14 @@ public final class Topics {
               changes =
                   Optional.of(
                       new TopicChanges(
-                          stores, opener, catalog, queue, new Publisher(), ids, memory));
+                          stores,
+                          opener,
+                          catalog,
+                          queue,
+                          new Publisher(),
+                          ids,
+                          memory,
+                          deletedSchedules));
               deletions.resume(catalog.content().deleting());
             });
   }
@@ -379,6 +389,11 @@ public final class Topics {
     return topic(name).flatMap(topic -> topic.entry().own().scheduleTarget());
   }
 
+  /** Whether the last topic of this name was a schedule. See {@link DeletedSchedules}. */
+  public boolean wasSchedule(String name) {
+    return deletedSchedules.contains(name);
+  }
+
   /** Sets how many schedules may have a target. Existing ones are not affected. */
   public void limitSchedules(int limit) {
     maxSchedules = limit;
@@ -430,22 +445,25 @@ public final class Topics {
   /** Changes a topic's settings atomically. */
   public CompletableFuture<Result<TopicEntry>> alter(
       String name, List<SettingChange> settings, boolean validateOnly) {
-    return alter(name, settings, validateOnly, _ -> {});
+    return alter(name, settings, Optional.empty(), validateOnly, _ -> {});
   }
 
   /**
+   * @param convertible the ID of an ordinary topic that may become a schedule; the caller has
+   *     checked its records and its groups
    * @param before receives the topic's entry as it was before the change
    */
   public CompletableFuture<Result<TopicEntry>> alter(
       String name,
       List<SettingChange> settings,
+      Optional<UUID> convertible,
       boolean validateOnly,
       Consumer<TopicEntry> before) {
     return change(
         name,
         running -> {
           topic(name).map(Topic::entry).ifPresent(before);
-          return running.alter(name, settings, validateOnly);
+          return running.alter(name, settings, convertible, validateOnly);
         });
   }
 

@@ -41,7 +41,15 @@ public final class DeletionPreviews {
    * @param records empty if unknown; an upper bound unless {@code exact}
    */
   public record Preview(
-      OptionalLong records, boolean exact, List<String> loweredConfigs, boolean isProtected) {}
+      OptionalLong records,
+      boolean exact,
+      List<String> loweredConfigs,
+      boolean isProtected,
+      boolean convertsToSchedule) {
+    Preview ofConversion() {
+      return new Preview(records, exact, loweredConfigs, isProtected, true);
+    }
+  }
 
   /** Records before the offset can be deleted; if {@code exact}, all of them are. */
   private record Cutoff(long offset, boolean exact) {
@@ -91,6 +99,10 @@ public final class DeletionPreviews {
                       underHold(changed).loweredConfigs(underHold(topic.entry())).stream())
                   .distinct()
                   .toList();
+          if (changed.own().isSchedule() && !topic.entry().own().isSchedule()) {
+            // Every record is deleted once it has run as a job.
+            return count(topic, lowered, _ -> new Cutoff(Long.MAX_VALUE, false)).ofConversion();
+          }
           if (lowered.isEmpty()) {
             return count(topic, lowered, _ -> Cutoff.NONE);
           }
@@ -118,7 +130,7 @@ public final class DeletionPreviews {
 
   private static Preview count(Topic topic, List<String> lowered, Cutoffs cutoffs) {
     boolean isProtected = topic.entry().own().forbidsDeletion();
-    var unknown = new Preview(OptionalLong.empty(), false, lowered, isProtected);
+    var unknown = new Preview(OptionalLong.empty(), false, lowered, isProtected, false);
     var counter = new RecordCounter();
     long records = 0;
     boolean exact = true;
@@ -144,7 +156,7 @@ public final class DeletionPreviews {
         exact &= cutoff.exact && counted.isPresent();
       }
     }
-    return new Preview(OptionalLong.of(records), exact, lowered, isProtected);
+    return new Preview(OptionalLong.of(records), exact, lowered, isProtected, false);
   }
 
   /** Includes the records that are beyond a limit, but stay until their whole segment is. */

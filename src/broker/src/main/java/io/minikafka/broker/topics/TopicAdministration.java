@@ -13,6 +13,7 @@ import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.caller.Caller;
+import io.minikafka.coordinator.Coordinator;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
@@ -23,6 +24,7 @@ import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.TopicSettings;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
 import java.util.List;
@@ -58,6 +60,7 @@ public final class TopicAdministration {
   private static final System.Logger LOG = System.getLogger(TopicAdministration.class.getName());
 
   private final Topics topics;
+  private final Executor worker;
   private final RecordDeletion recordDeletion;
   private final DeletionPreviews previews;
   private final boolean deletionEnabled;
@@ -65,6 +68,7 @@ public final class TopicAdministration {
   private final Function<Caller, Access> access;
   private volatile Optional<TopicHistory> history = Optional.empty();
   private volatile Optional<Schedules> schedules = Optional.empty();
+  private volatile Optional<ScheduleConversion> conversion = Optional.empty();
 
   public TopicAdministration(
       Topics topics,
@@ -77,12 +81,22 @@ public final class TopicAdministration {
     this.access = access;
     this.deletionEnabled = deletionEnabled;
     this.topics = topics;
+    this.worker = worker;
     this.recordDeletion = new RecordDeletion(topics, worker);
     this.previews = new DeletionPreviews(topics, worker, wallClock);
   }
 
   public void useSchedules(Schedules running) {
     schedules = Optional.of(running);
+  }
+
+  /** Without this call, no existing topic can become a schedule. */
+  public void useCoordinator(Coordinator coordinator) {
+    conversion = Optional.of(new ScheduleConversion(coordinator, worker));
+  }
+
+  public ScheduleWarnings scheduleWarnings(Caller caller) {
+    return new ScheduleWarnings(topics, this::scheduleStatus, accessOf(caller));
   }
 
   /** Empty unless the topic is a schedule. */
@@ -116,6 +130,11 @@ public final class TopicAdministration {
   /** Whether a deleted topic of this name had records, and may still be restored. */
   public boolean wasRecentlyDeleted(String name) {
     return history.filter(kept -> kept.earlierPartitions(name).isPresent()).isPresent();
+  }
+
+  /** An ordinary topic in the place of a deleted schedule would never deliver its jobs. */
+  public boolean mayAutoCreate(String name) {
+    return !topics.wasSchedule(name);
   }
 
   /** A topic that may still be restored keeps its count, so that its keys keep their partitions. */
@@ -396,19 +415,23 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<TopicDescription>> updateConfig(
       Caller caller, String name, List<SettingChange> changes, boolean validateOnly) {
-    return updateConfig(caller, name, changes, validateOnly, _ -> {});
+    return updateConfig(caller, name, changes, false, validateOnly, _ -> {});
   }
 
+  /**
+   * @param mayConvert whether an ordinary topic may become a schedule
+   */
   public CompletableFuture<Result<TopicDescription>> updateConfig(
       Caller caller,
       String name,
       List<SettingChange> changes,
+      boolean mayConvert,
       boolean validateOnly,
       Consumer<String> warnings) {
     if (validateOnly || !hasHistory()) {
-      return alter(caller, name, changes, validateOnly);
+      return alter(caller, name, changes, mayConvert, validateOnly);
     }
-    return alter(caller, name, changes, true)
+    return alter(caller, name, changes, mayConvert, true)
         .thenCompose(
             valid ->
                 valid.compose(
@@ -419,11 +442,15 @@ public final class TopicAdministration {
                                 topics.topic(name).stream().toList(),
                                 _ -> topics.settings(changed.entry()),
                                 warnings)
-                            .thenCompose(_ -> alter(caller, name, changes, false))));
+                            .thenCompose(_ -> alter(caller, name, changes, mayConvert, false))));
   }
 
   private CompletableFuture<Result<TopicDescription>> alter(
-      Caller caller, String name, List<SettingChange> changes, boolean validateOnly) {
+      Caller caller,
+      String name,
+      List<SettingChange> changes,
+      boolean mayConvert,
+      boolean validateOnly) {
     return modify(
         caller,
         AuditAction.TOPIC_CONFIGURE,
@@ -432,7 +459,34 @@ public final class TopicAdministration {
         validateOnly,
         before ->
             checkTarget(caller, name, changes)
-                .compose(_ -> topics.alter(name, changes, validateOnly, before)));
+                .compose(
+                    _ ->
+                        mayConvert
+                            ? alterOrConvert(name, changes, validateOnly, before)
+                            : topics.alter(name, changes, Optional.empty(), validateOnly, before)));
+  }
+
+  /** The configs are validated first, because the check of a conversion reads the whole log. */
+  private CompletableFuture<Result<TopicEntry>> alterOrConvert(
+      String name, List<SettingChange> changes, boolean validateOnly, Consumer<TopicEntry> before) {
+    Optional<Topic> topic = topics.topic(name).filter(one -> becomesSchedule(one, changes));
+    if (topic.isEmpty() || conversion.isEmpty()) {
+      return topics.alter(name, changes, Optional.empty(), validateOnly, before);
+    }
+    return topics
+        .alter(name, changes, topic.map(Topic::id), true, _ -> {})
+        .thenCompose(valid -> valid.compose(_ -> conversion.orElseThrow().check(topic.get())))
+        .thenCompose(
+            checked ->
+                checked.compose(
+                    id -> topics.alter(name, changes, Optional.of(id), validateOnly, before)));
+  }
+
+  private static boolean becomesSchedule(Topic topic, List<SettingChange> changes) {
+    TopicSettings own = topic.entry().own();
+    return !own.isSchedule()
+        && own.with(changes) instanceof Result.Done<TopicSettings>(var changed)
+        && changed.isSchedule();
   }
 
   /**
@@ -551,7 +605,7 @@ public final class TopicAdministration {
 
   /** A new target moves a schedule's records there, so the caller must be allowed to do that. */
   private Result<Boolean> checkTarget(Caller caller, String name, List<SettingChange> changes) {
-    Access who = caller.equals(Caller.BROKER) ? Access.UNRESTRICTED : access.apply(caller);
+    Access who = accessOf(caller);
     Optional<String> current = topics.scheduleTarget(name);
     return changes.stream()
         .filter(change -> change.key().equals(SettingKey.SCHEDULE_TARGET_TOPIC.key()))
@@ -561,6 +615,10 @@ public final class TopicAdministration {
         .flatMap(target -> who.check(WRITE, TOPIC, target).or(() -> who.check(READ, TOPIC, name)))
         .map(Result::<Boolean>refused)
         .orElse(Result.done(true));
+  }
+
+  private Access accessOf(Caller caller) {
+    return caller.equals(Caller.BROKER) ? Access.UNRESTRICTED : access.apply(caller);
   }
 
   private <T> CompletableFuture<Result<T>> unlessInternal(

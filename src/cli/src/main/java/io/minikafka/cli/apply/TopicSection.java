@@ -27,6 +27,10 @@ import java.util.function.Consumer;
 
 /** Topics, with their partition counts and configs. */
 final class TopicSection implements Section {
+  private static final String TARGET = "schedule.target.topic";
+  private static final String CONVERSION =
+      "it is an ordinary topic, which a producer may have auto-created; as a schedule it runs its records as jobs, and that cannot be undone";
+
   private final AdminOption admin;
   private final Map<String, YamlValue> names = new HashMap<>();
   private final List<Declared> declared = new ArrayList<>();
@@ -100,11 +104,11 @@ final class TopicSection implements Section {
             .setPartitionCount(topic.partitions.orElse(1))
             .putAllSettings(topic.configs.values());
     DeclaredConfigs.Request create =
-        validate ->
-            Configs.ofTopic(
-                admin
-                    .call(stub -> stub.create(request.setValidateOnly(validate).build()))
-                    .getSettingsList());
+        validate -> {
+          var response = admin.call(stub -> stub.create(request.setValidateOnly(validate).build()));
+          warn(plan, topic, response.getScheduleWarningsList());
+          return Configs.ofTopic(response.getSettingsList());
+        };
     TopicServiceCreateRequest unnamed = request.clone().clearName().build();
     if (!validated.containsKey(unnamed)) {
       List<String> details =
@@ -122,17 +126,21 @@ final class TopicSection implements Section {
     if (before.own().equals(topic.configs.values())) {
       return;
     }
+    boolean converts =
+        topic.configs.values().containsKey(TARGET) && !before.own().containsKey(TARGET);
     // Sends every value: the broker reports effective ones, which may differ from those it stores.
     var request =
         TopicServiceUpdateConfigRequest.newBuilder()
             .setName(topic.name)
             .putAllSet(topic.configs.values())
+            .setAllowScheduleConversion(converts)
             .addAllReset(topic.configs.toReset(before));
     DeclaredConfigs.Request update =
         validate -> {
           var response =
               admin.call(stub -> stub.updateConfig(request.setValidateOnly(validate).build()));
           plan.warn(response.getUndoWarning());
+          warn(plan, topic, response.getScheduleWarningsList());
           return Configs.ofTopic(response.getSettingsList());
         };
     Configs after = topic.configs.validate(update);
@@ -143,9 +151,16 @@ final class TopicSection implements Section {
               "topic",
               topic.name,
               before.changesTo(after),
-              dataLoss(before, after, request.build()),
+              converts ? List.of(CONVERSION) : dataLoss(before, after, request.build()),
               update::send,
               Optional.of(() -> RecordLoss.of(admin, request.build()))));
+    }
+  }
+
+  /** The broker cannot know that a schedule's missing target is about to be created. */
+  private void warn(Plan plan, Declared topic, List<String> scheduleWarnings) {
+    if (!names.containsKey(topic.configs.values().getOrDefault(TARGET, ""))) {
+      scheduleWarnings.forEach(plan::warn);
     }
   }
 
@@ -174,11 +189,11 @@ final class TopicSection implements Section {
   private void delete(Plan plan, String name) throws IOException {
     var request = TopicServiceDeleteRequest.newBuilder().setName(name);
     Step.Call call =
-        validate ->
-            plan.warn(
-                admin
-                    .call(stub -> stub.delete(request.setValidateOnly(validate).build()))
-                    .getUndoWarning());
+        validate -> {
+          var response = admin.call(stub -> stub.delete(request.setValidateOnly(validate).build()));
+          plan.warn(response.getUndoWarning());
+          response.getScheduleWarningsList().forEach(plan::warn);
+        };
     plan.validateAndAdd(
         new Step(
             Step.Action.DELETE,
@@ -203,7 +218,7 @@ final class TopicSection implements Section {
     for (Topic topic : all.getTopicsList()) {
       Map<String, String> values = new TreeMap<>(all.getDynamicDefaultsMap());
       Configs configs = configs(topic.getName());
-      if (configs.own().containsKey("schedule.target.topic")) {
+      if (configs.own().containsKey(TARGET)) {
         // A schedule ignores some defaults, and would refuse them as configs.
         values.replaceAll(configs.effective()::getOrDefault);
       }

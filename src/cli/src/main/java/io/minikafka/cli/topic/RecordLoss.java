@@ -82,7 +82,14 @@ public final class RecordLoss {
 
   /** False only if the broker has confirmed that the new configs keep every record. */
   public boolean isPossible() {
-    return !changesConfigs || preview.isEmpty() || preview.get().getLoweredSettingsCount() > 0;
+    return !changesConfigs
+        || preview.isEmpty()
+        || preview.get().getLoweredSettingsCount() > 0
+        || convertsToSchedule();
+  }
+
+  boolean convertsToSchedule() {
+    return preview.filter(DeletionPreview::getConvertsToSchedule).isPresent();
   }
 
   /** Whether the broker has confirmed that no existing record is affected. */
@@ -125,6 +132,10 @@ public final class RecordLoss {
   /** Also for the console. */
   public static String text(DeletionPreview preview) {
     String records = amount(preview);
+    if (preview.getConvertsToSchedule()) {
+      return "the topic becomes a schedule, which cannot be undone; %s will run as jobs, and then be deleted"
+          .formatted(records);
+    }
     return preview.getLoweredSettingsCount() == 0
         ? "this deletes " + records
         : "under the new %s, the broker can delete %s now, and more later"

@@ -59,6 +59,8 @@ final class TopicAlterCommand extends ChangeCommand {
 
   @Mixin ConsentOption consent;
 
+  private final Warnings warnings = new Warnings();
+
   @Override
   public Integer call() throws IOException {
     Map<String, String> set = KeyValues.parse(config, spec);
@@ -80,6 +82,7 @@ final class TopicAlterCommand extends ChangeCommand {
             .setName(topic)
             .putAllSet(set)
             .addAllReset(reset)
+            .setAllowScheduleConversion(true)
             .setValidateOnly(dryRun)
             .build();
     if (!dryRun && !consent.yes && !confirm(request)) {
@@ -87,6 +90,7 @@ final class TopicAlterCommand extends ChangeCommand {
     }
     TopicServiceUpdateConfigResponse answer = admin.call(stub -> stub.updateConfig(request));
     RestoreText.warn(err(), answer.getUndoWarning());
+    warnings.print(err(), answer.getScheduleWarningsList());
     if (output.isJson()) {
       TopicJson.topic(answer.getTopic())
           .put("dryRun", dryRun)
@@ -105,10 +109,18 @@ final class TopicAlterCommand extends ChangeCommand {
     RecordLoss loss = RecordLoss.of(admin, change);
     if (consent.asks() && loss.isPossible()) {
       var validation = change.toBuilder().setValidateOnly(true).build();
-      printSettings(validation, admin.call(stub -> stub.updateConfig(validation)));
+      var validated = admin.call(stub -> stub.updateConfig(validation));
+      printSettings(validation, validated);
+      warnings.print(err(), validated.getScheduleWarningsList());
       loss.print(out());
       loss.checkUndo(out());
       return consent.isGiven(spec, "change " + topic);
+    }
+    if (loss.convertsToSchedule()) {
+      return consent.isGiven(
+          spec,
+          "turn %s into a schedule, which runs its records as jobs and cannot be undone"
+              .formatted(topic));
     }
     // A script may lower a limit that no record has reached yet, as it does for a new topic.
     return loss.isZero()

@@ -68,7 +68,9 @@ final class TopicCreateCommand extends ChangeCommand {
             .setValidateOnly(dryRun)
             .build();
     try {
-      print(admin.call(stub -> stub.create(request)).getTopic(), false);
+      var response = admin.call(stub -> stub.create(request));
+      print(response.getTopic(), false);
+      new Warnings().print(err(), response.getScheduleWarningsList());
     } catch (CallFailedException e) {
       if (!ifNotExists || e.code() != Status.Code.ALREADY_EXISTS) {
         throw e;

@@ -28,6 +28,8 @@ final class TopicDeleteCommand extends ChangeCommand {
 
   @Mixin ConsentOption consent;
 
+  private final Warnings warnings = new Warnings();
+
   @Override
   public Integer call() throws IOException {
     if (!dryRun && !consent.yes) {
@@ -62,6 +64,7 @@ final class TopicDeleteCommand extends ChangeCommand {
   private Topic delete(boolean validateOnly) throws IOException {
     var response = admin.call(stub -> stub.delete(request(validateOnly)));
     RestoreText.warn(err(), response.getUndoWarning());
+    warnings.print(err(), response.getScheduleWarningsList());
     return response.getTopic();
   }
 

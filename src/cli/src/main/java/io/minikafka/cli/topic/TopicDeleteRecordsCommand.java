@@ -38,6 +38,8 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
 
   @Mixin ConsentOption consent;
 
+  private final Warnings warnings = new Warnings();
+
   @Override
   public Integer call() throws IOException {
     if (!dryRun && !consent.yes && !confirm()) {
@@ -46,6 +48,7 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
     TopicServiceDeleteRecordsResponse answer =
         admin.call(stub -> stub.deleteRecords(request(dryRun)));
     RestoreText.warn(err(), answer.getUndoWarning());
+    warnings.print(err(), answer.getScheduleWarningsList());
     for (DeleteRecordsResult result : answer.getResultsList()) {
       printResult(
           JsonObject.of(of.topic, result.getPartition())
@@ -66,8 +69,9 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
 
   private boolean confirm() throws IOException {
     // Resolves -1 now, so that the records that arrive during the prompt are kept.
-    before =
-        admin.call(stub -> stub.deleteRecords(request(true))).getResults(0).getLogStartOffset();
+    var validated = admin.call(stub -> stub.deleteRecords(request(true)));
+    before = validated.getResults(0).getLogStartOffset();
+    warnings.print(err(), validated.getScheduleWarningsList());
     RecordLoss loss = RecordLoss.of(admin, request(true));
     if (consent.asks()) {
       out().println("%s-%d would begin at offset %d".formatted(of.topic, of.partition, before));

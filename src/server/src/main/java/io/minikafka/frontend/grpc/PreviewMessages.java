@@ -13,6 +13,7 @@ record PreviewMessages(TopicAdministration topics, PreviewMode mode, boolean may
     var message =
         DeletionPreview.newBuilder()
             .addAllLoweredSettings(preview.loweredConfigs())
+            .setConvertsToSchedule(preview.convertsToSchedule())
             .setDeletionProtected(preview.isProtected());
     if (mayDescribe) {
       preview.records().ifPresent(message::setRecordCount);

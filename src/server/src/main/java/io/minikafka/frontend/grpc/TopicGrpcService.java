@@ -30,6 +30,7 @@ import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
 import io.minikafka.broker.topics.DeletionPreviews;
 import io.minikafka.broker.topics.DeletionPreviews.Preview;
 import io.minikafka.broker.topics.LogStart;
+import io.minikafka.broker.topics.ScheduleWarnings;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.broker.topics.TopicPage;
@@ -45,6 +46,7 @@ import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -74,19 +76,23 @@ public class TopicGrpcService implements TopicService {
   }
 
   private Uni<TopicServiceCreateResponse> create(TopicServiceCreateRequest request, Access access) {
+    List<String> scheduleWarnings = new ArrayList<>();
     return ask(
         (topics, caller) ->
-            topics.create(
-                caller,
-                request.getName(),
-                request.getPartitionCount(),
-                TopicMessages.changes(request.getSettingsMap()),
-                request.getValidateOnly()),
+            topics
+                .create(
+                    caller,
+                    request.getName(),
+                    request.getPartitionCount(),
+                    TopicMessages.changes(request.getSettingsMap()),
+                    request.getValidateOnly())
+                .thenApply(collect(topics.scheduleWarnings(caller), scheduleWarnings)),
         field -> path(field, "settings"),
         topic ->
             TopicServiceCreateResponse.newBuilder()
                 .setTopic(TopicMessages.topic(topic.entry()))
                 .addAllSettings(visibleSettings(topic, access))
+                .addAllScheduleWarnings(scheduleWarnings)
                 .build());
   }
 
@@ -187,6 +193,7 @@ public class TopicGrpcService implements TopicService {
   public Uni<TopicServiceDeleteResponse> delete(TopicServiceDeleteRequest request) {
     var warning = new StringBuilder();
     var restorable = new AtomicBoolean();
+    List<String> scheduleWarnings = new ArrayList<>();
     return askWithPreview(
         request.getName(),
         request.getPreviewMode(),
@@ -194,6 +201,7 @@ public class TopicGrpcService implements TopicService {
         (DeletionPreviews previews, TopicDescription _) -> previews.ofTopic(request.getName()),
         (topics, caller) -> {
           restorable.set(topics.hasHistory());
+          scheduleWarnings.addAll(topics.scheduleWarnings(caller).ofDeletion(request.getName()));
           return topics.delete(
               caller, request.getName(), request.getValidateOnly(), warning::append);
         },
@@ -201,6 +209,7 @@ public class TopicGrpcService implements TopicService {
         topic ->
             TopicServiceDeleteResponse.newBuilder()
                 .setUndoWarning(warning.toString())
+                .addAllScheduleWarnings(scheduleWarnings)
                 .setRestorable(restorable.get())
                 .setTopic(TopicMessages.topic(topic.entry()))
                 .build(),
@@ -210,6 +219,7 @@ public class TopicGrpcService implements TopicService {
   @Override
   public Uni<TopicServiceUpdateConfigResponse> updateConfig(
       TopicServiceUpdateConfigRequest request) {
+    List<String> scheduleWarnings = new ArrayList<>();
     var warning = new StringBuilder();
 
     return askWithPreview(
@@ -219,18 +229,22 @@ public class TopicGrpcService implements TopicService {
         (DeletionPreviews previews, TopicDescription changed) ->
             previews.ofConfigs(changed.entry()),
         (topics, caller) ->
-            topics.updateConfig(
-                caller,
-                request.getName(),
-                TopicMessages.changes(request),
-                request.getValidateOnly(),
-                warning::append),
+            topics
+                .updateConfig(
+                    caller,
+                    request.getName(),
+                    TopicMessages.changes(request),
+                    request.getAllowScheduleConversion(),
+                    request.getValidateOnly(),
+                    warning::append)
+                .thenApply(collect(topics.scheduleWarnings(caller), scheduleWarnings)),
         field -> path(field, "set"),
         topic ->
             TopicServiceUpdateConfigResponse.newBuilder()
                 .setUndoWarning(warning.toString())
                 .setTopic(TopicMessages.topic(topic.entry()))
                 .addAllSettings(TopicMessages.settings(topic))
+                .addAllScheduleWarnings(scheduleWarnings)
                 .build(),
         (response, preview) -> response.toBuilder().setPreview(preview).build());
   }
@@ -254,6 +268,7 @@ public class TopicGrpcService implements TopicService {
       TopicServiceDeleteRecordsRequest request) {
     var warning = new StringBuilder();
 
+    List<String> scheduleWarnings = new ArrayList<>();
     List<LogStart> starts =
         request.getTargetsList().stream()
             .map(target -> new LogStart(target.getPartition(), target.getBeforeOffset()))
@@ -264,13 +279,17 @@ public class TopicGrpcService implements TopicService {
         request.getValidateOnly(),
         (DeletionPreviews previews, List<LogStart> valid) ->
             previews.ofRecords(request.getName(), valid),
-        (topics, caller) ->
-            topics.deleteRecords(
-                caller, request.getName(), starts, request.getValidateOnly(), warning::append),
+        (topics, caller) -> {
+          scheduleWarnings.addAll(
+              topics.scheduleWarnings(caller).ofRecordDeletion(request.getName()));
+          return topics.deleteRecords(
+              caller, request.getName(), starts, request.getValidateOnly(), warning::append);
+        },
         field -> field.equals("offset") ? "targets.before_offset" : "targets",
         done ->
             TopicServiceDeleteRecordsResponse.newBuilder()
                 .setUndoWarning(warning.toString())
+                .addAllScheduleWarnings(scheduleWarnings)
                 .addAllResults(done.stream().map(TopicMessages::result).toList())
                 .build(),
         (response, preview) -> response.toBuilder().setPreview(preview).build());
@@ -303,6 +322,17 @@ public class TopicGrpcService implements TopicService {
             RestoreMessages.request(request)
                 .flatMap(valid -> controls.topics().restore(caller, valid)),
         RestoreMessages::progress);
+  }
+
+  /** Adds the warnings about a created or changed topic to a list, and passes the result on. */
+  private static UnaryOperator<Result<TopicDescription>> collect(
+      ScheduleWarnings warnings, List<String> into) {
+    return result -> {
+      if (result instanceof Result.Done<TopicDescription>(var topic)) {
+        into.addAll(warnings.ofConfigs(topic.entry()));
+      }
+      return result;
+    };
   }
 
   /** Maps the broker's name of a field to its path in the request. */

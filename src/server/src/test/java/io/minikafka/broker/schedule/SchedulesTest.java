@@ -249,7 +249,7 @@ class SchedulesTest {
             (target, error) ->
                 assertRefused(error, alter(Caller.BROKER, "later", set(TARGET, target))));
     assertRefused("cannot be removed", alter(Caller.BROKER, "later", reset(TARGET)));
-    assertRefused("only when", alter(Caller.BROKER, "plain", set(TARGET, "jobs")));
+    assertRefused("auto-created", alter(Caller.BROKER, "plain", set(TARGET, "jobs")));
     assertRefused("must be 1", topics().addPartitions(Caller.BROKER, "later", 2, false));
     assertRefused("must be 1", create(Caller.BROKER, "wide", 2, "jobs"));
     assertRefused("itself a schedule", create(Caller.BROKER, "loop", 1, "loop"));

@@ -118,6 +118,9 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
    */
   private CompletableFuture<Errors> create(String name, KafkaCall call) {
     TopicAdministration topics = broker.controls().topics();
+    if (!topics.mayAutoCreate(name)) {
+      return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
     if (call.access().checkTopicOrCluster(CREATE, name).isPresent()) {
       // After a denial, Java's consumer does not ask again for five minutes, and misses a restore.
       return CompletableFuture.completedFuture(

@@ -1,0 +1,101 @@
+package io.minikafka.broker.topics;
+
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.security.Access;
+import io.minikafka.topic.ScheduleRules;
+import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.Topics;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Says how a valid change of a topic would cancel jobs or make them wait. The sentences are true
+ * both before and after the change. Any thread; never blocks.
+ */
+public final class ScheduleWarnings {
+  private final Topics topics;
+  private final Function<UUID, Optional<ScheduleStatus>> statuses;
+  private final Access access;
+
+  ScheduleWarnings(
+      Topics topics, Function<UUID, Optional<ScheduleStatus>> statuses, Access access) {
+    this.topics = topics;
+    this.statuses = statuses;
+    this.access = access;
+  }
+
+  /** Call it before the deletion. */
+  public List<String> ofDeletion(String name) {
+    return Stream.concat(
+            schedule(name).filter(one -> one.endOffsets() > 0).map(this::cancellation).stream(),
+            blocked(name, "while its target '%s' does not exist".formatted(name)))
+        .toList();
+  }
+
+  public List<String> ofRecordDeletion(String name) {
+    return schedule(name)
+        .map(_ -> "'%s' is a schedule, so deleting records cancels their jobs".formatted(name))
+        .stream()
+        .toList();
+  }
+
+  /**
+   * @param topic as it is after its creation, or after a change of its configs
+   */
+  public List<String> ofConfigs(TopicEntry topic) {
+    Optional<String> missingTarget =
+        topic
+            .own()
+            .scheduleTarget()
+            .filter(target -> access.seesTopic(target) && topics.topic(target).isEmpty())
+            .map(
+                target ->
+                    "the jobs of schedule '%s' wait while its target '%s' does not exist"
+                        .formatted(topic.name(), target));
+    return Stream.concat(
+            missingTarget.stream(),
+            ScheduleRules.targetError(topic).stream()
+                .flatMap(error -> blocked(topic.name(), "while " + error)))
+        .toList();
+  }
+
+  private Optional<Topic> schedule(String name) {
+    return topics.topic(name).filter(topic -> topic.entry().own().isSchedule());
+  }
+
+  /** The status can lack a job that has just arrived, so there is a warning in any case. */
+  private String cancellation(Topic schedule) {
+    return statuses.apply(schedule.id()).filter(_ -> isVisible(schedule)).stream()
+        .flatMapToLong(status -> status.nextDueMs().stream())
+        .mapToObj(
+            dueMs ->
+                "jobs wait in schedule '%s', the first until %s; deleting it cancels them"
+                    .formatted(schedule.name(), Instant.ofEpochMilli(dueMs)))
+        .findFirst()
+        .orElse(
+            "'%s' is a schedule; deleting it cancels any job that waits"
+                .formatted(schedule.name()));
+  }
+
+  /** One sentence for each schedule with this target. */
+  private Stream<String> blocked(String target, String condition) {
+    return topics.topics().stream()
+        .filter(topic -> topic.entry().own().scheduleTarget().equals(Optional.of(target)))
+        .map(topic -> isVisible(topic) ? "schedule '%s'".formatted(topic.name()) : "a schedule")
+        .distinct()
+        .map(schedule -> "the jobs of %s wait %s".formatted(schedule, condition));
+  }
+
+  /** A schedule's target is one of its configs. */
+  private boolean isVisible(Topic schedule) {
+    return access.allows(DESCRIBE_CONFIGS, TOPIC, schedule.name());
+  }
+}
