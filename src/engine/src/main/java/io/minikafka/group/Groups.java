@@ -2,9 +2,11 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicIds;
+import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupDescription;
+import io.minikafka.group.result.GroupDescription.MemberView;
 import io.minikafka.group.result.GroupPositions;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupSummary;
@@ -293,8 +295,7 @@ public final class Groups {
         return new GroupsPart(described, true);
       }
       GroupDescription description = description(group, nowMs);
-      partitions += description.commits().size();
-      partitions += description.members().stream().mapToInt(view -> view.owned().size()).sum();
+      partitions += description.topics().stream().mapToInt(TopicView::partitions).sum();
       described.add(description);
     }
     return new GroupsPart(described, false);
@@ -364,14 +365,27 @@ public final class Groups {
   }
 
   private static GroupDescription description(Group group, long nowMs) {
+    List<MemberView> members = group.describeMembers(nowMs);
     return new GroupDescription(
         group.summary(),
         group.isInUse() ? Long.MAX_VALUE : group.lastUsedMs(),
-        group.describeMembers(nowMs),
+        members,
         group.offsets.fetchAll(),
+        topicsOf(group, members),
         List.copyOf(group.history.all()),
         group.inFlight(),
         group.table.config(group.name));
+  }
+
+  private static List<TopicView> topicsOf(Group group, List<MemberView> members) {
+    TopicsView topics = group.table.topics;
+    Set<TopicView> read = new HashSet<>();
+    group.offsets.topicIds().forEach(id -> topics.withId(id).ifPresent(read::add));
+    for (MemberView member : members) {
+      member.topics().forEach(name -> topics.named(name).ifPresent(read::add));
+      member.owned().forEach(one -> topics.withId(one.partition().topicId()).ifPresent(read::add));
+    }
+    return List.copyOf(read);
   }
 
   /** The whole persistent state: what a replay of all records so far would make. */

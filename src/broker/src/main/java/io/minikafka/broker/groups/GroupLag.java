@@ -11,12 +11,11 @@ import java.util.OptionalLong;
  * @param lastUsedMs when the group last had a member or a commit; {@code Long.MAX_VALUE} while it
  *     has members
  * @param totalRecords the sum of the known lags
- * @param unknown the number of partitions whose lag is unknown
- * @param uncommitted how many of those partitions are online and have no commit
+ * @param unknown the number of partitions whose lag is unknown, because they are offline
+ * @param uncommitted the number of online partitions that have no commit
  * @param maxMs the longest lag in time; empty if none is known
  * @param inFlight the total number of records in flight
- * @param partitions the partitions that have a commit or an owner, or belong to a topic that a
- *     member subscribes to; sorted by topic and number
+ * @param partitions all partitions of the group's topics, sorted by topic and number
  */
 public record GroupLag(
     GroupSummary summary,

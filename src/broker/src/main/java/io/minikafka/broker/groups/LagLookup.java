@@ -5,7 +5,6 @@ import io.minikafka.TopicPartition;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.result.GroupDescription;
 import io.minikafka.group.result.GroupDescription.MemberView;
-import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
@@ -15,13 +14,13 @@ import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +29,10 @@ import java.util.function.LongSupplier;
 /**
  * Computes the lag of groups. Every API and metric gets its lag from this class, so that they all
  * agree.
+ *
+ * <p>A group lags in every partition of its topics. Where it has no commit, its lag counts from the
+ * log start. That is an upper bound, because only a consumer knows its reset policy. Omitting such
+ * a partition would hide a consumer that fails on its first record.
  *
  * <p>Any thread may call it. The computation runs on the worker. After {@link #LOOKUPS_AT_ONCE}
  * lookups that may have read the disk, it resubmits itself, so that other tasks can use the worker.
@@ -133,10 +136,12 @@ final class LagLookup {
       long seen = partition.highWatermark();
       PartitionStore.Snapshot now = partition.snapshot();
       long highWatermark = Math.max(now.start(), seen);
+      CommittedOffset position =
+          reading.commit.orElseGet(() -> new CommittedOffset(now.start(), 0, 0, ""));
       Unread unread =
-          now.isOffline() || reading.commit.isEmpty()
+          now.isOffline()
               ? Unread.NOT_KNOWN
-              : unread(name, partition, reading.commit.get(), now, highWatermark);
+              : unread(name, partition, position, now, highWatermark);
       return new PartitionLag(
           reading.name,
           reading.owner,
@@ -239,55 +244,28 @@ final class LagLookup {
     }
   }
 
-  /**
-   * Returns the existing partitions that the group has committed, owns or subscribes to, sorted by
-   * topic and number.
-   */
+  /** Returns the partitions of the group's existing topics, sorted by topic and number. */
   private List<Reading> readings(GroupDescription group) {
     Map<PartitionId, Optional<CommittedOffset>> commits = new HashMap<>();
+    group.commits().forEach(fetched -> commits.put(fetched.partition(), fetched.commit()));
     Map<PartitionId, String> owners = new HashMap<>();
-    Map<TopicPartition, Partition> concerned = new TreeMap<>();
-    for (FetchedOffset fetched : group.commits()) {
-      commits.put(fetched.partition(), fetched.commit());
-      add(fetched.partition(), concerned);
-    }
     for (MemberView member : group.members()) {
-      member
-          .owned()
-          .forEach(
-              owned -> {
-                owners.put(owned.partition(), member.member());
-                add(owned.partition(), concerned);
-              });
-      member.topics().stream()
-          .flatMap(topic -> topics.topic(topic).stream())
-          .forEach(
-              topic -> topic.partitions().forEach(partition -> add(partition.id(), concerned)));
+      member.owned().forEach(owned -> owners.put(owned.partition(), member.member()));
     }
-    return concerned.entrySet().stream()
-        .map(
-            entry -> {
-              PartitionId id = entry.getValue().id();
-              return new Reading(
-                  entry.getKey(),
-                  entry.getValue(),
-                  owners.getOrDefault(id, ""),
-                  commits.getOrDefault(id, Optional.empty()));
-            })
-        .toList();
-  }
-
-  private void add(PartitionId id, Map<TopicPartition, Partition> concerned) {
-    topics
-        .topic(id.topicId())
+    return group.topics().stream()
+        .flatMap(view -> topics.topic(view.id()).stream())
         .filter(Topic::isConsumable)
-        .ifPresent(
-            (Topic topic) ->
-                topic
-                    .partition(id.partition())
-                    .ifPresent(
+        .flatMap(
+            topic ->
+                topic.partitions().stream()
+                    .map(
                         partition ->
-                            concerned.put(
-                                new TopicPartition(topic.name(), id.partition()), partition)));
+                            new Reading(
+                                new TopicPartition(topic.name(), partition.id().partition()),
+                                partition,
+                                owners.getOrDefault(partition.id(), ""),
+                                commits.getOrDefault(partition.id(), Optional.empty()))))
+        .sorted(Comparator.comparing(Reading::name))
+        .toList();
   }
 }

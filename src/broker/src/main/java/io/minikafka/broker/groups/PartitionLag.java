@@ -12,9 +12,9 @@ import java.util.OptionalLong;
  * @param owner the id of the member that owns the partition; empty if there is none
  * @param logStart the log start offset
  * @param highWatermark the offset below which records are visible
- * @param lagRecords the number of offsets from the commit, or from the log start if that is higher,
- *     to the high watermark, minus those that a share group has finished. It is never negative, and
- *     is empty if there is no commit or the partition is offline
+ * @param lagRecords the number of offsets from the commit, or from the log start if that is higher
+ *     or there is no commit, to the high watermark, minus those that a share group has finished. It
+ *     is never negative, and is empty if the partition is offline
  * @param lagMs the time since the oldest unread record was appended, by the broker's wall clock and
  *     without planned retry delays; 0 if nothing is unread. It is empty if {@code lagRecords} is
  *     empty or the append time is unknown

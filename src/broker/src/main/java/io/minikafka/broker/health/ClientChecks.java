@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Checks groups, transactions and connections, one page at a time. Never blocks. */
@@ -40,11 +41,21 @@ final class ClientChecks {
     return controls
         .groups()
         .forEach(
-            group -> lag(group.summary().group(), group.partitions(), access).forEach(found::add))
+            group ->
+                lag(
+                        group.summary().group(),
+                        group.summary().members() > 0,
+                        group.partitions(),
+                        access)
+                    .forEach(found::add))
         .thenApply(refusal -> refusal.isPresent() ? Result.refused(refusal.get()) : summary(found));
   }
 
-  static Stream<Finding> lag(String group, List<PartitionLag> partitions, Access access) {
+  static Stream<Finding> lag(
+      String group, boolean running, List<PartitionLag> partitions, Access access) {
+    // A stopped group may run only now and then, so its lag is a risk only near a deletion.
+    Function<List<PartitionLag>, Optional<Finding>> check =
+        some -> unread(group, some).or(() -> running ? behind(group, some) : Optional.empty());
     List<PartitionLag> visible =
         partitions.stream()
             .filter(
@@ -52,12 +63,31 @@ final class ClientChecks {
                     access.allows(DESCRIBE, GROUP, group)
                         && access.seesTopic(one.partition().topic()))
             .toList();
-    return unread(group, visible)
+    return check
+        .apply(visible)
         .map(Stream::of)
         .orElseGet(
             () ->
-                unread(group, partitions).stream()
-                    .flatMap(hidden -> hidden.shownTo(access, false)));
+                check.apply(partitions).stream().flatMap(hidden -> hidden.shownTo(access, false)));
+  }
+
+  private static Optional<Finding> behind(String group, List<PartitionLag> partitions) {
+    long lagMs = partitions.stream().mapToLong(one -> one.lagMs().orElse(0)).max().orElse(0);
+    if (lagMs <= Thresholds.BEHIND_MS) {
+      return Optional.empty();
+    }
+    long records = partitions.stream().mapToLong(one -> one.lagRecords().orElse(0)).sum();
+    return Optional.of(
+        Check.LAG
+            .risky(
+                "Group %s is running but %s behind, with up to %s."
+                    .formatted(
+                        Echo.of(group),
+                        Amounts.duration(Duration.ofMillis(lagMs)),
+                        Counted.grouped(records, "unread record")),
+                "Find the partitions with 'minikafka lag'. Check that the consumers make progress and commit.")
+            .about(group)
+            .see("recover/alerts.md#minikafkaconsumerlag"));
   }
 
   private static Optional<Finding> unread(String group, List<PartitionLag> partitions) {

@@ -5,6 +5,9 @@ public final class Thresholds {
   /** The default timeout of a transaction. */
   public static final long BLOCKING_TRANSACTION_S = 60;
 
+  /** As in the alert in deploy/k8s. */
+  static final long BEHIND_MS = 300_000;
+
   private static final long DELETION_WARNING_MS = 3_600_000;
 
   private Thresholds() {}

@@ -196,6 +196,6 @@ class ChecksTest {
             "",
             Optional.empty(),
             none);
-    return ClientChecks.lag("g", List.of(partition), access).map(Finding::message).toList();
+    return ClientChecks.lag("g", false, List.of(partition), access).map(Finding::message).toList();
   }
 }

@@ -77,10 +77,8 @@ public final class OffsetsCommand extends BaseCommand {
       return highWatermark - start;
     }
 
-    OptionalLong lag() {
-      return committed.isPresent()
-          ? OptionalLong.of(Math.max(0, highWatermark - Math.max(committed.getAsLong(), start)))
-          : OptionalLong.empty();
+    long lag() {
+      return Math.max(0, highWatermark - Math.max(committed.orElse(start), start));
     }
 
     /** What of the group's was deleted before it read it. */
@@ -169,7 +167,7 @@ public final class OffsetsCommand extends BaseCommand {
       }
       if (group != null) {
         cells.add(text(row.committed));
-        cells.add(text(row.lag()));
+        cells.add(row.lag());
         cells.add(text(row.deletedUnread()));
       }
       table.row(cells.toArray());
@@ -189,7 +187,9 @@ public final class OffsetsCommand extends BaseCommand {
             .put("recordCount", row.offsets());
     row.atTime.ifPresent(offset -> json.put("offsetAtTime", offset));
     row.committed.ifPresent(offset -> json.put("committedOffset", offset));
-    row.lag().ifPresent(lag -> json.put("lagRecords", lag));
+    if (group != null) {
+      json.put("lagRecords", row.lag());
+    }
     row.deletedUnread().ifPresent(count -> json.put("deletedUnreadRecords", count));
     return json;
   }

@@ -28,6 +28,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -246,6 +247,35 @@ class DoctorTest {
     broker.restart();
     assertFinds(BROKEN, Check.BROKER, "Groups are unavailable");
     assertFinds(UNCHECKED, Check.LAG, "Could not check");
+  }
+
+  @Test
+  void aRunningGroupThatHasNeverCommittedIsBehind() throws Exception {
+    broker = EmbeddedBroker.start(data);
+    broker.createTopic("orders", 1);
+    try (var producer = broker.producer()) {
+      for (int i = 0; i < 5_000; i++) {
+        var _ = producer.send(new ProducerRecord<>("orders", new byte[1]));
+      }
+    }
+    try (var consumer =
+        broker.consumer(
+            "group.id",
+            "billing",
+            "enable.auto.commit",
+            "false",
+            "auto.offset.reset",
+            "earliest")) {
+      consumer.subscribe(List.of("orders"));
+      assertFalse(consumer.poll(Duration.ofSeconds(60)).isEmpty());
+      assertEquals(List.of(), findings(Check.LAG));
+      broker.moveClock(360_000);
+      assertFinds(RISKY, Check.LAG, "behind, with up to 5,000 unread records");
+      consumer.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(5_000)));
+      assertEquals(List.of(), findings(Check.LAG));
+      consumer.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)));
+    }
+    assertEquals(List.of(), findings(Check.LAG), "a stopped group may run only once a day");
   }
 
   @Test

@@ -73,8 +73,8 @@ class GroupServiceTest extends GroupChangesBench {
     assertEquals(GroupState.GROUP_STATE_STABLE, group.getState());
     assertEquals(1, group.getMemberCount());
     assertEquals(2, group.getCommittedPartitionCount());
-    assertEquals(60 + 10, group.getTotalLagRecords());
-    assertEquals(2, group.getUnknownLagPartitionCount(), "a-2 and b-0 have no commit");
+    assertEquals(60 + 10 + 100, group.getTotalLagRecords());
+    assertEquals(0, group.getUnknownLagPartitionCount());
   }
 
   /** What is behind a token stays behind it, whatever goes meanwhile. */
@@ -148,10 +148,11 @@ class GroupServiceTest extends GroupChangesBench {
   }
 
   @Test
-  void descriptionListsCommittedOwnedAndSubscribedPartitions() {
+  void descriptionListsEveryPartitionOfTheGroupsTopics() {
     commit("g", "b", 0, 0);
+    assertEquals(List.of("b-0"), partitions());
     commit("g", "a", 1, 30);
-    assertEquals(List.of("a-1", "b-0"), partitions());
+    assertEquals(List.of("a-0", "a-1", "a-2", "b-0"), partitions());
     join("g", "m1", "a");
     assertEquals(List.of("a-0", "a-1", "a-2", "b-0"), partitions());
     PartitionLag lag = describe("g").getPartitions(1);
@@ -233,7 +234,7 @@ class GroupServiceTest extends GroupChangesBench {
     writer.join();
     assertEquals(seen.stream().sorted().toList(), seen);
     assertEquals(300, seen.getLast());
-    assertEquals(0, describe("g").getGroup().getTotalLagRecords());
+    assertEquals(0, describe("g").getPartitions(0).getLagRecords());
   }
 
   @Test

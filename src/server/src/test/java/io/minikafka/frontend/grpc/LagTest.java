@@ -414,10 +414,11 @@ class LagTest {
     Fixtures.done(broker.topics().delete("orders", false).join());
     create("orders", 1, Map.of());
     join(GROUP, "m1", "orders");
-    assertLag("orders-0 - -");
+    assertLag("orders-0 0 0.000");
     at(20);
     append("orders", 0, 10);
-    assertLag("orders-0 - -");
+    assertLag("orders-0 1 0.000");
+    assertFalse(only().hasCommittedOffset());
   }
 
   @Test
@@ -436,16 +437,27 @@ class LagTest {
   }
 
   @Test
-  void partitionWithoutACommitHasUnknownLagAndIsCounted() {
+  void partitionWithoutACommitLagsFromTheLogStart() {
     create("orders", 2, Map.of());
     appendEverySecond(10, 10);
     join(GROUP, "m1", "orders");
-    assertLag("orders-0 - -", "orders-1 - -");
+    trim(2);
+    assertLag("orders-0 8 7.000", "orders-1 0 0.000");
+    assertEquals(0, only0().getDeletedUnreadRecords());
     assertFalse(only0().hasCommittedOffset());
     assertEquals("m1", only0().getOwner());
     assertEquals(10, only0().getHighWatermark());
     assertEquals(2, uncommitted());
-    assertFalse(describe().getGroup().hasMaxLagTime());
+    assertEquals(7, describe().getGroup().getMaxLagTime().getSeconds());
+  }
+
+  @Test
+  void stoppedGroupLagsInEveryPartitionOfItsTopics() {
+    create("orders", 2, Map.of());
+    create("other", 1, Map.of());
+    appendEverySecond(10, 10);
+    commit(GROUP, "orders", 1, 0);
+    assertLag("orders-0 10 9.000", "orders-1 0 0.000");
   }
 
   private PartitionLag only0() {

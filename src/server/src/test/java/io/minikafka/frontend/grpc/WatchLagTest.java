@@ -64,17 +64,17 @@ class WatchLagTest extends GroupChangesBench {
   @Test
   void lagIsReportedAtOnceAndThenEveryInterval() {
     var looks = watch();
-    assertEquals(List.of("g 60"), lags(looks.next()));
+    assertEquals(List.of("g 260"), lags(looks.next()));
     awaitWaiting();
     commit("g", "a", 0, 50);
     commit("h", "a", 1, 99);
     broker.timers().advanceMs(INTERVAL_MS);
-    assertEquals(List.of("g 50", "h 1"), lags(looks.next()));
+    assertEquals(List.of("g 250", "h 201"), lags(looks.next()));
     awaitWaiting();
     groups.delete(
         io.minikafka.admin.v1.GroupServiceDeleteRequest.newBuilder().setGroup("g").build());
     broker.timers().advanceMs(INTERVAL_MS);
-    assertEquals(List.of("h 1"), lags(looks.next()));
+    assertEquals(List.of("h 201"), lags(looks.next()));
   }
 
   @Test
@@ -83,11 +83,11 @@ class WatchLagTest extends GroupChangesBench {
     commit("i", "a", 1, 99);
     var looks = watch("h", "nobody");
     GroupServiceWatchLagResponse first = looks.next();
-    assertEquals(List.of("h 1"), lags(first));
+    assertEquals(List.of("h 201"), lags(first));
     GroupLag group = first.getGroups(0);
-    assertEquals(1, group.getPartitionsCount());
-    assertEquals(99, group.getPartitions(0).getCommittedOffset());
-    assertEquals("", group.getPartitions(0).getMetadata());
+    assertEquals(3, group.getPartitionsCount());
+    assertEquals(99, group.getPartitions(1).getCommittedOffset());
+    assertEquals("", group.getPartitions(1).getMetadata());
   }
 
   @Test
@@ -100,7 +100,7 @@ class WatchLagTest extends GroupChangesBench {
     looks.next();
     awaitWaiting();
     broker.timers().advanceMs(100);
-    assertEquals(List.of("g 60"), lags(looks.next()));
+    assertEquals(List.of("g 260"), lags(looks.next()));
   }
 
   @Test
@@ -167,7 +167,7 @@ class WatchLagTest extends GroupChangesBench {
         groups
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
             .watchLag(request());
-    assertEquals(List.of("g 60"), lags(looks.next()));
+    assertEquals(List.of("g 260"), lags(looks.next()));
     assertEquals(Status.Code.DEADLINE_EXCEEDED, refused(looks::next).code());
     awaitNoTimer();
   }

@@ -194,7 +194,7 @@ public class GroupCommandLineIT {
 
     assertEquals(1, rig.run("consume", "t", "--group", "g", "--from", "11").exitCode());
 
-    assertTrue(rig.ok("offsets", "t", "--group", "g").endsWith(" -    -        -\n"));
+    assertTrue(rig.ok("offsets", "t", "--group", "g").endsWith(" -   10        -\n"));
   }
 
   @Test

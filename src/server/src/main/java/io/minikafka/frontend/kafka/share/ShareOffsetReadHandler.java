@@ -109,8 +109,9 @@ record ShareOffsetReadHandler(KafkaBroker broker) {
         new DescribeShareGroupOffsetsResponsePartition()
             .setStartOffset(UNKNOWN)
             .setLeaderEpoch(UNKNOWN);
-    if (lag != null) {
-      lag.commit().ifPresent(start -> partition.setStartOffset(start.offset()));
+    // Kafka reports no lag without a start offset.
+    if (lag != null && lag.commit().isPresent()) {
+      partition.setStartOffset(lag.commit().get().offset());
       lag.lagRecords().ifPresent(partition::setLag);
     }
     return partition;

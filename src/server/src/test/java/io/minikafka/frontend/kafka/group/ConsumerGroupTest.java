@@ -148,7 +148,7 @@ class ConsumerGroupTest {
     assertEquals(List.of("orders"), member.view().topics());
     assertEquals(PARTITIONS, member.owned().size());
     assertEquals(consumer.groupMetadata().memberId(), report.lag().partitions().getFirst().owner());
-    assertEquals(3, report.lag().totalRecords());
+    assertEquals(RECORDS - 2, report.lag().totalRecords());
     assertTrue(report.lag().maxMs().isPresent());
     assertEquals(PARTITIONS, report.rebalances().getFirst().partitionsMoved());
     var gauge = broker.metrics().find("minikafka.group.lag.records").tag("group", "inspected");
@@ -237,7 +237,7 @@ class ConsumerGroupTest {
     GroupReport report = describe(group);
     assertEquals(GroupSummary.Kind.CONSUMER, report.lag().summary().kind());
     assertEquals(PARTITIONS, report.members().getFirst().owned().size());
-    assertEquals(3, report.lag().totalRecords());
+    assertEquals(RECORDS - 2, report.lag().totalRecords());
 
     broker.restart();
     consumer.commitSync();
