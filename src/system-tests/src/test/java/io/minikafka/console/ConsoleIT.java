@@ -296,21 +296,20 @@ class ConsoleIT {
   }
 
   @Test
-  void aLagSaysThatItExcludesPartitionsWithRecordsAndNoCommit() {
+  void aLagIncludesPartitionsWithRecordsAndNoCommit() {
     create("uneven", 3);
     append("uneven", 0, 5);
     commit("sparse", "uneven", 5, 0);
     browser.open("/ui/topics/uneven/groups").seesIn("#groups-table", "sparse");
-    assertFalse(browser.text("#groups-table").contains("excludes"));
+    assertFalse(browser.text("#groups-table").contains("≤"));
     browser.open("/ui/").sees("Groups furthest behind");
     assertFalse(browser.text("#lagging-groups-table").contains("sparse"));
 
     append("uneven", 2, 5);
 
-    String note = "excludes 2 partitions with no commit";
-    browser.open("/ui/").seesIn("#lagging-groups-table", "sparse 0 0s " + note);
-    browser.open("/ui/topics/uneven/groups").seesIn("#groups-table", note);
-    browser.open("/ui/groups?q=sparse").seesIn("#groups-table", note);
+    browser.open("/ui/").seesIn("#lagging-groups-table", "sparse ≤ 5");
+    browser.open("/ui/topics/uneven/groups").seesIn("#groups-table", "≤ 5");
+    browser.open("/ui/groups?q=sparse").seesIn("#groups-table", "≤ 5");
     browser.press("sparse").press("Delete group").sees("1 committed offset");
     browser.press("Delete group").sees("Deleted group sparse");
   }
@@ -346,7 +345,7 @@ class ConsoleIT {
   }
 
   @Test
-  void showsPartitionsWithoutACommitOutsideTheLag() throws IOException {
+  void aGroupWithoutACommitIsMovedPastItsFirstRecord() throws IOException {
     create("partial", 3);
     append("partial", 0, 21);
     append("partial", 1, 5);
@@ -354,10 +353,14 @@ class ConsoleIT {
 
     browser
         .open("/ui/groups/lag?group=partial")
-        .seesIn("tbody", "partial 0 – no commit 21 ≤ 21", "partial 2 – no commit 0 –")
-        .seesIn("#tiles", "Lag 3 excludes 2 partitions with no commit")
+        .seesIn("tbody", "partial 0 – no commit 21 ≤ 21", "partial 2 – no commit 0 0")
+        .seesIn("#tiles", "Lag ≤ 24 includes partitions with no commit")
         .screenshot("no-commit");
     assertEquals(List.of(2L), committed("partial"));
+
+    browser.open("/ui/groups/skip?group=partial&topic=partial&partition=0");
+    browser.sees("from 0 to 1").press("Skip record").sees("Skipped offset 0");
+    assertEquals(List.of(1L, 2L), committed("partial"));
   }
 
   @Test
@@ -620,6 +623,7 @@ class ConsoleIT {
         .describe(GroupServiceDescribeRequest.newBuilder().setGroup(group).build())
         .getPartitionsList()
         .stream()
+        .filter(PartitionLag::hasCommittedOffset)
         .map(PartitionLag::getCommittedOffset)
         .toList();
   }

@@ -29,7 +29,8 @@ import picocli.CommandLine.Mixin;
       "",
       "LAG counts unread offsets and LAG-SECONDS is the age of the oldest record. DELETED"
           + " counts offsets deleted before they were read. DELETES-IN is the time, or the"
-          + " appended bytes, until retention may delete the oldest unread record. A dash"
+          + " appended bytes, until retention may delete the oldest unread record. Without a"
+          + " committed offset, LAG counts from START. A dash"
           + " means unknown.",
       "",
       "Examples:",
@@ -54,12 +55,11 @@ final class GroupDescribeCommand extends AdminCommand {
   private int describeAll(Set<String> named) throws IOException {
     List<String> missing = new ArrayList<>();
     int shown = 0;
-    var notes = new LagNotes(admin);
     for (String name : groups.all ? GroupListCommand.names(admin) : named) {
       try {
         GroupServiceDescribeResponse answer = describe(name);
         if (groups.wants(answer.getGroup().getState())) {
-          show(narrowed(answer), shown++ == 0, notes);
+          show(narrowed(answer), shown++ == 0);
         }
       } catch (CallFailedException e) {
         if (!e.reason().equals(CallFailedException.UNKNOWN_GROUP)) {
@@ -90,7 +90,7 @@ final class GroupDescribeCommand extends AdminCommand {
         .build();
   }
 
-  private void show(GroupServiceDescribeResponse answer, boolean first, LagNotes notes) {
+  private void show(GroupServiceDescribeResponse answer, boolean first) {
     if (output.isJson()) {
       GroupJson.described(answer).print();
       return;
@@ -99,10 +99,10 @@ final class GroupDescribeCommand extends AdminCommand {
     if (!first) {
       out.println();
     }
-    print(answer, notes, out);
+    print(answer, out);
   }
 
-  private void print(GroupServiceDescribeResponse answer, LagNotes notes, PrintWriter out) {
+  private void print(GroupServiceDescribeResponse answer, PrintWriter out) {
     Group group = answer.getGroup();
     out.println(
         "%s is %s, generation %d, assignor %s, kind %s%s"
@@ -120,8 +120,6 @@ final class GroupDescribeCommand extends AdminCommand {
     if (answer.getPartitionsCount() > 0) {
       out.println();
       partitions(answer).print(out);
-      notes.add(group.getName(), groups.ofWholeTopics(answer.getPartitionsList()));
-      notes.print(out);
     }
     if (answer.getRebalancesCount() > 0) {
       out.println();

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,8 +24,8 @@ import picocli.CommandLine.Option;
     description = "List consumer groups and their lag.",
     footer = {
       "",
-      "LAG sums the partitions with a known lag. UNKNOWN counts those that have no",
-      "committed offset or are offline.",
+      "LAG sums all partitions of the group's topics. One without a committed offset",
+      "counts from its first record. UNKNOWN counts the offline partitions.",
       "",
       "Examples:",
       "  minikafka group list",
@@ -59,25 +57,7 @@ final class GroupListCommand extends AdminCommand {
         GroupJson::group,
         GroupListCommand::table,
         topic == null ? noneIn(all) : noneOf(topic));
-    if (!output.isJson() && !groups.isEmpty()) {
-      printNotes(groups.stream().map(Group::getName).collect(Collectors.toSet()));
-    }
     return 0;
-  }
-
-  private void printNotes(Set<String> listed) {
-    var notes = new LagNotes(admin);
-    try (var _ = admin.keepConnections()) {
-      forEachLag(
-          lag -> {
-            if (listed.contains(lag.getGroup().getName())) {
-              notes.add(lag.getGroup().getName(), lag.getPartitionsList());
-            }
-          });
-      notes.print(out());
-    } catch (IOException e) {
-      LagNotes.printFailure(e, out());
-    }
   }
 
   /** Takes one sample of all groups. A group with many partitions comes in several pieces. */

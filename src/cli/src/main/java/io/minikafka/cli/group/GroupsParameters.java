@@ -73,15 +73,6 @@ final class GroupsParameters {
     return wantsAllPartitions() ? lags : lags.stream().filter(this::wants).toList();
   }
 
-  /** Like {@link #wanted}, but without the topics of which only some partitions were asked for. */
-  List<PartitionLag> ofWholeTopics(List<PartitionLag> lags) {
-    return wantsAllPartitions() ? lags : lags.stream().filter(this::wantsWholeTopic).toList();
-  }
-
-  private boolean wantsWholeTopic(PartitionLag lag) {
-    return topics.contains(TopicPartitions.newBuilder().setTopic(lag.getTopic()).build());
-  }
-
   private boolean wants(PartitionLag lag) {
     return topics.stream()
         .filter(wanted -> wanted.getTopic().equals(lag.getTopic()))

@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "LAG counts unread offsets and LAG-SECONDS is the age of the oldest record. DELETED"
-          + " counts offsets deleted before they were read. A dash means no committed offset"
-          + " or an offline partition. Without GROUP, all groups are shown.",
+          + " counts offsets deleted before they were read. Without a committed offset, LAG counts"
+          + " from the first record. A dash means no commit or an offline partition. Without GROUP, all groups are shown.",
       "",
       "Examples:",
       "  minikafka lag",
@@ -160,7 +160,6 @@ public final class LagCommand extends AdminCommand {
     }
     if (!wanted.isEmpty()) {
       table(wanted).print(out);
-      printNotes(wanted, out);
     }
     if (watch) {
       missing.forEach(name -> out.println("there is no group '%s' yet".formatted(name)));
@@ -174,14 +173,6 @@ public final class LagCommand extends AdminCommand {
       out.println();
     }
     out.flush();
-  }
-
-  private void printNotes(List<GroupLag> wanted, PrintWriter out) {
-    var notes = new LagNotes(admin);
-    for (GroupLag group : wanted) {
-      notes.add(group.getGroup().getName(), groups.ofWholeTopics(group.getPartitionsList()));
-    }
-    notes.print(out);
   }
 
   private static LagTable table(List<GroupLag> wanted) {

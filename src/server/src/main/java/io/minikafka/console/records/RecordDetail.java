@@ -18,6 +18,7 @@ import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.Lag;
 import io.minikafka.console.view.SkipActions;
 import io.minikafka.console.view.Urls;
 import io.minikafka.security.Operation;
@@ -162,9 +163,9 @@ final class RecordDetail {
     }
     return partitions(group).stream()
         .filter(one -> one.getTopic().equals(address.topic()))
-        .filter(one -> one.getPartition() == address.partition() && one.hasCommittedOffset())
+        .filter(one -> one.getPartition() == address.partition())
         .findFirst()
-        .map(one -> groupPosition(group, one.getCommittedOffset()));
+        .map(one -> groupPosition(group, Lag.position(one)));
   }
 
   private Alert groupPosition(String group, long committed) {

@@ -22,7 +22,6 @@ import io.minikafka.admin.v1.Rebalance;
 import io.minikafka.broker.health.Thresholds;
 import io.minikafka.cli.option.PartitionRanges;
 import io.minikafka.cli.output.Formats;
-import io.minikafka.cli.output.LagCoverage;
 import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -77,32 +76,25 @@ public final class GroupViews {
     return new Page("Groups")
         .refreshing()
         .add(
-            table(Lag.ofAllGroups(request, TopicViews.all(request), _ -> true))
+            table(Lag.ofAllGroups(request, _ -> true))
                 .ifEmpty(
                     "A group appears when a consumer joins it. Try: minikafka consume TOPIC --group NAME")
                 .paged(request.url()));
   }
 
   static Table<Lag> table(List<Lag> groups) {
-    Table<Lag> table =
-        new Table<>("groups", groups)
-            .text("Name", lag -> Urls.groupLink(lag.name()))
-            .text("State", lag -> state(lag.group()))
-            .minor()
-            .text("Protocol", lag -> Cell.text(Formats.kind(lag.group().getKind())))
-            .minor()
-            .number("Members", lag -> Cell.count(lag.group().getMemberCount()))
-            .minor()
-            .number("Lag", Lag::records)
-            .number("Behind", Lag::time)
-            .number("Unread deleted in", Lag::untilDeletion)
-            .minor();
-    return withNotes(table, groups);
-  }
-
-  /** Adds a column if the lag of one of the groups is incomplete. */
-  static Table<Lag> withNotes(Table<Lag> table, List<Lag> groups) {
-    return groups.stream().anyMatch(Lag::hasNote) ? table.text("Note", Lag::note) : table;
+    return new Table<>("groups", groups)
+        .text("Name", lag -> Urls.groupLink(lag.name()))
+        .text("State", lag -> state(lag.group()))
+        .minor()
+        .text("Protocol", lag -> Cell.text(Formats.kind(lag.group().getKind())))
+        .minor()
+        .number("Members", lag -> Cell.count(lag.group().getMemberCount()))
+        .minor()
+        .number("Lag", Lag::records)
+        .number("Behind", Lag::time)
+        .number("Unread deleted in", Lag::untilDeletion)
+        .minor();
   }
 
   private static Cell state(Group group) {
@@ -161,21 +153,23 @@ public final class GroupViews {
               Link.to("Dead letters", Urls.group(group.getName(), "dead-letters"))));
     }
     stalled(request, described).ifPresent(problems::add);
-    List<PartitionLag> rows = GroupPartitions.complete(request, described.getPartitionsList());
     return page(request, described)
-        .add(tiles(group, total, rows))
+        .add(tiles(group, total))
         .add(Region.stack("problems", problems))
         .add(charts(described.getLagHistoryList()))
-        .add(partitions(request, described, rows).paged(request.url()));
+        .add(partitions(request, described).paged(request.url()));
   }
 
-  static Facts tiles(Group group, Lag total, List<PartitionLag> rows) {
-    long uncommitted = rows.stream().filter(one -> !one.hasCommittedOffset()).count();
-    String excluded = LagCoverage.excludes(uncommitted);
-    String noDeletion = uncommitted > 0 ? excluded : "nothing unread is due to expire";
-    String deletionNote = total.untilDeletion().equals(Cell.NONE) ? noDeletion : "by retention.ms";
+  static Facts tiles(Group group, Lag total) {
+    String deletionNote =
+        total.untilDeletion().equals(Cell.NONE)
+            ? "nothing unread is due to expire"
+            : "by retention.ms";
     return Facts.tiles()
-        .add("Lag", total.records(), uncommitted > 0 ? excluded : "unread offsets")
+        .add(
+            "Lag",
+            total.records(),
+            total.isExact() ? "unread offsets" : "includes partitions with no commit")
         .add("Behind", total.time(), "age of the oldest unread record")
         .add("Unread deleted in", total.untilDeletion(), deletionNote)
         .add(
@@ -232,7 +226,7 @@ public final class GroupViews {
                     Tone.WARNING,
                     "The group has stayed at offset %d of %s partition %d for %s. %s"
                         .formatted(
-                            one.getCommittedOffset(),
+                            Lag.position(one),
                             one.getTopic(),
                             one.getPartition(),
                             Cell.duration(
@@ -250,7 +244,7 @@ public final class GroupViews {
         ? Optional.of(
             Urls.topic(lag.getTopic(), "/records/next")
                 .with("partition", lag.getPartition())
-                .with("from", lag.getCommittedOffset())
+                .with("from", Lag.position(lag))
                 .with("group", group.getName()))
         : Optional.empty();
   }
@@ -265,29 +259,27 @@ public final class GroupViews {
   }
 
   private static Table<PartitionLag> partitions(
-      Request request, GroupServiceDescribeResponse described, List<PartitionLag> rows) {
+      Request request, GroupServiceDescribeResponse described) {
     Group group = described.getGroup();
     Map<String, String> clients = new HashMap<>();
     described.getMembersList().stream()
         .filter(member -> !member.getClientId().isEmpty())
         .forEach(member -> clients.put(member.getId(), member.getClientId()));
     Table<PartitionLag> table =
-        new Table<>("partitions", rows)
+        new Table<>("partitions", described.getPartitionsList())
             .text("Topic", one -> Urls.topicLink(one.getTopic()))
             .number("Partition", one -> Cell.id(one.getPartition()))
             .text(
                 "Consumer", one -> Cell.text(clients.getOrDefault(one.getOwner(), one.getOwner())))
             .minor()
             .number("Committed", one -> committed(request, group, one))
-            .number(
-                "High watermark",
-                one -> Cell.id(one.getHighWatermark()).when(one.getHighWatermark() >= 0))
+            .number("High watermark", one -> Cell.id(one.getHighWatermark()))
             .minor()
             .number(
                 "Lag",
                 one ->
                     one.getOfflineReason().isEmpty()
-                        ? unread(group, one)
+                        ? Lag.of(group, List.of(one)).records()
                         : Cell.badge("offline", Tone.BAD))
             .number("Behind", one -> Lag.of(group, List.of(one)).time())
             .minor()
@@ -300,14 +292,6 @@ public final class GroupViews {
     return table
         .actions(one -> actions(request, group, one))
         .ifEmpty("They appear when a member subscribes to a topic that you may see.");
-  }
-
-  /** Without a commit, the consumer's reset policy decides how much of the log it reads. */
-  private static Cell unread(Group group, PartitionLag lag) {
-    long stored = lag.getHighWatermark() - lag.getLogStartOffset();
-    return !lag.hasCommittedOffset() && stored > 0
-        ? new RecordCount(stored, false).cell()
-        : Lag.of(group, List.of(lag)).records();
   }
 
   private static Cell committed(Request request, Group group, PartitionLag lag) {

@@ -7,53 +7,39 @@ import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
 import io.minikafka.admin.v1.PartitionLag;
-import io.minikafka.admin.v1.Topic;
 import io.minikafka.broker.health.Thresholds;
-import io.minikafka.cli.output.LagCoverage;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Tone;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The lag of a group, summed over some of its partitions. */
-final class Lag {
-
+public final class Lag {
   private final Group group;
-  private final Map<String, Topic> topics;
-  private final LagCoverage coverage = new LagCoverage();
   private int partitions;
   private boolean known;
+  private boolean exact = true;
   private long records;
   private long deletedUnread;
   private @Nullable Duration time;
   private @Nullable Duration untilDeletion;
 
-  private Lag(Group group, Map<String, Topic> topics) {
+  private Lag(Group group) {
     this.group = group;
-    this.topics = topics;
   }
 
   static Lag of(Group group, List<PartitionLag> partitions) {
-    var lag = new Lag(group, Map.of());
+    var lag = new Lag(group);
     partitions.forEach(lag::add);
     return lag;
   }
 
-  /**
-   * Takes one sample of all groups, in name order. Only the sums are kept.
-   *
-   * @param topics all topics, with their usage
-   */
-  static List<Lag> ofAllGroups(
-      Request request, List<Topic> topics, Predicate<PartitionLag> counted) {
-    Map<String, Topic> byName =
-        topics.stream().collect(Collectors.toMap(Topic::getName, topic -> topic));
+  /** Takes one sample of all groups, in name order. Only the sums are kept. */
+  static List<Lag> ofAllGroups(Request request, Predicate<PartitionLag> counted) {
     Iterator<GroupServiceWatchLagResponse> parts =
         GroupServiceGrpc.newBlockingStub(request.admin())
             .withDeadline(Request.pageDeadline())
@@ -64,7 +50,7 @@ final class Lag {
       part = parts.next();
       for (GroupLag group : part.getGroupsList()) {
         if (all.isEmpty() || !all.getLast().name().equals(group.getGroup().getName())) {
-          all.add(new Lag(group.getGroup(), byName));
+          all.add(new Lag(group.getGroup()));
         }
         group.getPartitionsList().stream().filter(counted).forEach(all.getLast()::add);
       }
@@ -72,11 +58,14 @@ final class Lag {
     return all;
   }
 
+  /** The offset from which a partition's lag counts. */
+  public static long position(PartitionLag lag) {
+    return lag.hasCommittedOffset() ? lag.getCommittedOffset() : lag.getLogStartOffset();
+  }
+
   private void add(PartitionLag partition) {
     partitions++;
-    if (partition.hasCommittedOffset()) {
-      coverage.add(partition);
-    }
+    exact &= partition.hasCommittedOffset() || partition.getLagRecords() == 0;
     known |= partition.hasLagRecords();
     records += partition.getLagRecords();
     deletedUnread += partition.getDeletedUnreadRecords();
@@ -111,17 +100,14 @@ final class Lag {
     return deletedUnread;
   }
 
+  /** Whether every partition with unread records has a commit. */
+  boolean isExact() {
+    return exact;
+  }
+
+  /** Without a commit, the consumer's reset policy decides how many of the records it reads. */
   Cell records() {
-    return Cell.count(records).when(known);
-  }
-
-  /** Says how many partitions {@link #records} leaves out, if they hold records. */
-  Cell note() {
-    return coverage.note(topics).map(note -> Cell.text(note).toned(Tone.MUTED)).orElse(Cell.NONE);
-  }
-
-  boolean hasNote() {
-    return coverage.note(topics).isPresent();
+    return new RecordCount(records, exact).cell().when(known);
   }
 
   Cell time() {

@@ -33,11 +33,11 @@ public final class OverviewView {
 
   public static Page show(Request request) {
     Optional<BrokerServiceDescribeResponse> described = describe(request);
-    List<Topic> all = TopicViews.all(request);
-    List<Topic> topics = all.stream().filter(topic -> !topic.getInternal()).toList();
+    List<Topic> topics =
+        TopicViews.all(request).stream().filter(topic -> !topic.getInternal()).toList();
     // The count is absent if the coordinator is unavailable or stalls. The rest must still appear.
     boolean hasGroups = described.map(broker -> broker.getCounts().hasGroups()).orElse(true);
-    List<Lag> groups = hasGroups ? Lag.ofAllGroups(request, all, _ -> true) : List.of();
+    List<Lag> groups = hasGroups ? Lag.ofAllGroups(request, _ -> true) : List.of();
     List<Alert> alerts = Attention.alerts(request);
     Block tables = Region.row("tables", furthestBehind(groups), largest(topics));
     var page = new Page("Overview").refreshing();
@@ -118,21 +118,20 @@ public final class OverviewView {
   private static Block furthestBehind(List<Lag> groups) {
     List<Lag> behind =
         groups.stream()
-            .filter(lag -> lag.records().number() > 0 || lag.hasNote())
+            .filter(lag -> lag.records().number() > 0)
             .sorted(Comparator.comparingLong((Lag lag) -> lag.time().number()).reversed())
             .limit(ROWS)
             .toList();
-    Table<Lag> table =
-        new Table<>("lagging groups", behind)
-            .title("Groups furthest behind")
-            .text("Group", lag -> Urls.groupLink(lag.name()))
-            .number("Lag", Lag::records)
-            .number("Behind", Lag::time)
-            .ifEmpty(
-                groups.isEmpty()
-                    ? "A group appears when a consumer joins it."
-                    : "Every group has caught up.");
-    return GroupViews.withNotes(table, behind).first(ROWS);
+    return new Table<>("lagging groups", behind)
+        .title("Groups furthest behind")
+        .text("Group", lag -> Urls.groupLink(lag.name()))
+        .number("Lag", Lag::records)
+        .number("Behind", Lag::time)
+        .ifEmpty(
+            groups.isEmpty()
+                ? "A group appears when a consumer joins it."
+                : "Every group has caught up.")
+        .first(ROWS);
   }
 
   private static Block largest(List<Topic> topics) {

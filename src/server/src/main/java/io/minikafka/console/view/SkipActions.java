@@ -55,7 +55,7 @@ public final class SkipActions {
     String group = request.query("group");
     GroupServiceDescribeResponse described = GroupViews.describe(request);
     PartitionLag lag = position(request, described);
-    long committed = lag.getCommittedOffset();
+    long committed = Lag.position(lag);
     long from =
         request.query("offset").isEmpty()
             ? committed
@@ -71,7 +71,7 @@ public final class SkipActions {
         new Dialog("Skip a record in group " + group + "?", Urls.group(group, "lag"))
             .add(facts(lag, record))
             .text(
-                "The committed offset moves from %d to %d. The record stays in the topic, and other groups still read it."
+                "The group moves from %d to %d. The record stays in the topic, and other groups still read it."
                     .formatted(committed, next));
     if (from > committed) {
       firstRecord(request, lag, committed, true)
@@ -91,7 +91,7 @@ public final class SkipActions {
             ? ""
             : "The group is running. It is safest to stop its consumers first. If you force it, they may process uncommitted records again, and a consumer that retries the record without polling needs a restart.");
     return ResetActions.withForce(dialog, members, command)
-        .carry("committed", Long.toString(committed))
+        .carry("committed", lag.hasCommittedOffset() ? Long.toString(committed) : "")
         .carry("record", Long.toString(record.getOffset()))
         .destroy("Skip record");
   }
@@ -104,9 +104,9 @@ public final class SkipActions {
     int partition = Request.smallNumber("The partition", request.query("partition"));
     return described.getPartitionsList().stream()
         .filter(one -> one.getTopic().equals(request.query("topic")))
-        .filter(one -> one.getPartition() == partition && one.hasCommittedOffset())
+        .filter(one -> one.getPartition() == partition)
         .findFirst()
-        .orElseThrow(() -> impossible("The group has no committed offset in this partition."));
+        .orElseThrow(() -> impossible("The group does not read this partition."));
   }
 
   /** Passes over compacted offsets and transaction markers, but not over corruption. */
@@ -187,8 +187,9 @@ public final class SkipActions {
     wanted.setOffset(record + 1).addPartitionsBuilder().setTopic(topic).addPartitions(partition);
     var groups = GroupViews.groups(request);
     var plan = groups.planOffsetReset(wanted.build());
-    if (plan.getPartitions(0).getOldOffset()
-        != Request.number("The committed offset", request.field("committed"))) {
+    var reset = plan.getPartitions(0);
+    String committed = reset.hasOldOffset() ? Long.toString(reset.getOldOffset()) : "";
+    if (!committed.equals(request.field("committed"))) {
       throw impossible("The group has moved since you opened this dialog. Nothing was skipped.");
     }
     var _ =

@@ -54,16 +54,12 @@ public final class TopicViews {
 
   /** With their usage; internal topics come last. */
   static List<Topic> all(Request request) {
-    return all(request, true);
-  }
-
-  static List<Topic> all(Request request, boolean withUsage) {
     var topics = TopicServiceGrpc.newBlockingStub(request.admin());
     var list =
         TopicServiceListRequest.newBuilder()
             .setPageSize(Listing.PAGE_SIZE)
             .setIncludeInternal(true)
-            .setIncludeUsage(withUsage);
+            .setIncludeUsage(true);
     List<Topic> all =
         Listing.all(
             token -> topics.list(list.setPageToken(token).build()),
@@ -79,7 +75,7 @@ public final class TopicViews {
   }
 
   /** Has no settings or partitions if the topic was deleted after it was listed. */
-  static TopicServiceDescribeResponse describeListed(Request request, String name) {
+  private static TopicServiceDescribeResponse describeListed(Request request, String name) {
     try {
       return describe(request, name);
     } catch (StatusRuntimeException e) {
@@ -356,8 +352,7 @@ public final class TopicViews {
   public static Page groups(Request request) {
     String name = describe(request, request.name()).getTopic().getName();
     List<Lag> groups =
-        Lag.ofAllGroups(request, all(request), partition -> partition.getTopic().equals(name))
-            .stream()
+        Lag.ofAllGroups(request, partition -> partition.getTopic().equals(name)).stream()
             .filter(lag -> lag.partitions() > 0)
             .toList();
     return page(request)

@@ -40,13 +40,20 @@ class GroupViewsTest {
   }
 
   @Test
-  void thePageDoesNotRuleOutExpiryInPartitionsWithoutACommit() {
-    PartitionLag committed = partition(0, 5, 5);
-    PartitionLag uncommitted = PartitionLag.newBuilder().setHighWatermark(700).build();
+  void aGroupWithoutACommitIsStalledAtTheLogStart() {
+    PartitionLag uncommitted =
+        partition(0, 5, 0).toBuilder()
+            .clearCommittedOffset()
+            .clearCommittedAt()
+            .setLogStartOffset(4)
+            .build();
 
-    assertEquals("nothing unread is due to expire", deletionNote(List.of(committed)));
-    assertEquals(
-        "excludes 1 partition with no commit", deletionNote(List.of(committed, uncommitted)));
+    Alert alert = stalled(uncommitted).orElseThrow();
+
+    assertTrue(alert.text().contains("offset 4 of orders partition 0 for 5m."), alert.text());
+    assertEquals("/ui/topics/orders/records/next?partition=0&from=4&group=g", alert.link().href());
+    Lag total = Lag.of(Group.getDefaultInstance(), List.of(partition(1, 5, 5), uncommitted));
+    assertEquals("≤ 6", total.records().label());
   }
 
   @Test
@@ -60,15 +67,6 @@ class GroupViewsTest {
     var request = new Request(Url.of(""), "", Map.of(), null, Access.UNRESTRICTED, false);
 
     assertTrue(ResetActions.offersUndo(request, described));
-  }
-
-  private static String deletionNote(List<PartitionLag> rows) {
-    Group group = Group.getDefaultInstance();
-    return GroupViews.tiles(group, Lag.of(group, rows), rows).facts().stream()
-        .filter(fact -> fact.label().equals("Unread deleted in"))
-        .findFirst()
-        .orElseThrow()
-        .note();
   }
 
   private static PartitionLag partition(int number, int behindMinutes, int commitAgeMinutes) {

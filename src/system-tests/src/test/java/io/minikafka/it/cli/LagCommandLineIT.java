@@ -94,34 +94,23 @@ public class LagCommandLineIT {
   }
 
   @Test
-  void partitionsWithoutACommitAreCountedIfTheyHoldRecords() throws Exception {
+  void partitionsWithoutACommitCountFromTheirFirstRecord() throws Exception {
     rig.ok("topic", "create", "u", "--partitions", "6");
     String numbers = dir.resolve("numbers").toString();
     rig.ok("produce", "u", "--partition", "0", "--file", numbers);
-    rig.ok("group", "reset", "g", "--topic", "u:0,1", "--to-earliest", "--yes");
-    rig.ok("group", "reset", "complete", "--topic", "u", "--to-earliest", "--yes");
-    List<String> commands =
-        List.of("lag", "lag --topic u", "group describe --all-groups", "group list");
-    for (String command : commands) {
-      assertEquals(List.of(), notes(command), command);
-    }
-
     rig.ok("produce", "u", "--partition", "5", "--file", numbers);
+    rig.ok("group", "reset", "g", "--topic", "u:0,1", "--to-latest", "--yes");
 
-    for (String command : commands) {
-      assertEquals(
-          List.of("the lag of g excludes 4 partitions with no commit"), notes(command), command);
+    for (String command : List.of("lag", "lag --topic u", "group describe g")) {
+      String table = rig.ok(command.split(" ", -1));
+      assertTrue(table.contains("total: 6 partitions, lag 100 offsets"), table);
     }
-    for (String command : List.of("lag complete", "lag --topic u:0", "lag --output json")) {
-      assertEquals(List.of(), notes(command), command);
-    }
-  }
-
-  private List<String> notes(String command) throws Exception {
-    return rig.ok(command.split(" ", -1))
-        .lines()
-        .filter(line -> line.contains("no commit"))
-        .toList();
+    JsonObject listed = object(rig.ok("group", "list", "--output", "json"));
+    assertEquals(100, listed.getInteger("totalLagRecords"));
+    assertEquals(0, listed.getInteger("unknownLagPartitionCount"));
+    JsonObject offsets = object(rig.ok("offsets", "u", "5", "--group", "g", "--output", "json"));
+    assertEquals(100, offsets.getInteger("lagRecords"));
+    assertFalse(offsets.containsKey("committedOffset"));
   }
 
   @Test
