@@ -33,6 +33,7 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.monitoring.NodeStatus;
+import io.minikafka.net.DataServer;
 import io.minikafka.net.http.HttpLimits;
 import io.minikafka.net.loopback.BothLoopbacks;
 import io.minikafka.net.relay.Routing;
@@ -386,6 +387,11 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   @Override
   public Optional<ClusterAdministration> cluster() {
     return cluster.isPresent() ? Optional.of(cluster.get().monitor()) : Optional.empty();
+  }
+
+  @Override
+  public Optional<DataServer> dataServer() {
+    return engine.filter(running -> running.controls().isPresent()).map(Engine::server);
   }
 
   @Override

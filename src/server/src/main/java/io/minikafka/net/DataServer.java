@@ -249,4 +249,8 @@ public final class DataServer {
   public DataPlane data() {
     return data;
   }
+
+  public NetMemory memory() {
+    return dependencies.memory();
+  }
 }

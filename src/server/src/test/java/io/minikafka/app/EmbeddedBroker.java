@@ -13,6 +13,7 @@ import io.minikafka.bucket.Bucket;
 import io.minikafka.caller.Caller;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
+import io.minikafka.net.DataServer;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.topic.SettingChange;
@@ -281,6 +282,10 @@ public final class EmbeddedBroker implements AutoCloseable {
 
   public ControlPlane controls() {
     return engine.controls().orElseThrow();
+  }
+
+  public DataServer server() {
+    return engine.server();
   }
 
   public DataPlane data() {

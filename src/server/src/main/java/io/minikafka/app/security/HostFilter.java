@@ -3,6 +3,7 @@ package io.minikafka.app.security;
 import io.minikafka.app.listener.HttpAddress;
 import io.minikafka.app.settings.AllowedHosts;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.frontend.grpc.http.JobPaths;
 import io.minikafka.registry.rest.RestPaths;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.http.HttpServerRequest;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the console's {@linkplain AllowedHosts host check} to the other routes that return data
- * without a login: the metrics and, without security, the schema registry.
+ * without a login: the metrics and, without security, the schema registry and the jobs.
  *
  * <p>Prometheus and serializers use any service name, so on a network address only browsers are
  * checked. A port on loopback has no such name, so there every client is checked. Runs on event
@@ -28,12 +29,12 @@ public class HostFilter {
   private static final int PRIORITY = 97;
 
   private final AllowedHosts hosts;
-  private final boolean registryHasLogin;
+  private final boolean hasLogins;
   private final boolean isOnLoopback;
 
   HostFilter(BrokerSettings settings) {
     hosts = AllowedHosts.of(settings);
-    registryHasLogin = settings.security().enabled();
+    hasLogins = settings.security().enabled();
     isOnLoopback = SecuritySetup.isLoopback(HttpAddress.configuredHost());
   }
 
@@ -42,23 +43,28 @@ public class HostFilter {
   }
 
   private void filter(RoutingContext routing) {
-    refusal(routing)
-        .ifPresentOrElse(
-            text ->
-                routing
-                    .response()
-                    .setStatusCode(403)
-                    .putHeader("Content-Type", "text/plain; charset=utf-8")
-                    .putHeader("X-Content-Type-Options", "nosniff")
-                    .end(text),
-            routing::next);
+    refusal(routing).ifPresentOrElse(text -> refuse(routing, text), routing::next);
+  }
+
+  private static void refuse(RoutingContext routing, String text) {
+    if (JobPaths.contains(routing.normalizedPath())) {
+      JobPaths.refuse(routing, 403, text.strip());
+      return;
+    }
+    routing
+        .response()
+        .setStatusCode(403)
+        .putHeader("Content-Type", "text/plain; charset=utf-8")
+        .putHeader("X-Content-Type-Options", "nosniff")
+        .end(text);
   }
 
   private Optional<String> refusal(RoutingContext routing) {
     HttpServerRequest request = routing.request();
     String path = routing.normalizedPath();
     boolean isCovered =
-        path.startsWith("/q/metrics") || (!registryHasLogin && RestPaths.contains(path));
+        path.startsWith("/q/metrics")
+            || (!hasLogins && (RestPaths.contains(path) || JobPaths.contains(path)));
     // A script that speaks HTTP/1.0 may send no host.
     return isCovered
             && (isBrowser(request::getHeader) || (isOnLoopback && request.authority() != null))

@@ -3,6 +3,7 @@ package io.minikafka.frontend.grpc;
 import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HttpUse;
+import io.minikafka.net.DataServer;
 import io.minikafka.net.relay.Routing;
 import java.util.Optional;
 
@@ -16,6 +17,11 @@ public interface BrokerAccess {
 
   /** The usage of the HTTP port, even without a broker; empty until it is known. */
   Optional<HttpUse> http();
+
+  /** The data port's server, whose data plane and memory jobs share. Present while serving. */
+  default Optional<DataServer> dataServer() {
+    return Optional.empty();
+  }
 
   /** Whether security is enabled; known even while there is no broker. */
   default boolean requiresAuthentication() {

@@ -1,0 +1,38 @@
+package io.minikafka.frontend.grpc.http;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.RoutingContext;
+import java.util.List;
+
+/** What the filters must know of the routes for jobs: their paths, and the form of their errors. */
+public final class JobPaths {
+  /** Not all of /v1, because the schema registry has /v1/metadata. */
+  public static final List<String> PREFIXES =
+      List.of("/v1/topics/", "/v1/groups/", "/v1/receipts/");
+
+  private JobPaths() {}
+
+  public static boolean contains(String path) {
+    return PREFIXES.stream().anyMatch(path::startsWith);
+  }
+
+  /** Responds with an error, and discards the body so that the connection stays usable. */
+  public static void refuse(RoutingContext routing, int status, String message) {
+    HttpServerResponse response = routing.response();
+    if ((status == 429 || status == 503) && !response.headers().contains("Retry-After")) {
+      response.putHeader("Retry-After", "1");
+    }
+    var json = new StringBuilder("{\"message\":\"");
+    JsonStringEncoder.getInstance().quoteAsString(message, json);
+    response
+        .setStatusCode(status)
+        .putHeader("Content-Type", "application/json")
+        .putHeader("X-Content-Type-Options", "nosniff")
+        .putHeader("Cache-Control", "no-store")
+        .end(json.append("\"}").toString());
+    if (!routing.request().isEnded()) {
+      routing.request().handler(null).resume();
+    }
+  }
+}

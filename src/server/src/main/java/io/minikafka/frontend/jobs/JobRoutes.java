@@ -1,0 +1,53 @@
+package io.minikafka.frontend.jobs;
+
+import static java.util.stream.Collectors.joining;
+
+import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.grpc.http.JobPaths;
+import io.minikafka.net.http.HttpSettings;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** Adds the routes for jobs to the HTTP port, and passes each request to its handler. */
+public final class JobRoutes {
+  /** After the filters, and before Quarkus's own limit on bodies, whose error has no message. */
+  private static final int ROUTE_ORDER = -10;
+
+  private final BrokerAccess broker;
+  private final SendHandler send;
+
+  public JobRoutes(BrokerAccess broker, HttpSettings settings, InstantSource clock) {
+    this.broker = broker;
+    this.send = new SendHandler(settings, clock);
+  }
+
+  public void install(Router router) {
+    router.route().order(ROUTE_ORDER).handler(this::serve);
+  }
+
+  private void serve(RoutingContext routing) {
+    String path = routing.normalizedPath();
+    if (!JobPaths.contains(path)) {
+      routing.next();
+      return;
+    }
+    Optional<JobRoute> route = JobRoute.of(path);
+    if (route.isPresent()) {
+      new JobCall(broker, routing, route.get()).start(this::handle);
+    } else {
+      String known =
+          Arrays.stream(JobRoute.values()).map(JobRoute::template).collect(joining(", "));
+      JobPaths.refuse(routing, 404, "Unknown path; the routes are " + known);
+    }
+  }
+
+  private void handle(JobCall call) {
+    switch (call.route()) {
+      case SEND -> send.handle(call);
+      case NEXT, ACCEPT, RELEASE, REJECT, RENEW -> throw new JobError(501, "Not implemented");
+    }
+  }
+}
