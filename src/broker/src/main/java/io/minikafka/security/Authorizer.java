@@ -34,7 +34,7 @@ public final class Authorizer {
   private final AuditLog audit;
   private final boolean openWithoutAcls;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
-  private volatile Function<String, Optional<String>> scheduleTargets = _ -> Optional.empty();
+  private final Function<String, Optional<Topic>> topics;
 
   Authorizer(
       boolean openWithoutAcls,
@@ -43,6 +43,7 @@ public final class Authorizer {
       Security.Dependencies dependencies) {
     this.origins = origins;
     this.users = users;
+    this.topics = dependencies.topics();
     this.openWithoutAcls = openWithoutAcls;
     stored = load(dependencies);
     audit = new AuditLog(dependencies.timers(), dependencies.audit());
@@ -209,13 +210,9 @@ public final class Authorizer {
     return () -> listeners.remove(listener);
   }
 
-  void useScheduleTargets(Function<String, Optional<String>> targets) {
-    scheduleTargets = targets;
-  }
-
   /**
-   * A write to a schedule is also a write to its target topic, so it needs WRITE on both. The rule
-   * is here so that it applies to every API.
+   * A write to a schedule is also a write to its target topic, so it needs WRITE on both, even
+   * during a pause. The rule is here so that it applies to every API.
    */
   Decision decide(Caller caller, Operation operation, ResourceType type, String name) {
     return decideByName(
@@ -231,8 +228,9 @@ public final class Authorizer {
     if (operation != WRITE || type != TOPIC) {
       return Optional.empty();
     }
-    return scheduleTargets
+    return topics
         .apply(name)
+        .flatMap(topic -> topic.entry().own().lastScheduleTarget())
         .filter(
             target ->
                 !decideByName(caller, WRITE, TOPIC, target).allowed()

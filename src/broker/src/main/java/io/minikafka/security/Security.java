@@ -10,6 +10,7 @@ import io.minikafka.protocol.Authenticate;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,6 +71,7 @@ public final class Security {
    * @param worker runs tasks that may block
    * @param hasher one thread that hashes passwords and verifies tokens, so that logins cannot delay
    *     storage work
+   * @param topics finds an existing topic by name
    */
   public record Dependencies(
       MetaStore meta,
@@ -77,11 +79,17 @@ public final class Security {
       Executor hasher,
       Timers timers,
       EngineObserver observer,
+      Function<String, Optional<Topic>> topics,
       Audit audit) {
     /** Without an audit trail. */
     public Dependencies(
-        MetaStore meta, Executor worker, Executor hasher, Timers timers, EngineObserver observer) {
-      this(meta, worker, hasher, timers, observer, Audit.OFF);
+        MetaStore meta,
+        Executor worker,
+        Executor hasher,
+        Timers timers,
+        EngineObserver observer,
+        Function<String, Optional<Topic>> topics) {
+      this(meta, worker, hasher, timers, observer, topics, Audit.OFF);
     }
   }
 
@@ -172,13 +180,6 @@ public final class Security {
   /** Whether the principal is exempt from ACLs. */
   public boolean isSuperUser(String principal) {
     return options.superUsers().contains(principal);
-  }
-
-  /** Call before any request. The function returns the target of a topic that is a schedule. */
-  public void useScheduleTargets(Function<String, Optional<String>> targets) {
-    if (authorizer != null) {
-      authorizer.useScheduleTargets(targets);
-    }
   }
 
   /** Quotas also apply while security is disabled. All clients are then anonymous. */

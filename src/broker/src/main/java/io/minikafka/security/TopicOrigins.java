@@ -46,7 +46,7 @@ public final class TopicOrigins {
   private final StoredValue<Index> stored;
   private final List<TopicOrigin> expected = new CopyOnWriteArrayList<>();
   private final Runnable onChange;
-  private volatile Function<String, Optional<UUID>> ids = _ -> Optional.empty();
+  private final Function<String, Optional<UUID>> ids;
 
   private record Index(List<TopicOrigin> all, Map<String, List<TopicOrigin>> byName) {
     static Index of(List<TopicOrigin> all) {
@@ -67,14 +67,10 @@ public final class TopicOrigins {
 
   TopicOrigins(Security.Dependencies dependencies, Runnable onChange) {
     this.onChange = onChange;
+    this.ids = name -> dependencies.topics().apply(name).map(Topic::id);
     stored =
         new StoredValue<>(
             dependencies.meta(), dependencies.worker(), NAME, CODEC, Index.of(List.of()));
-  }
-
-  /** Call before the first request, with the lookup of existing topics by name. */
-  public void useTopicIds(Function<String, Optional<UUID>> lookup) {
-    ids = lookup;
   }
 
   public TopicOrigin of(UUID id, String name) {

@@ -55,7 +55,7 @@ final class Staging implements AutoCloseable {
    * @param usedIds the IDs that the history knows
    */
   Ready stage(TopicDownload download, String name, Set<UUID> usedIds) throws IOException {
-    SavedCatalog catalog = SavedCatalog.decode(download.catalog());
+    SavedCatalog catalog = SavedCatalog.decode(download.catalog(), download.schedulePauses());
     TopicEntry saved = catalog.topic(download.topicId());
     Set<String> losses = new LinkedHashSet<>();
     feed.expect(download.bytes());

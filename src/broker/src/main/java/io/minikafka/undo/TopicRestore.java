@@ -126,7 +126,7 @@ final class TopicRestore {
     RestoredAccess.Decision decision = access.decide(point, request.target(), live, targetWasInUse);
     TopicOrigin origin = decision.origin();
     TopicDownload download = history.open(point);
-    SavedCatalog catalog = SavedCatalog.decode(download.catalog());
+    SavedCatalog catalog = SavedCatalog.decode(download.catalog(), download.schedulePauses());
     TopicEntry saved = catalog.topic(point.id());
     checkSegmentLimit(download);
     losses.addAll(download.findLosses());
@@ -142,11 +142,12 @@ final class TopicRestore {
     addUncapturedLosses(uncaptured, point, points);
     List<String> notes = notes(point, points, live);
     decision.note().ifPresent(notes::addFirst);
+    // Only a resume ends the pause of the schedule that is replaced.
+    boolean paused =
+        saved.ownAs(request.target()).isPaused()
+            || live.filter(topic -> topic.entry().own().isPaused()).isPresent();
     if (saved.own().scheduleTarget().isPresent()) {
-      notes.add(
-          saved.name().equals(request.target())
-              ? "the topic is a schedule; the jobs that have fallen due since this point run again"
-              : "the copy is a paused schedule; set schedule.target.topic to deliver its jobs");
+      notes.add(scheduleNote(saved, paused));
     }
     requireAccepted();
     if (request.validateOnly()) {
@@ -184,7 +185,9 @@ final class TopicRestore {
                       suspended.stream()
                           .map(one -> SettingChange.set(one.key(), one.value()))
                           .toList()));
-      var entry = new TopicEntry(request.target(), ready.entry().id(), saved.partitions(), own);
+      var entry =
+          new TopicEntry(
+              request.target(), ready.entry().id(), saved.partitions(), own.withPaused(paused));
       live = choice.replaced(request, point);
       var epochs = new RestoredEpochs(engine, point, points);
       Result<List<Topic>> result = publish(staging, entry, origin, ready, epochs, live);
@@ -216,6 +219,14 @@ final class TopicRestore {
     } finally {
       origins.endRestore();
     }
+  }
+
+  private String scheduleNote(TopicEntry saved, boolean paused) {
+    if (!saved.name().equals(request.target())) {
+      return "the copy is a paused schedule; set schedule.target.topic to deliver its jobs";
+    }
+    return "the topic is a schedule; the jobs that have fallen due since this point run again"
+        + (paused ? " after 'minikafka schedule resume %s'".formatted(saved.name()) : "");
   }
 
   private void addUncapturedLosses(

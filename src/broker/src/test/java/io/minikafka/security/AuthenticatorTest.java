@@ -145,7 +145,12 @@ class AuthenticatorTest {
             UnaryOperator.identity(),
             Optional.empty(),
             new Security.Dependencies(
-                meta, Runnable::run, Runnable::run, timers, new EngineObserver() {}));
+                meta,
+                Runnable::run,
+                Runnable::run,
+                timers,
+                new EngineObserver() {},
+                _ -> Optional.empty()));
     assertEquals(
         Optional.ofNullable(expected), authenticator.certificate(tls).map(Login::principal));
   }

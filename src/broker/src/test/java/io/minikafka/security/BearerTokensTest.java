@@ -71,7 +71,12 @@ class BearerTokensTest {
     timers = new HandTimers();
     var dependencies =
         new Security.Dependencies(
-            meta, Runnable::run, work -> hasher.execute(work), timers, new EngineObserver() {});
+            meta,
+            Runnable::run,
+            work -> hasher.execute(work),
+            timers,
+            new EngineObserver() {},
+            _ -> Optional.empty());
     Supplier<CompletableFuture<String>> download =
         () -> {
           downloads++;

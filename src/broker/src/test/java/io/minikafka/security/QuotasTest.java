@@ -74,7 +74,12 @@ class QuotasTest {
     var queued =
         new Quotas(
             new Security.Dependencies(
-                new FakeStores().meta(), work::add, Runnable::run, timers, EngineObserver.NONE));
+                new FakeStores().meta(),
+                work::add,
+                Runnable::run,
+                timers,
+                EngineObserver.NONE,
+                _ -> Optional.empty()));
     var change =
         new Quotas.Change(Optional.of("cancelling"), OptionalLong.of(5), OptionalLong.empty());
     try (LogLines log = new LogLines(Quotas.class.getName())) {

@@ -4,6 +4,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.partition.FakeStores;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -23,7 +24,12 @@ public final class TestSecurity {
             UnaryOperator.identity(),
             false),
         new Security.Dependencies(
-            meta, Runnable::run, Runnable::run, timers, new EngineObserver() {}));
+            meta,
+            Runnable::run,
+            Runnable::run,
+            timers,
+            new EngineObserver() {},
+            _ -> Optional.empty()));
   }
 
   public static Security disabled(Timers timers) {

@@ -149,7 +149,9 @@ public final class CatalogFormat {
   }
 
   private static Row row(TopicEntry entry) {
-    return new Row(entry.name(), entry.id(), entry.partitions(), stored(entry.own()));
+    // SchedulePauses has the target of a paused schedule.
+    TopicSettings own = entry.own().isPaused() ? entry.own().withTarget("") : entry.own();
+    return new Row(entry.name(), entry.id(), entry.partitions(), stored(own));
   }
 
   private static List<Setting> stored(TopicSettings settings) {

@@ -5,6 +5,7 @@ import io.minikafka.partition.PartitionSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -13,9 +14,22 @@ import java.util.stream.Collectors;
  * bucket.
  */
 public record SavedCatalog(Map<String, TopicEntry> topics, DynamicDefaults defaults) {
+  /** Paused schedules have an empty target in the result. */
   public static SavedCatalog decode(ByteBuffer value) throws IOException {
+    return decode(value, Optional.empty());
+  }
+
+  /**
+   * @param pauses the value of {@link SchedulePauses}, if the point has one
+   */
+  public static SavedCatalog decode(ByteBuffer value, Optional<ByteBuffer> pauses)
+      throws IOException {
     try {
-      CatalogContent content = CatalogFormat.decode(value);
+      CatalogContent content =
+          pauses
+              .map(SchedulePauses::decode)
+              .orElse(SchedulePauses.NONE)
+              .applyTo(CatalogFormat.decode(value));
       return new SavedCatalog(content.topics(), content.defaults());
     } catch (MalformedException e) {
       throw new IOException(

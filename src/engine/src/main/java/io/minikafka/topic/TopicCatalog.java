@@ -28,6 +28,10 @@ final class TopicCatalog {
   private final MetaStore meta;
   private CatalogContent content;
   private long version;
+
+  /** Null after a failed write, which may have reached the disk. */
+  private @Nullable SchedulePauses storedPauses;
+
   private @Nullable Refusal unknownOutcome;
 
   private TopicCatalog(MetaStore meta, CatalogContent content, long version) {
@@ -41,6 +45,26 @@ final class TopicCatalog {
    *     because startup would then move all topic data aside as belonging to no topic.
    */
   static TopicCatalog open(MetaStore meta) throws IOException {
+    TopicCatalog catalog = read(meta);
+    SchedulePauses pauses;
+    try {
+      pauses =
+          meta.read(SchedulePauses.NAME)
+              .map(stored -> SchedulePauses.decode(stored.value()))
+              .orElse(SchedulePauses.NONE);
+    } catch (IOException | MalformedException e) {
+      throw new IOException(
+          ("%s cannot be used: %s. Restore this file from a backup, or delete it; paused schedules"
+                  + " then wait until they get a schedule.target.topic again")
+              .formatted(meta.place(SchedulePauses.NAME), e.getMessage()),
+          e);
+    }
+    catalog.storedPauses = pauses;
+    catalog.content = pauses.applyTo(catalog.content);
+    return catalog;
+  }
+
+  private static TopicCatalog read(MetaStore meta) throws IOException {
     try {
       Optional<MetaStore.Versioned> stored = meta.read(VALUE);
       return stored.isEmpty()
@@ -100,7 +124,10 @@ final class TopicCatalog {
     if (unknownOutcome != null) {
       return Optional.of(unknownOutcome);
     }
+    SchedulePauses pauses = SchedulePauses.of(next);
     try {
+      // Until the catalog is replaced, the schedules that it resumes still need their rows.
+      store(SchedulePauses.of(content).with(pauses), operation);
       int format = CatalogFormat.version(next);
       if (format > CatalogFormat.version(content)) {
         meta.checkRaise(StoredFormat.CATALOG, format);
@@ -113,7 +140,24 @@ final class TopicCatalog {
     }
     content = next;
     version++;
+    try {
+      store(pauses, operation);
+    } catch (IOException _) {
+      // The obsolete rows are ignored, and the next change removes them.
+    }
     return Optional.empty();
+  }
+
+  private void store(SchedulePauses pauses, ReplaceOperation operation) throws IOException {
+    if (storedPauses != null && pauses.hasSameRows(storedPauses)) {
+      return;
+    }
+    storedPauses = null;
+    long stored = meta.read(SchedulePauses.NAME).map(MetaStore.Versioned::version).orElse(0L);
+    if (!operation.replace(SchedulePauses.NAME, pauses.encode(), stored)) {
+      throw new IOException(meta.place(SchedulePauses.NAME) + " was modified concurrently");
+    }
+    storedPauses = pauses;
   }
 
   private boolean oldIsInPlace() {

@@ -136,6 +136,12 @@ final class TopicChanges {
                             validateOnly)));
   }
 
+  CompletableFuture<Result<TopicEntry>> setPaused(
+      String name, boolean paused, boolean validateOnly) {
+    return withTopic(
+        name, topic -> alter(topic, topic.entry().own().withPaused(paused), false, validateOnly));
+  }
+
   private CompletableFuture<Result<TopicEntry>> alter(
       Topic before, TopicSettings own, boolean mayConvert, boolean validateOnly) {
     TopicEntry entry = before.entry();

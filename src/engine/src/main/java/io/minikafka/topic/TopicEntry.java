@@ -21,6 +21,10 @@ public record TopicEntry(String name, UUID id, int partitions, TopicSettings own
     return Names.isInternal(name);
   }
 
+  TopicEntry with(TopicSettings changed) {
+    return new TopicEntry(name, id, partitions, changed);
+  }
+
   /** The overrides for restoring this topic under a name. Under another name, it is a copy. */
   public TopicSettings ownAs(String restoredName) {
     return restoredName.equals(name) ? own : own.forCopy();

@@ -32,12 +32,23 @@ import java.util.stream.Collectors;
  */
 public final class TopicSettings {
   /** No overrides. */
-  public static final TopicSettings NONE = new TopicSettings(new EnumMap<>(SettingKey.class));
+  public static final TopicSettings NONE =
+      new TopicSettings(new EnumMap<>(SettingKey.class), false, "");
 
   private final Map<SettingKey, String> values;
 
-  private TopicSettings(Map<SettingKey, String> values) {
+  // A schedule's state. It is not a config, so no tool that sets configs can change it.
+  private final boolean paused;
+  private final String lastTarget;
+
+  /**
+   * @param earlierTarget kept if {@code values} has an empty target
+   */
+  private TopicSettings(Map<SettingKey, String> values, boolean paused, String earlierTarget) {
     this.values = Collections.unmodifiableMap(values);
+    this.paused = paused;
+    String target = values.getOrDefault(SettingKey.SCHEDULE_TARGET_TOPIC, "");
+    this.lastTarget = target.isEmpty() ? earlierTarget : target;
   }
 
   /** Where a value comes from. */
@@ -98,7 +109,7 @@ public final class TopicSettings {
       errors.addAll(ScheduleRules.conflicts(changed));
     }
     return errors.isEmpty()
-        ? Result.done(new TopicSettings(changed))
+        ? Result.done(new TopicSettings(changed, paused, lastTarget))
         : Result.refused(Refusal.invalid(errors));
   }
 
@@ -187,9 +198,9 @@ public final class TopicSettings {
   private Tiering tiering(StoreSettings store, PartitionSettings defaults) {
     String own = values.get(SettingKey.REMOTE_STORAGE_ENABLE);
     boolean wanted = own == null ? store.remoteStorage() : Boolean.parseBoolean(own);
-    boolean paused = isTrue(SettingKey.REMOTE_LOG_COPY_DISABLE);
+    boolean disabled = isTrue(SettingKey.REMOTE_LOG_COPY_DISABLE);
     return new Tiering(
-        wanted && !paused && !store.internal(),
+        wanted && !disabled && !store.internal(),
         number(SettingKey.LOCAL_RETENTION_MS, defaults),
         number(SettingKey.LOCAL_RETENTION_BYTES, defaults));
   }
@@ -199,18 +210,43 @@ public final class TopicSettings {
     return values.containsKey(SettingKey.SCHEDULE_TARGET_TOPIC);
   }
 
-  /** Empty unless the topic is a schedule that is not paused. */
+  /** Empty unless the topic is a schedule with a target. */
   public Optional<String> scheduleTarget() {
     return Optional.ofNullable(values.get(SettingKey.SCHEDULE_TARGET_TOPIC))
         .filter(name -> !name.isEmpty());
   }
 
-  /** The settings for a copy of the topic, which must not deliver a schedule's jobs again. */
-  public TopicSettings forCopy() {
+  /** The target or, while it is empty, the one before. Its ACLs decide who may write jobs. */
+  public Optional<String> lastScheduleTarget() {
+    return lastTarget.isEmpty() ? Optional.empty() : Optional.of(lastTarget);
+  }
+
+  /** Whether the schedule delivers nothing until it is resumed, whatever its target. */
+  public boolean isPaused() {
+    return paused;
+  }
+
+  /** Whether the topic is a schedule that has a target and is not paused. */
+  public boolean deliversJobs() {
+    return !paused && scheduleTarget().isPresent();
+  }
+
+  /** Has no effect unless the topic is a schedule. */
+  public TopicSettings withPaused(boolean pause) {
+    return new TopicSettings(values, pause && isSchedule(), lastTarget);
+  }
+
+  /** Has no effect unless the topic is a schedule. */
+  TopicSettings withTarget(String target) {
     Map<SettingKey, String> copied = new EnumMap<>(SettingKey.class);
     copied.putAll(values);
-    copied.replace(SettingKey.SCHEDULE_TARGET_TOPIC, "");
-    return new TopicSettings(copied);
+    copied.replace(SettingKey.SCHEDULE_TARGET_TOPIC, target);
+    return new TopicSettings(copied, paused, lastTarget);
+  }
+
+  /** The settings for a copy of the topic, which must not deliver a schedule's jobs again. */
+  public TopicSettings forCopy() {
+    return withTarget("").withPaused(false);
   }
 
   public boolean forbidsDeletion() {
@@ -266,7 +302,10 @@ public final class TopicSettings {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof TopicSettings that && values.equals(that.values);
+    return other instanceof TopicSettings that
+        && values.equals(that.values)
+        && paused == that.paused
+        && lastTarget.equals(that.lastTarget);
   }
 
   @Override

@@ -384,7 +384,7 @@ public final class Topics {
     schemaIds.set(Optional.of(registered));
   }
 
-  /** Empty unless a topic with this name is a schedule that is not paused. */
+  /** Empty unless a topic with this name is a schedule with a target. */
   public Optional<String> scheduleTarget(String name) {
     return topic(name).flatMap(topic -> topic.entry().own().scheduleTarget());
   }
@@ -464,6 +464,21 @@ public final class Topics {
         running -> {
           topic(name).map(Topic::entry).ifPresent(before);
           return running.alter(name, settings, convertible, validateOnly);
+        });
+  }
+
+  /**
+   * Pauses or resumes a schedule. It has no effect on another topic.
+   *
+   * @param before receives the topic's entry as it was before the change
+   */
+  public CompletableFuture<Result<TopicEntry>> setPaused(
+      String name, boolean paused, boolean validateOnly, Consumer<TopicEntry> before) {
+    return change(
+        name,
+        running -> {
+          topic(name).map(Topic::entry).ifPresent(before);
+          return running.setPaused(name, paused, validateOnly);
         });
   }
 

@@ -209,7 +209,7 @@ final class Assembly {
     return new AuditTrail.Dependencies(dependencies.clock, threads.timers(), threads.audit());
   }
 
-  Security loadSecurity(LogDirectory logs, Audit audit) {
+  Security loadSecurity(LogDirectory logs, Topics topics, Audit audit) {
     Security security =
         SecuritySetup.load(
             settings,
@@ -220,6 +220,7 @@ final class Assembly {
                 threads.hasher(),
                 threads.timers(),
                 resources.observers(),
+                topics::topic,
                 audit));
     security
         .tokens()

@@ -37,7 +37,6 @@ import io.minikafka.net.http.HttpConnections;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Security;
-import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -192,9 +191,7 @@ final class Engine {
     topics = Optional.of(madeTopics);
     Optional<AuditStartup> madeAudit = assembly.makeAudit(madeTopics, openedLogs);
     Audit events = madeAudit.isPresent() ? madeAudit.get().trail() : Audit.OFF;
-    Security security = assembly.loadSecurity(openedLogs, events);
-    security.origins().useTopicIds(name -> madeTopics.topic(name).map(Topic::id));
-    security.useScheduleTargets(madeTopics::scheduleTarget);
+    Security security = assembly.loadSecurity(openedLogs, madeTopics, events);
     if (!enter(Phase.RECOVERING) || !recover(assembly, madeTopics)) {
       return false;
     }

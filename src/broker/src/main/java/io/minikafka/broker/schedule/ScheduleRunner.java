@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.schedule.Delivery.Next;
+import io.minikafka.broker.schedule.ScheduleStatus.Cause;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
@@ -12,9 +13,11 @@ import io.minikafka.text.Printable;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.ScheduleRules;
 import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicSettings;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -29,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class ScheduleRunner {
   private static final System.Logger LOG = System.getLogger(ScheduleRunner.class.getName());
 
-  private static final long PAUSE_MS = 250;
+  private static final long POLL_MS = 250;
+
+  /** A schedule without a target has no share of the memory, and needs only its next due time. */
+  private static final int JOBS_WITHOUT_TARGET = 32;
 
   private final Topics topics;
   private final Target schedule;
@@ -46,8 +52,16 @@ final class ScheduleRunner {
 
   private volatile OptionalLong nextDueMs = OptionalLong.empty();
   private volatile long deliveredToMs;
-  private volatile String failure = "";
+  private volatile String storageFailure = "";
   private volatile boolean awaitsTransaction;
+
+  /** Whether the reason why jobs wait is in the broker's log. */
+  private boolean hasWarned;
+
+  /** Whether the last step had no topic for its copies. */
+  private boolean lacksTarget;
+
+  private record Problem(Cause cause, String message) {}
 
   ScheduleRunner(
       Topics topics,
@@ -60,7 +74,7 @@ final class ScheduleRunner {
     this.dependencies = dependencies;
     this.shared = shared;
     this.windowCapacity = windowCapacity;
-    this.task = PeriodicTask.async(dependencies.timers(), PAUSE_MS, this::runUntilPause);
+    this.task = PeriodicTask.async(dependencies.timers(), POLL_MS, this::runUntilPause);
     this.deliveredToMs = shared.clock().getAsLong();
   }
 
@@ -98,11 +112,8 @@ final class ScheduleRunner {
   }
 
   private CompletableFuture<Result<Next>> step() {
-    String target = targetName();
-    if (task.isStopped() || target.isEmpty()) {
-      if (delivery != null) {
-        delivery.setWindowCapacity(1);
-      }
+    TopicSettings own = settings().orElse(null);
+    if (task.isStopped() || own == null) {
       return completedFuture(Result.done(Next.PAUSE));
     }
     try {
@@ -112,8 +123,12 @@ final class ScheduleRunner {
     } catch (IOException e) {
       return Result.refusedFuture(BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
     }
-    delivery.setWindowCapacity(windowCapacity.getAsInt());
-    return delivery.step(locate(target));
+    // A paused schedule is still read, so that its status shows the jobs that are overdue.
+    delivery.setWindowCapacity(
+        own.scheduleTarget().isPresent() ? windowCapacity.getAsInt() : JOBS_WITHOUT_TARGET);
+    Result<Topic> target = target(own);
+    lacksTarget = target instanceof Result.Refused<?>;
+    return delivery.step(target);
   }
 
   /** Returns whether the next step follows at once. */
@@ -126,17 +141,21 @@ final class ScheduleRunner {
     return switch (result) {
       case Result.Done<Next>(Next next) -> {
         awaitsTransaction = next == Next.AWAIT_TRANSACTION;
-        failure = next == Next.READ_MORE ? failure : "";
+        if (next != Next.READ_MORE) {
+          storageFailure = "";
+          hasWarned = false;
+        }
         yield next == Next.READ_MORE || next == Next.CONTINUE;
       }
       case Result.Refused<Next>(Refusal why) -> {
-        if (failure.isEmpty() && !task.isStopped()) {
+        if (!hasWarned && !task.isStopped()) {
           String name = schedule.topic().name();
           LOG.log(
               Level.WARNING,
               Printable.of("The jobs of schedule '%s' wait: %s".formatted(name, why.message())));
         }
-        failure = why.message();
+        hasWarned = true;
+        storageFailure = lacksTarget ? "" : why.message();
         if (current != null) {
           current.abandonRound();
         }
@@ -145,16 +164,24 @@ final class ScheduleRunner {
     };
   }
 
-  /** Empty if the schedule is paused or deleted. */
-  private String targetName() {
-    return topics
-        .topic(schedule.topic().id())
-        .flatMap(topic -> topic.entry().own().scheduleTarget())
-        .orElse("");
+  /** Empty once the schedule is deleted. */
+  private Optional<TopicSettings> settings() {
+    return topics.topic(schedule.topic().id()).map(topic -> topic.entry().own());
   }
 
-  /** The target is checked for every step, because it can be created or changed at any time. */
-  private Result<Topic> locate(String name) {
+  /**
+   * The topic for the copies, or why there is none. It is checked for every step, because both
+   * topics can change at any time.
+   */
+  private Result<Topic> target(TopicSettings own) {
+    if (!own.deliversJobs()) {
+      String remedy =
+          own.scheduleTarget().isEmpty()
+              ? "set its schedule.target.topic" + (own.isPaused() ? " and resume it" : "")
+              : "run 'minikafka schedule resume %s'".formatted(schedule.topic().name());
+      return Result.refused(BrokerError.NOT_POSSIBLE, "the schedule is paused; " + remedy);
+    }
+    String name = own.scheduleTarget().orElseThrow();
     Topic target = topics.topic(name).orElse(null);
     if (target == null) {
       return Result.refused(
@@ -167,22 +194,39 @@ final class ScheduleRunner {
   }
 
   ScheduleStatus status() {
-    String target = targetName();
-    if (target.isEmpty()) {
-      return ScheduleStatus.PAUSED;
-    }
+    TopicSettings own = settings().orElse(TopicSettings.NONE);
     long nowMs = dependencies.wallClock().millis();
     long lateSeconds = Math.max(0, nowMs - deliveredToMs) / 1000;
-    String problem =
-        locate(target) instanceof Result.Refused<?>(Refusal why) ? why.message() : failure;
-    if (problem.isEmpty() && lateSeconds > 0) {
-      if (nowMs - shared.clock().getAsLong() > 1000) {
-        problem =
-            "the clock has jumped forward; if it is right, run 'minikafka broker resume-retention'";
-      } else if (awaitsTransaction) {
-        problem = "a transaction in the schedule is open; see 'minikafka transaction list'";
-      }
+    Problem problem = problem(own, nowMs, lateSeconds > 0);
+    return new ScheduleStatus(
+        schedule.topic().name(),
+        own.scheduleTarget().orElse(""),
+        own.isPaused(),
+        nextDueMs,
+        lateSeconds,
+        problem.cause,
+        problem.message);
+  }
+
+  private Problem problem(TopicSettings own, long nowMs, boolean isLate) {
+    if (target(own) instanceof Result.Refused<?>(Refusal why)) {
+      Cause ofTarget =
+          why.error() == BrokerError.UNKNOWN_TOPIC ? Cause.TARGET_MISSING : Cause.TARGET_UNUSABLE;
+      return new Problem(own.deliversJobs() ? ofTarget : Cause.PAUSED, why.message());
     }
-    return new ScheduleStatus(target, nextDueMs, lateSeconds, problem);
+    String failed = storageFailure;
+    if (!failed.isEmpty()) {
+      return new Problem(Cause.STORAGE, failed);
+    }
+    if (isLate && nowMs - shared.clock().getAsLong() > 1000) {
+      return new Problem(
+          Cause.CLOCK_HELD,
+          "the clock has jumped forward; if it is right, run 'minikafka broker resume-retention'");
+    }
+    return isLate && awaitsTransaction
+        ? new Problem(
+            Cause.OPEN_TRANSACTION,
+            "a transaction in the schedule is open; see 'minikafka transaction list'")
+        : new Problem(Cause.NONE, "");
   }
 }

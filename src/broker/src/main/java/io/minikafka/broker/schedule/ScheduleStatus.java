@@ -5,12 +5,33 @@ import java.util.OptionalLong;
 /**
  * What an operator sees of a schedule.
  *
- * @param target empty while the schedule is paused
+ * @param target empty if the topic's config is
+ * @param paused whether only a resume lets it deliver again
  * @param nextDueMs the due time of the first waiting job; empty if none waits, or it is unknown
  * @param lateSeconds how far delivery is behind the clock, rounded down
- * @param problem why jobs cannot be delivered at present; otherwise empty
+ * @param problem the cause as a sentence, with its remedy; empty for {@link Cause#NONE}
  */
 public record ScheduleStatus(
-    String target, OptionalLong nextDueMs, long lateSeconds, String problem) {
-  static final ScheduleStatus PAUSED = new ScheduleStatus("", OptionalLong.empty(), 0, "");
+    String name,
+    String target,
+    boolean paused,
+    OptionalLong nextDueMs,
+    long lateSeconds,
+    Cause cause,
+    String problem) {
+
+  /** Why jobs cannot be delivered at present. */
+  public enum Cause {
+    NONE,
+    /** By an operator, a restore or an empty target. It is harmless until the schedule is late. */
+    PAUSED,
+    TARGET_MISSING,
+    /** The target is a schedule, or validates schemas. */
+    TARGET_UNUSABLE,
+    /** A log cannot be read or written. */
+    STORAGE,
+    /** The broker distrusts a forward jump of the clock. */
+    CLOCK_HELD,
+    OPEN_TRANSACTION
+  }
 }

@@ -4,6 +4,7 @@ import io.minikafka.Timers;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public final class Schedules {
   private final LongSupplier memoryBytes;
   private final Map<UUID, ScheduleRunner> runners = new ConcurrentHashMap<>();
 
-  /** The number of schedules that are not paused. */
+  /** The number of schedules that have a target. A pause keeps the memory for the resume. */
   private volatile int active;
 
   /** Guarded by this. */
@@ -117,9 +118,24 @@ public final class Schedules {
     return Optional.ofNullable(runners.get(topic)).map(ScheduleRunner::status);
   }
 
-  /** The highest {@link ScheduleStatus#lateSeconds}. */
+  /** Sorted by name. */
+  public List<ScheduleStatus> statuses() {
+    return runners.values().stream()
+        .map(ScheduleRunner::status)
+        .sorted(Comparator.comparing(ScheduleStatus::name))
+        .toList();
+  }
+
+  /**
+   * The highest {@link ScheduleStatus#lateSeconds}, also of paused schedules. Those without a
+   * target are left out, because the jobs of a restored copy are not meant to run.
+   */
   public long lateSeconds() {
-    return runners.values().stream().mapToLong(one -> one.status().lateSeconds()).max().orElse(0);
+    return statuses().stream()
+        .filter(status -> !status.target().isEmpty())
+        .mapToLong(ScheduleStatus::lateSeconds)
+        .max()
+        .orElse(0);
   }
 
   /** Wait for the result before closing the topics, or the next start repeats the last jobs. */

@@ -38,6 +38,7 @@ final class TopicJson {
   static JsonObject schedule(Schedule schedule) {
     return new JsonObject()
         .put("targetTopic", schedule.getTargetTopic())
+        .put("paused", schedule.getPaused())
         .putIf(
             schedule.hasNextDueTime(),
             "nextDueTime",

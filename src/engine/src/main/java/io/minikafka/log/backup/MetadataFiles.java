@@ -24,6 +24,7 @@ record MetadataFiles(LogContext context, LocalMeta meta, DirectorySnapshot.Colle
   private static final Set<String> PERMANENT =
       Set.of(
           "topics",
+          "schedule-pauses",
           "security-users",
           "security-acls",
           "security-topic-origins",

@@ -199,7 +199,7 @@ class SchedulesTest {
     done(alter(Caller.BROKER, "later", set(TARGET, "")).get());
     broker.restart();
     send("b", "2", nowMs);
-    assertEquals(ScheduleStatus.PAUSED, status());
+    assertEquals(ScheduleStatus.Cause.PAUSED, status().cause());
 
     done(alter(Caller.BROKER, "later", set(TARGET, "jobs")).get());
     assertEquals(List.of("1", "2"), values(2));
@@ -297,6 +297,23 @@ class SchedulesTest {
     TestAcls.set(security, "allow alice write topic *");
     assertTrue(security.access(alice).allows(WRITE, TOPIC, "later"));
     assertRefused("READ topic 'later'", alter(alice, "later", set(TARGET, "own")));
+  }
+
+  @Test
+  void theLastTargetDecidesWhoMayWriteWhileTheTargetIsEmpty() throws Exception {
+    done(alter(Caller.BROKER, "later", set(TARGET, "")).get());
+    Path password = Files.writeString(directory.resolve("password"), TestAcls.PASSWORD);
+    broker.restart("security.enabled", "true", "security.admin-password-file", "" + password);
+    done(create(Caller.BROKER, "unused", 1, "").get());
+    var security = broker.controls().security();
+    var alice = new Caller(1, "alice", "", "127.0.0.1");
+
+    TestAcls.set(security, "allow alice write topic later", "allow alice write topic unused");
+    assertFalse(security.access(alice).allows(WRITE, TOPIC, "later"));
+    assertTrue(security.access(alice).allows(WRITE, TOPIC, "unused"));
+
+    TestAcls.set(security, "allow alice write topic later", "allow alice write topic jobs");
+    assertTrue(security.access(alice).allows(WRITE, TOPIC, "later"));
   }
 
   @Test

@@ -32,7 +32,7 @@ class ScheduleCommandsIT {
       assertEquals(0, rig.shell("echo x | MINIKAFKA produce later --key a --at " + due).exitCode());
       String json =
           """
-          "schedule":{"targetTopic":"007","nextDueTime":"%s","latenessSeconds":0,"blockedReason":"the target '007' does not exist"""
+          "schedule":{"targetTopic":"007","paused":false,"nextDueTime":"%s","latenessSeconds":0,"blockedReason":"the target '007' does not exist"""
               .formatted(due);
       Poll.await(() -> rig.ok("topic", "describe", "later", "--output", "json").contains(json));
       assertContains("jobs wait: the target '007'", rig.ok("topic", "describe", "later"));

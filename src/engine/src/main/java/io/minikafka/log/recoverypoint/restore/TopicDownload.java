@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
@@ -37,7 +38,8 @@ public final class TopicDownload {
       RecoveryPoint point,
       PointIndex index,
       List<CheckpointEntry> checkpoint,
-      ByteBuffer catalog) {}
+      ByteBuffer catalog,
+      Optional<ByteBuffer> schedulePauses) {}
 
   /** Told of bytes before they are written. It cancels the download by throwing. */
   public interface Progress {
@@ -64,6 +66,10 @@ public final class TopicDownload {
 
   public ByteBuffer catalog() {
     return source.catalog.duplicate();
+  }
+
+  public Optional<ByteBuffer> schedulePauses() {
+    return source.schedulePauses.map(ByteBuffer::duplicate);
   }
 
   /** The size of the local files. Remote segments stay in the bucket. */

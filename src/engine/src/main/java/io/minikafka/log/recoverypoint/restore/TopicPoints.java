@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,6 +35,7 @@ import java.util.function.Predicate;
 /** Lists the recovery points of a prefix, and finds topics in them. Thread-safe; blocks. */
 public final class TopicPoints {
   static final String CATALOG = "meta/topics";
+  private static final String SCHEDULE_PAUSES = "meta/schedule-pauses";
 
   /** Each holds an index on the heap. */
   private static final int PARALLEL_READS = 4;
@@ -182,11 +184,17 @@ public final class TopicPoints {
     PointIndex index = points.index(topic.entry());
     RecoveryPoint point = points.files(topic.entry(), index);
     Map<String, ByteBuffer> files =
-        points.read(point, path -> path.equals(CATALOG) || path.equals("checkpoint"));
+        points.read(point, Set.of(CATALOG, SCHEDULE_PAUSES, "checkpoint")::contains);
     List<CheckpointEntry> checkpoint =
         Checkpoint.decode(Path.of("checkpoint"), required(files, "checkpoint")).entries();
+    ByteBuffer file = files.get(SCHEDULE_PAUSES);
+    Optional<ByteBuffer> pauses =
+        file == null
+            ? Optional.empty()
+            : Optional.of(LocalMeta.decode(Path.of(SCHEDULE_PAUSES), file).value());
     return new TopicDownload(
-        new TopicDownload.Source(bucket, executor, point, index, checkpoint, catalog(files)),
+        new TopicDownload.Source(
+            bucket, executor, point, index, checkpoint, catalog(files), pauses),
         topic.id(),
         topic.name());
   }

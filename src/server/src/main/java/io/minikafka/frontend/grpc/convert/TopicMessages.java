@@ -5,6 +5,7 @@ import com.google.protobuf.util.Timestamps;
 import io.minikafka.admin.v1.DeleteRecordsResult;
 import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.Schedule;
+import io.minikafka.admin.v1.ScheduleCause;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
 import io.minikafka.admin.v1.Topic;
@@ -40,9 +41,14 @@ public final class TopicMessages {
   public static Schedule schedule(ScheduleStatus status) {
     Schedule.Builder message =
         Schedule.newBuilder()
+            .setTopic(status.name())
             .setTargetTopic(status.target())
+            .setPaused(status.paused())
             .setLateness(Durations.fromSeconds(status.lateSeconds()))
             .setBlockedReason(status.problem());
+    if (status.cause() != ScheduleStatus.Cause.NONE) {
+      message.setCause(ScheduleCause.valueOf("SCHEDULE_CAUSE_" + status.cause().name()));
+    }
     status.nextDueMs().ifPresent(ms -> message.setNextDueTime(Timestamps.fromMillis(ms)));
     return message.build();
   }
