@@ -31,14 +31,22 @@ public record TimestampPolicy(
     var records = new RecordCursor(batch.buffer(), batch.entriesAt(), batch.limit());
     for (int index = 0; records.nextTrusted(); index++) {
       long timestamp = Entry.timestamp(batch.buffer(), records.position());
-      if (!allows(timestamp, nowMs)) {
+      int kword = Entry.kword(batch.buffer(), records.position());
+      boolean isTombstone =
+          Entry.kind(kword) == Entry.KIND_ATTRIBUTED
+              && (Entry.flags(kword) & Entry.FLAG_NULL_VALUE) != 0;
+      if (!allows(timestamp, isTombstone, nowMs)) {
         return Optional.of(errorMessage(index, timestamp, nowMs));
       }
     }
     return Optional.empty();
   }
 
-  boolean allows(long timestamp, long nowMs) {
+  boolean allows(long timestamp, boolean isTombstone, long nowMs) {
+    if (dueTimes && isTombstone) {
+      // A cancellation has no due time, and refusing it would let its job run.
+      return true;
+    }
     boolean past = timestamp < nowMs;
     long limit = past ? beforeMaxMs : afterMaxMs;
     if (limit == Long.MAX_VALUE || logAppendTime || (timestamp == NO_TIMESTAMP && !dueTimes)) {
