@@ -32,7 +32,7 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
   /** What may remove records. The limits are -1 if there are none. */
   record Cleanup(boolean compacts, long retentionMs, long retentionBytes) {}
 
-  /** Topics whose configs cannot be read are reported and left out. */
+  /** Topics whose configs cannot be read, and schedules, are reported and left out. */
   static Map<String, TopicConfig> read(Cluster cluster, Collection<String> topics, Report report)
       throws IOException {
     Map<String, TopicConfig> configs = new HashMap<>();
@@ -61,7 +61,12 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
         .toList();
   }
 
-  private static TopicConfig of(Config config) {
+  private static TopicConfig of(Config config) throws IOException {
+    if (config.get(SettingKey.SCHEDULE_TARGET_TOPIC.key()) != null) {
+      // The records do not show which jobs have been delivered, so a copy cannot be a schedule.
+      throw new IOException(
+          "it is a schedule, and the jobs of a copy would never run; leave it out with --exclude, or move the broker with 'minikafka backup create' and 'backup restore'");
+    }
     // If a source does not tell its retention, nothing may be deleted.
     Map<String, String> copied = new TreeMap<>(Map.of(RETENTION_MS, "-1", RETENTION_BYTES, "-1"));
     List<String> ignored = new ArrayList<>();

@@ -66,6 +66,10 @@ final class Verifier {
   }
 
   private void verify(Topic topic, SizeRetention retention) throws IOException {
+    var original = TopicConfig.read(sides.source, List.of(topic.name()), report).get(topic.name());
+    if (original == null) {
+      return;
+    }
     Topic copy = sides.target.topics().get(topic.name());
     if (copy == null || copy.leaders().size() != topic.leaders().size()) {
       throw new IOException(
@@ -74,9 +78,8 @@ final class Verifier {
               : "it has %d partitions on the target, but %d on the source"
                   .formatted(copy.leaders().size(), topic.leaders().size()));
     }
-    var original = TopicConfig.read(sides.source, List.of(topic.name()), report).get(topic.name());
     var copied = TopicConfig.read(sides.target, List.of(topic.name()), report).get(topic.name());
-    if (original == null || copied == null) {
+    if (copied == null) {
       return;
     }
     Cleanup wanted = original.cleanup();

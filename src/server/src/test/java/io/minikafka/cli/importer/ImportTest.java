@@ -188,6 +188,22 @@ class ImportTest {
   }
 
   @Test
+  void aScheduleIsAProblemUnlessItIsExcluded() throws Exception {
+    source.createTopic(topic, 1);
+    write(source, first, "k=v");
+    String schedule = topic + ".later";
+    source.createTopic(schedule, 1, "schedule.target.topic", topic);
+
+    run().expect(1, "topic " + schedule + ": it is a schedule", "--exclude", "backup", "1 problem");
+    run("--verify").expect(1, "topic " + schedule + ": it is a schedule", "1 problem");
+    assertSame(first, "0..1", 1);
+    assertEquals(Optional.empty(), target.data().topics().topic(schedule));
+
+    run("--exclude", schedule).expect(0);
+    run("--exclude", schedule, "--verify").expect(0);
+  }
+
+  @Test
   void copiesCommittedRecordsConfigsAndGroupOffsets() throws Exception {
     source.createTopic(topic, 3, "min.insync.replicas", "2", "segment.ms", "7200000");
     source.createTopic(topic + "-times", 1, "message.timestamp.type", "LogAppendTime");
