@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks every record of a produced Kafka batch and gives the batch its stored form. */
 public final class BatchValidator {
+  private static final int NULL_KEY = 1;
+  private static final int NULL_VALUE = 2;
+
   private BatchValidator() {}
 
   /**
@@ -47,14 +50,15 @@ public final class BatchValidator {
               index,
               "Record %d has offset delta %d".formatted(index, records.offset()));
         }
-        if (!timestamps.allows(records.timestamp(), nowMs)) {
+        int nulls = checkBody(records, index, schemaIds);
+        if (!timestamps.allows(records.timestamp(), (nulls & NULL_VALUE) != 0, nowMs)) {
           rejected.set(index);
           if (timestampError == null) {
             timestampError = timestamps.errorMessage(index, records.timestamp(), nowMs);
           }
         }
         maxTimestamp = Math.max(maxTimestamp, records.timestamp());
-        if (checkBody(records, index, schemaIds) < 0) {
+        if ((nulls & NULL_KEY) != 0) {
           firstKeyless = firstKeyless < 0 ? index : firstKeyless;
           if (keysRequired) {
             rejected.set(index);
@@ -126,7 +130,7 @@ public final class BatchValidator {
     }
   }
 
-  /** Returns the length of the key. */
+  /** Returns the flags {@link #NULL_KEY} and {@link #NULL_VALUE}. */
   static int checkBody(KafkaRecords records, int index, @Nullable SchemaIdCheck schemaIds)
       throws InvalidBatchException {
     int keyBytes = records.skipField(Field.KEY, schemaIds);
@@ -149,7 +153,7 @@ public final class BatchValidator {
     if (schemaIds != null) {
       schemaIds.endRecord(index);
     }
-    return keyBytes;
+    return (keyBytes < 0 ? NULL_KEY : 0) | (valueBytes < 0 ? NULL_VALUE : 0);
   }
 
   /** Some clients leave the maximum timestamp unset. */

@@ -14,6 +14,11 @@ import io.minikafka.broker.schedule.TestJobs.Job;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.caller.Caller;
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.Producer;
+import io.minikafka.client.ProducerRecord;
+import io.minikafka.client.ProducerSettings;
+import io.minikafka.client.ServerAddress;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestAcls;
@@ -78,6 +83,25 @@ class ScheduleTopicChangesTest {
     broker.moveClock(soonMs - nowMs);
     broker.restart();
     jobs.await("jobs", due, waiting);
+  }
+
+  @Test
+  void theTimeOfACancellationIsIgnored() throws Exception {
+    broker.createTopic("later", 1, TARGET, "jobs");
+    jobs.send(
+        "later",
+        new Job("a", "v", soonMs),
+        new Job("b", "v", soonMs),
+        new Job("c", "v", soonMs + 1));
+    jobs.send("later", new Job("a", null, 1));
+    var server = ClientSettings.builder(new ServerAddress("127.0.0.1", broker.port())).build();
+    try (var producer = Producer.open(ProducerSettings.builder(server).build())) {
+      producer.send(ProducerRecord.tombstone("later", new byte[] {'b'}).at(nowMs * 1000)).get();
+    }
+    jobs.awaitNextDue("later", soonMs + 1);
+
+    assertThrows(ExecutionException.class, () -> jobs.send("later", new Job("a", "", 1)));
+    assertThrows(ExecutionException.class, () -> jobs.send("jobs", new Job("a", null, nowMs * 2)));
   }
 
   @Test
