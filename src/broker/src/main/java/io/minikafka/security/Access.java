@@ -167,6 +167,11 @@ public final class Access {
     return authorizer == null ? Stream.empty() : authorizer.acls().matching(TOPIC, name);
   }
 
+  /** See {@link TopicOrigins#withRecordsOf}. */
+  Stream<String> topicsWithRecordsOf(String source) {
+    return authorizer == null ? Stream.empty() : authorizer.origins().withRecordsOf(source);
+  }
+
   String principal() {
     return caller.principal();
   }

@@ -201,6 +201,10 @@ public final class Authorizer {
         .filter(acl -> acl.type() == TOPIC && acl.operation().implies(WRITE) && who.isNamedBy(acl));
   }
 
+  TopicOrigins origins() {
+    return origins;
+  }
+
   void notifyListeners() {
     listeners.forEach(Runnable::run);
   }

@@ -113,7 +113,23 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
   @Override
   public boolean readsRecordsOf(String producer, String subject) {
     return !isFile(subject)
-        && topicsOf(producer).anyMatch(topic -> access.allows(Operation.READ, TOPIC, topic));
+        && topicsOf(producer)
+            .anyMatch(topic -> access.allows(Operation.READ, TOPIC, topic) || readsCopyOf(topic));
+  }
+
+  @Override
+  public boolean readsCopiesOf(String subject) {
+    return (isKeyOrValue(subject) || isRecordOfTopic(subject))
+        && readsCopyOf(topic(subject).orElseThrow());
+  }
+
+  /** A record can move from a schedule to its target, and from any topic to a dead-letter topic. */
+  private boolean readsCopyOf(String topic) {
+    Optional<String> target = topics.scheduleTarget(topic);
+    Stream<String> derived =
+        Stream.concat(Stream.of(topic), target.stream()).flatMap(access::topicsWithRecordsOf);
+    return Stream.concat(target.stream(), derived)
+        .anyMatch(copy -> access.allows(Operation.READ, TOPIC, copy));
   }
 
   @Override

@@ -166,6 +166,14 @@ public final class TopicOrigins {
             });
   }
 
+  /** The dead-letter topics and restored copies that have records of another topic. */
+  Stream<String> withRecordsOf(String source) {
+    return stored.get().all.stream()
+        .filter(origin -> !origin.name().equals(source) && origin.names().contains(source))
+        .filter(this::exists)
+        .map(TopicOrigin::name);
+  }
+
   private boolean exists(TopicOrigin origin) {
     return ids.apply(origin.name()).equals(Optional.of(origin.id()));
   }

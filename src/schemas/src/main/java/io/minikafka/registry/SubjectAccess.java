@@ -68,6 +68,11 @@ public interface SubjectAccess {
     return false;
   }
 
+  /** Whether the caller reads a topic to which the broker copies records of the subject's topic. */
+  default boolean readsCopiesOf(String subject) {
+    return false;
+  }
+
   /** Whether the producer is limited to certain topics, and the caller has the right on none. */
   default boolean lacksTopicsOf(String producer, Action action, String subject) {
     return false;

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides which versions a caller sees: those of the subjects that it may read, those whose text it
- * has sent, and all that these refer to, because a deserializer needs them. Never blocks.
+ * has sent, those of the jobs and dead letters that it may read, and all that these refer to,
+ * because a deserializer needs them. Never blocks.
  */
 public final class Visibility {
   private final RegistryIndex index;
@@ -116,7 +117,9 @@ public final class Visibility {
 
   /** The limit on references also limits this recursion. */
   private boolean sees(VersionEntry version, Set<SchemaEntry> visited) {
-    if (allows(Action.READ, version.subject()) || shared.shows(version)) {
+    if (allows(Action.READ, version.subject())
+        || shared.shows(version)
+        || who.readsCopiesOf(version.subject())) {
       return true;
     }
     for (SchemaEntry referrer : index.referrers(version.subject(), version.number())) {

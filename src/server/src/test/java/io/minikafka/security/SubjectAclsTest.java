@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,6 +139,35 @@ class SubjectAclsTest {
         """
         200 admin POST /subjects/MONEY/versions money
         200 admin POST /subjects/payroll-value/versions salary
+        """);
+  }
+
+  @Test
+  void readersOfJobsAndDeadLettersFetchTheSchemasOfTheirSources() {
+    broker.createTopic("later", 1, "schedule.target.topic", "orders");
+    add("allow support read topic dlq.orders");
+    add("allow viewer describe topic orders");
+    UUID letters = broker.createTopic("dlq.orders", 1);
+    run(
+        """
+        200 admin POST /subjects/later-value/versions money
+        200 admin POST /subjects/payroll-value/versions retyped
+        200 reader GET /schemas/ids/1
+        404 reader GET /schemas/ids/2
+        403 reader GET /subjects/later-value/versions
+        404 viewer GET /schemas/ids/1
+        404 support GET /schemas/ids/1
+        200 admin POST /subjects/orders-value/versions guess
+        404 support GET /schemas/ids/3
+        """);
+
+    TopicOrigins origins = security.origins();
+    origins.addSource(letters, "dlq.orders", origins.of(UUID.randomUUID(), "orders")).join();
+    run(
+        """
+        200 support GET /schemas/ids/1
+        404 support GET /schemas/ids/2
+        200 support GET /schemas/ids/3
         """);
   }
 
