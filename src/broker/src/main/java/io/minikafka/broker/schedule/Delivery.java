@@ -50,7 +50,7 @@ final class Delivery {
   private static final int STEP_BYTES = 1 << 20;
 
   /** Small, because each step of another schedule can wait for several such reads. */
-  private static final int READ_BYTES = 128 << 10;
+  static final int READ_BYTES = 128 << 10;
 
   private static final int MAX_REPEATS = 1_000;
 

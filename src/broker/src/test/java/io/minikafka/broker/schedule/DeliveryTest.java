@@ -9,13 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.schedule.FaultyStores.Fault;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.Partition;
-import io.minikafka.partition.PartitionStore;
-import io.minikafka.partition.PartitionStore.Snapshot;
-import io.minikafka.partition.PartitionStores;
-import io.minikafka.partition.ReadResult;
-import io.minikafka.partition.StorageExhaustedException;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
@@ -24,15 +20,12 @@ import io.minikafka.sim.SimDisk;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,17 +44,12 @@ class DeliveryTest {
   private final Random random = new Random(1);
   private final SimDisk disk = new SimDisk(1);
   private final SimClock clock = new SimClock();
-  private final Map<PartitionId, Fault> faults = new HashMap<>();
   private final Map<PartitionId, Long> consumed = new HashMap<>();
   private final List<Copy> copies = new ArrayList<>();
   private SimulatedBroker broker;
   private long unpaidReadBytes;
-
-  enum Fault {
-    OFFLINE,
-    FULL,
-    UNREADABLE
-  }
+  private final FaultyStores stores =
+      new FaultyStores((_, _, _, entries) -> unpaidReadBytes += entries.blob().length());
 
   private record Copy(String key, long lateMs) {}
 
@@ -69,7 +57,7 @@ class DeliveryTest {
   @EnumSource(names = {"OFFLINE", "FULL"})
   void aTargetPartitionThatFailsKeepsTheLimitOnRepeats(Fault fault) throws IOException {
     create(10_000, 12);
-    faults.put(id("jobs"), fault);
+    stores.faults.put(id("jobs"), fault);
     // Later records with earlier times must not add to the repeats either.
     for (int part = 0; part < 4; part++) {
       for (int i = 0; i < 1_250; i++) {
@@ -80,7 +68,7 @@ class DeliveryTest {
     assertTrue(problem().contains("cannot append to jobs-0"), this::problem);
 
     disk.processKill();
-    faults.clear();
+    stores.faults.clear();
     start(10_000);
     run(5_000);
 
@@ -92,7 +80,7 @@ class DeliveryTest {
   @Test
   void anOfflinePartitionDoesNotDelayTheJobsBeforeItsFirstOne() throws IOException {
     create(10, 2);
-    faults.put(id("jobs"), Fault.OFFLINE);
+    stores.faults.put(id("jobs"), Fault.OFFLINE);
     // Only "a" belongs to the offline partition.
     List.of("d", "a", "f").forEach(key -> send("later", key, clock.millis(), SMALL));
     run(1_000);
@@ -106,7 +94,7 @@ class DeliveryTest {
   @Test
   void copiesAfterARefusedJobAreNotRepeatedByAPauseOrACleanStop() throws IOException {
     create(10, 2);
-    faults.put(id("jobs"), Fault.FULL);
+    stores.faults.put(id("jobs"), Fault.FULL);
     List.of("a", "d", "f").forEach(key -> send("later", key, clock.millis(), SMALL));
     run(1_000);
     for (String target : List.of("", "jobs")) {
@@ -171,12 +159,12 @@ class DeliveryTest {
     create(150, 1);
     long firstMs = fill(false);
     run(firstMs - clock.millis());
-    faults.put(id("later"), Fault.UNREADABLE);
+    stores.faults.put(id("later"), Fault.UNREADABLE);
     run(20_000);
     assertTrue(copies.size() >= 150 && copies.size() < 160, copies.size() + " copies");
     assertTrue(problem().contains("cannot be read"), this::problem);
 
-    faults.clear();
+    stores.faults.clear();
     run(10_000);
     assertEquals(numbers(250), keys().subList(0, 250));
     assertEquals("", problem());
@@ -199,7 +187,7 @@ class DeliveryTest {
 
   private void start(int windowJobs) throws IOException {
     clock.forgetTimers();
-    broker = new SimulatedBroker(random, disk, clock, clock::millis, windowJobs, this::withFaults);
+    broker = new SimulatedBroker(random, disk, clock, clock::millis, windowJobs, stores::wrap);
     broker.schedules.start();
   }
 
@@ -267,57 +255,5 @@ class DeliveryTest {
               _ -> {});
     }
     consumed.put(partition.id(), offset);
-  }
-
-  private PartitionStores withFaults(PartitionStores stores) {
-    return around(
-        PartitionStores.class,
-        stores,
-        (method, arguments, real) ->
-            method.equals("open")
-                ? withFaults((PartitionId) arguments[0], (PartitionStore) real.call())
-                : real.call());
-  }
-
-  private PartitionStore withFaults(PartitionId id, PartitionStore store) {
-    return around(
-        PartitionStore.class,
-        store,
-        (method, arguments, real) -> {
-          Fault fault = faults.get(id);
-          if (method.equals("append") && (fault == Fault.FULL || fault == Fault.OFFLINE)) {
-            throw new StorageExhaustedException("injected");
-          }
-          if (method.equals("read") && fault == Fault.UNREADABLE && (long) arguments[0] > 1_000) {
-            throw new IOException("injected");
-          }
-          Object result = real.call();
-          if (result instanceof ReadResult.Entries entries) {
-            unpaidReadBytes += entries.blob().length();
-          }
-          return result instanceof Snapshot now && fault == Fault.OFFLINE
-              ? new Snapshot(
-                  now.epoch(), now.start(), now.durable(), now.end(), 0, "injected", true)
-              : result;
-        });
-  }
-
-  private interface Interceptor {
-    Object call(String method, Object[] arguments, Callable<Object> real) throws Exception;
-  }
-
-  private static <T> T around(Class<T> type, T real, Interceptor interceptor) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, arguments) -> {
-              try {
-                return interceptor.call(
-                    method.getName(), arguments, () -> method.invoke(real, arguments));
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            }));
   }
 }

@@ -95,6 +95,13 @@ final class JobTable {
     }
   }
 
+  boolean hasFutureJob(String key) {
+    return rows.stream()
+        .anyMatch(
+            row ->
+                row.key.equals(key) && !row.isCancellation && !row.wasDue && !row.cancelledInTime);
+  }
+
   long delivered() {
     return rows.stream().filter(row -> row.deliveries > 0).count();
   }

@@ -13,8 +13,6 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.Seeds;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,6 +32,15 @@ class ScheduleSimulationTest {
         List.<ToLongFunction<Coverage>>of(
             Coverage::delivered, Coverage::cancelled, Coverage::aborted, Coverage::compacted)) {
       assertTrue(runs.stream().mapToLong(count).sum() > 10L * runs.size(), runs::toString);
+    }
+    for (ToLongFunction<RefillCoverage> count :
+        List.<ToLongFunction<RefillCoverage>>of(
+            during -> during.cancellations,
+            during -> during.replacements,
+            during -> during.compactions,
+            during -> during.deliveries)) {
+      long sum = runs.stream().map(Coverage::refills).mapToLong(count).sum();
+      assertTrue(sum > 3L * runs.size(), "too little happened during refills");
     }
   }
 
@@ -120,17 +127,9 @@ class ScheduleSimulationTest {
 
   /** Changes the results of one method. */
   private static <T> T after(Class<T> type, T real, String name, UnaryOperator<Object> change) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, arguments) -> {
-              try {
-                Object result = method.invoke(real, arguments);
-                return method.getName().equals(name) ? change.apply(result) : result;
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            }));
+    return FaultyStores.around(
+        type,
+        real,
+        (method, _, call) -> method.equals(name) ? change.apply(call.call()) : call.call());
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.schedule.FaultyStores.Fault;
 import io.minikafka.broker.schedule.JobTable.Row;
 import io.minikafka.broker.schedule.JobTable.State;
 import io.minikafka.codec.Bytes;
@@ -37,7 +38,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /**
  * Producers of one schedule and a consumer of its target, checked against a {@link JobTable}. The
  * seed decides the records, the transactions, the steps of the clock and the order of all tasks.
- * With an odd seed, there are also kills, power failures and a full disk.
+ * Partitions of the target go offline or refuse writes. With an odd seed, there are also kills,
+ * power failures and a full disk.
  */
 final class ScheduleWorld {
   private static final int TARGET_PARTITIONS = 3;
@@ -56,12 +58,18 @@ final class ScheduleWorld {
   private final JobTable table = new JobTable();
   private final List<Transaction> transactions = new ArrayList<>();
   private final long[] consumed = new long[TARGET_PARTITIONS];
+  private final RefillCoverage refills = new RefillCoverage();
+  private final FaultyStores faulty = new FaultyStores(refills);
   private SimulatedBroker broker;
   private Partition schedule;
   private long producerIds;
 
+  /** A stop may repeat the copies after a job that a full partition refused. */
+  private boolean mayHaveUnmarkedCopies;
+
   /** How much a run exercised. */
-  record Coverage(long delivered, long cancelled, long aborted, long compacted) {}
+  record Coverage(
+      long delivered, long cancelled, long aborted, long compacted, RefillCoverage refills) {}
 
   private final class Transaction {
     final long producerId = ++producerIds;
@@ -77,6 +85,7 @@ final class ScheduleWorld {
     disk = new SimDisk(seed);
     hasFailures = seed % 2 == 1;
     windowJobs = 1 + random.nextInt(6);
+    faulty.maxReadBytes = 200 << random.nextInt(4);
     table.onClock(clock.millis());
   }
 
@@ -91,7 +100,8 @@ final class ScheduleWorld {
       }
       catchUp(5 * LATEST_DUE_MS);
       table.checkDeliveredBy(Long.MAX_VALUE);
-      return new Coverage(table.delivered(), table.cancelled(), table.aborted(), compacted());
+      return new Coverage(
+          table.delivered(), table.cancelled(), table.aborted(), compacted(), refills);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -101,7 +111,12 @@ final class ScheduleWorld {
     clock.forgetTimers();
     broker =
         new SimulatedBroker(
-            random, disk, clock, () -> clock.millis() + clockErrorMs, windowJobs, stores);
+            random,
+            disk,
+            clock,
+            () -> clock.millis() + clockErrorMs,
+            windowJobs,
+            real -> stores.apply(faulty.wrap(real)));
     broker.topics.topic("later").ifPresent(topic -> schedule = topic.partitions().getFirst());
     broker.schedules.start();
     List.copyOf(transactions).forEach(open -> end(open, false));
@@ -133,6 +148,9 @@ final class ScheduleWorld {
       // The crash under test.
     }
     if (!hasFailures) {
+      if (mayHaveUnmarkedCopies) {
+        catchUp(LATEST_DUE_MS);
+      }
       var stopped = broker.schedules.stop();
       if (awaitsLastStep) {
         broker.await(stopped);
@@ -144,6 +162,8 @@ final class ScheduleWorld {
       disk.processKill();
     }
     disk.limitFreeBytes(Long.MAX_VALUE);
+    faulty.faults.clear();
+    mayHaveUnmarkedCopies = false;
   }
 
   private void step() {
@@ -161,10 +181,22 @@ final class ScheduleWorld {
       disk.limitFreeBytes(random.nextInt(3) == 0 ? random.nextInt(500) : Long.MAX_VALUE);
     } else if (choice < 158 && !hasFailures) {
       catchUp(0);
+    } else if (choice >= 158 && choice < 162) {
+      changeTargetFault();
     } else if (choice < 250) {
       consume();
     } else {
       broker.step();
+    }
+  }
+
+  private void changeTargetFault() {
+    faulty.faults.clear();
+    if (random.nextInt(3) == 0) {
+      Fault fault = random.nextInt(3) == 0 ? Fault.FULL : Fault.OFFLINE;
+      List<Partition> target = broker.topics.topic("jobs").orElseThrow().partitions();
+      faulty.faults.put(target.get(random.nextInt(TARGET_PARTITIONS)).id(), fault);
+      mayHaveUnmarkedCopies |= fault == Fault.FULL;
     }
   }
 
@@ -177,8 +209,12 @@ final class ScheduleWorld {
     String key = "k" + random.nextInt(random.nextBoolean() ? 6 : 1_000);
     int delayMs =
         random.nextInt(4) == 0 ? random.nextInt(LATEST_DUE_MS) : random.nextInt(-1_000, 3_000);
+    boolean isCancellation = random.nextInt(5) == 0;
+    if (table.hasFutureJob(key)) {
+      refills.onChange(isCancellation);
+    }
     // Whole tenths of a second, so that many jobs are due together.
-    return table.add(key, (clock.millis() + delayMs) / 100 * 100, random.nextInt(5) == 0, state);
+    return table.add(key, (clock.millis() + delayMs) / 100 * 100, isCancellation, state);
   }
 
   private static SimpleRecord record(Row row) {
@@ -251,6 +287,7 @@ final class ScheduleWorld {
 
   /** Without failures and transactions, the jobs that are due arrive within a second. */
   private void catchUp(long afterMs) {
+    faulty.faults.clear();
     List.copyOf(transactions).forEach(open -> end(open, false));
     advance(afterMs);
     long timeMs = clock.millis();
@@ -282,6 +319,7 @@ final class ScheduleWorld {
                       number);
                   int id = Integer.parseInt(UTF_8.decode(copy.value()).toString());
                   table.onDelivered(id, key, copy.timestamp(), hasFailures);
+                  refills.onDelivery();
                   return true;
                 },
                 _ -> {});
