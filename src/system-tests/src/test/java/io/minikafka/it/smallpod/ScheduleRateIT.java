@@ -1,16 +1,24 @@
 package io.minikafka.it.smallpod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.it.fixture.Launcher;
 import io.minikafka.suite.Poll;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntToLongFunction;
@@ -30,8 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures a schedule with many jobs of 200 bytes in a 256 MiB cgroup, with Kafka's Java client.
- * While they wait, it measures a restart and the lateness of other jobs. While they drain, it
- * measures their rate and the latency of another topic.
+ *
+ * <p>{@code schedule.jobs} is the number of jobs, and {@code schedule.fill-ms} the time that is
+ * allowed for sending them.
  */
 @EnabledIfSystemProperty(
     named = "schedule.jobs",
@@ -41,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ScheduleRateIT {
   private static final String VALUE = "x".repeat(200);
   private static final int NEAR_JOBS = 2_000;
+  private static final int JOBS_PER_SECOND = 300;
   private static final Poll PATIENT = new Poll(600, 1);
 
   private final int jobs = Integer.getInteger("schedule.jobs", 0);
@@ -48,8 +58,12 @@ class ScheduleRateIT {
   @TempDir Path data;
   private BrokerProcess broker;
 
+  /**
+   * While the jobs wait, this measures a restart and the lateness of other jobs. While they drain,
+   * it measures their rate and the latency of another topic.
+   */
   @Test
-  void measure() throws Exception {
+  void backlog() throws Exception {
     try (var cgroup = new MemoryCgroup(256 << 20)) {
       broker = BrokerProcess.startBy(cgroup.prefix(), data);
       try {
@@ -71,6 +85,101 @@ class ScheduleRateIT {
         broker.close();
       }
     }
+  }
+
+  /**
+   * The jobs fall due at a steady rate, and this measures their lateness for {@code
+   * schedule.seconds}. They are in the order of their due times, which gives a refill the least
+   * time. With {@code schedule.shuffled}, each delivery needs its own read instead.
+   */
+  @Test
+  void steady() throws Exception {
+    int seconds = Integer.getInteger("schedule.seconds", 300);
+    assertTrue(jobs >= seconds * JOBS_PER_SECOND, "too few jobs for this duration");
+    try (var cgroup = new MemoryCgroup(256 << 20)) {
+      broker = BrokerProcess.startBy(cgroup.prefix(), data);
+      try {
+        createTopics();
+        long firstMs =
+            System.currentTimeMillis() + Long.getLong("schedule.fill-ms", 10_000 + jobs / 40);
+        // A prime above any number of jobs, so that the product visits each rank once.
+        long stride = Boolean.getBoolean("schedule.shuffled") ? 2_654_435_761L : 1;
+        fill("job", i -> firstMs + i * stride % jobs * 1000 / JOBS_PER_SECOND);
+        printTimeLeft(firstMs);
+
+        var listings = CompletableFuture.supplyAsync(() -> listJobs(firstMs, seconds));
+        List<Arrival> arrivals = receive(firstMs + seconds * 1000L, seconds * JOBS_PER_SECOND);
+        print("lateness", arrivals.stream().map(Arrival::lateMs).toList());
+        for (Listing listing : listings.get()) {
+          print(
+              "'schedule jobs' took %d ms; lateness meanwhile"
+                  .formatted(listing.toMs - listing.fromMs),
+              arrivals.stream().filter(listing::overlaps).map(Arrival::lateMs).toList());
+        }
+        System.out.println("anonymous MiB: " + (cgroup.anonymousBytes() >> 20));
+        restartOnce("which scans the schedule once");
+        assertEquals(143, broker.terminate(), broker.output());
+        listings.get().forEach(one -> assertEquals(0, one.result.exitCode(), one.result.err()));
+      } finally {
+        broker.close();
+      }
+    }
+  }
+
+  private record Arrival(long dueMs, long atMs) {
+    long lateMs() {
+      return atMs - dueMs;
+    }
+  }
+
+  private record Listing(long fromMs, long toMs, Launcher.Result result) {
+    boolean overlaps(Arrival job) {
+      return job.dueMs <= toMs && job.atMs >= fromMs;
+    }
+  }
+
+  /** Runs the command after each quarter of the time but the last. It is outside the cgroup. */
+  private List<Listing> listJobs(long firstMs, int seconds) {
+    List<Listing> listings = new ArrayList<>();
+    try {
+      for (int quarter = 1; quarter <= 3; quarter++) {
+        Thread.sleep(Math.max(0, firstMs + quarter * seconds * 250L - System.currentTimeMillis()));
+        long fromMs = System.currentTimeMillis();
+        var result =
+            Launcher.run("schedule", "jobs", "later", "--admin=127.0.0.1:" + broker.httpPort());
+        listings.add(new Listing(fromMs, System.currentTimeMillis(), result));
+      }
+    } catch (IOException | InterruptedException e) {
+      throw new CompletionException(e);
+    }
+    return listings;
+  }
+
+  /** The jobs that are due before a time. */
+  private List<Arrival> receive(long beforeMs, int count) throws Exception {
+    Map<String, Arrival> arrivals = new HashMap<>();
+    try (var consumer = consumerFrom(0)) {
+      new Poll((beforeMs - System.currentTimeMillis()) / 1000 + 300, 1)
+          .until(
+              arrivals::size,
+              () -> {
+                for (var job : consumer.poll(Duration.ofMillis(100))) {
+                  var arrival = new Arrival(job.timestamp(), System.currentTimeMillis());
+                  assertTrue(arrival.lateMs() >= 0, "no job is early");
+                  if (arrival.dueMs < beforeMs) {
+                    assertNull(arrivals.put(job.key(), arrival), "each job arrives once");
+                  }
+                }
+                return arrivals.size() >= count;
+              });
+    }
+    return List.copyOf(arrivals.values());
+  }
+
+  private static void printTimeLeft(long dueMs) {
+    long leftMs = dueMs - System.currentTimeMillis();
+    assertTrue(leftMs > 0, "raise schedule.fill-ms by more than " + -leftMs);
+    System.out.printf("filled %d ms before the due time%n", leftMs);
   }
 
   private Map<String, Object> config() {
@@ -122,29 +231,32 @@ class ScheduleRateIT {
     return result.partitionResult(schedule).get().offset();
   }
 
-  /** Each restart follows SIGKILL, and ends when a job that is due has arrived. */
   private void restart(String name) throws Exception {
-    for (int i = 0; i < 3; i++) {
-      broker.kill();
-      long startNanos = System.nanoTime();
-      broker = broker.restart(data);
-      double readyS = secondsSince(startNanos);
-      try (var producer = producer();
-          var consumer = consumerFrom(0)) {
-        String key = name + i;
-        producer.send(new ProducerRecord<>("later", key, VALUE)).get();
-        List<String> keys = new ArrayList<>();
-        PATIENT.until(
-            () -> key,
-            () -> {
-              consumer.poll(Duration.ofMillis(20)).forEach(job -> keys.add(job.key()));
-              return keys.contains(key);
-            });
-      }
-      System.out.printf(
-          "restart %s: ready after %.1f s, first job after %.1f s%n",
-          name, readyS, secondsSince(startNanos));
+    for (int i = 1; i <= 3; i++) {
+      restartOnce(i + " " + name);
     }
+  }
+
+  /** The restart follows SIGKILL, and ends when a job that is due has arrived. */
+  private void restartOnce(String name) throws Exception {
+    broker.kill();
+    long startNanos = System.nanoTime();
+    broker = broker.restart(data);
+    double readyS = secondsSince(startNanos);
+    try (var producer = producer();
+        var consumer = consumerFrom(0)) {
+      producer.send(new ProducerRecord<>("later", name, VALUE)).get();
+      Set<String> keys = new HashSet<>();
+      PATIENT.until(
+          () -> name,
+          () -> {
+            consumer.poll(Duration.ofMillis(20)).forEach(job -> keys.add(job.key()));
+            return keys.contains(name);
+          });
+    }
+    System.out.printf(
+        "restart %s: ready after %.1f s, first job after %.1f s%n",
+        name, readyS, secondsSince(startNanos));
   }
 
   /** A hundred jobs a second, each due two seconds after it is sent. */
@@ -180,7 +292,7 @@ class ScheduleRateIT {
   private void measureDrain(String name) throws Exception {
     long dueMs = System.currentTimeMillis() + Long.getLong("schedule.fill-ms", 15_000);
     fill("due", _ -> dueMs);
-    System.out.printf("filled %d ms before the due time%n", dueMs - System.currentTimeMillis());
+    printTimeLeft(dueMs);
     List<Long> latencyMs = new ArrayList<>();
     try (var steady = producer()) {
       var record = new ProducerRecord<String, String>("steady", VALUE);
@@ -220,6 +332,10 @@ class ScheduleRateIT {
   }
 
   private static void print(String name, List<Long> ms) {
+    if (ms.isEmpty()) {
+      System.out.println(name + ": no samples");
+      return;
+    }
     List<Long> sorted = ms.stream().sorted().toList();
     System.out.printf(
         "%s: %d samples, min %d, p50 %d, p99 %d, max %d ms%n",
