@@ -121,7 +121,7 @@ auth:
 # A second Service and listener, for clients outside Kubernetes.
 external:
   enabled: false
-  # A LoadBalancer needs auth and tls, or loadBalancerSourceRanges. A NodePort needs auth.
+  # LoadBalancer and NodePort need auth. A LoadBalancer also needs tls or loadBalancerSourceRanges.
   # ClusterIP is for your own TCP proxy.
   type: LoadBalancer
   # The address that those clients use. With NodePort, the port is the node port.

@@ -93,12 +93,12 @@
 {{- if not .enabled }}
 {{- else if not .host }}
 {{- fail "external.enabled needs external.host, the address to which Kafka clients reconnect" }}
+{{- else if and (ne .type "ClusterIP") (not $.Values.auth.enabled) }}
+{{- fail (printf "a %s needs auth.enabled=true, because anyone who reaches a node can connect to its node ports, which source ranges do not cover. Or use external.type=ClusterIP behind your own proxy" .type) }}
 {{- else if and $admitsAll .http }}
 {{- fail "a LoadBalancer with external.http needs external.loadBalancerSourceRanges, such as [203.0.113.0/24], because metrics have no login. Or set external.http=false" }}
-{{- else if and $admitsAll (not (and $.Values.auth.enabled $.Values.tls.enabled)) }}
-{{- fail "a LoadBalancer may be reachable from the internet, so it needs auth.enabled=true and tls.enabled=true, or external.loadBalancerSourceRanges, such as [203.0.113.0/24]" }}
-{{- else if and (eq .type "NodePort") (not $.Values.auth.enabled) }}
-{{- fail "a NodePort needs auth.enabled=true, because anyone who reaches a node can connect. Or use external.type=LoadBalancer with external.loadBalancerSourceRanges" }}
+{{- else if and $admitsAll (not $.Values.tls.enabled) }}
+{{- fail "a LoadBalancer may be reachable from the internet, so it needs tls.enabled=true, or external.loadBalancerSourceRanges, such as [203.0.113.0/24]" }}
 {{- end }}
 {{- end }}
 

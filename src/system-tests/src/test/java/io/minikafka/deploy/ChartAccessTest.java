@@ -54,9 +54,10 @@ class ChartAccessTest {
 
   @ParameterizedTest
   @CsvSource({
-    "balancer,'needs auth.enabled=true and tls.enabled=true, or external.loadBalancerSourceRanges'",
-    "balancer auth,needs auth.enabled=true and tls.enabled=true",
-    "balancer tls,needs auth.enabled=true and tls.enabled=true",
+    "balancer,LoadBalancer needs auth.enabled=true",
+    "balancer tls,LoadBalancer needs auth.enabled=true",
+    "balancer ranges,LoadBalancer needs auth.enabled=true",
+    "balancer auth,'needs tls.enabled=true, or external.loadBalancerSourceRanges'",
     "balancer auth tls http,external.http needs external.loadBalancerSourceRanges",
     "nodePort,NodePort needs auth.enabled=true",
     "nodePort tls ranges,NodePort needs auth.enabled=true"
@@ -69,8 +70,8 @@ class ChartAccessTest {
   @ValueSource(
       strings = {
         "balancer auth tls",
-        "balancer ranges",
-        "balancer ranges http",
+        "balancer auth ranges",
+        "balancer auth ranges http",
         "nodePort auth",
         "clusterIp http"
       })
