@@ -5,6 +5,7 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.DeploymentConfig;
 import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.deployment.BucketOwnerStore;
+import io.minikafka.deployment.Deployment;
 import io.minikafka.deployment.DeploymentGuard;
 import io.minikafka.deployment.DeploymentGuard.Access;
 import io.minikafka.deployment.ForeignDataException;
@@ -13,7 +14,9 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.OwnerActivity;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.InstantSource;
 
 /**
  * Remembers that a start wanted to restore a prefix and found its owner running. Such a broker is
@@ -21,6 +24,7 @@ import java.nio.file.Path;
  * would take the prefix during the owner's next restart. Blocks.
  */
 public final class CopyMark {
+  private static final System.Logger LOG = System.getLogger(CopyMark.class.getName());
   private static final String RUNNING = "another broker is running on it";
 
   private final BrokerSettings settings;
@@ -32,14 +36,19 @@ public final class CopyMark {
   private final Path file;
 
   public CopyMark(
-      BrokerSettings settings, ConditionalBucket bucket, OwnerActivity owner, Path directory) {
+      BrokerSettings settings, ConditionalBucket bucket, Path directory, InstantSource clock) {
     this.settings = settings;
     this.bucket = bucket;
-    this.owner = owner;
-    this.deployment =
-        new DeploymentGuard(DeploymentConfig.of(settings), new BucketOwnerStore(bucket));
+    Deployment self = DeploymentConfig.of(settings);
+    this.owner = new OwnerActivity(bucket, self, clock, line -> LOG.log(Level.INFO, line));
+    this.deployment = new DeploymentGuard(self, new BucketOwnerStore(bucket));
     this.directory = directory;
     this.file = directory.resolve(Restore.COPY_MARK).toAbsolutePath();
+  }
+
+  /** The check whose refusal calls for {@link #set}. It logs while it waits. */
+  public OwnerActivity owner() {
+    return owner;
   }
 
   /**

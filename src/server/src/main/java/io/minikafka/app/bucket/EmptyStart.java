@@ -17,7 +17,6 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
-import io.minikafka.log.recoverypoint.restore.OwnerActivity;
 import io.minikafka.log.recoverypoint.restore.OwnerRunningException;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.Prefix;
@@ -39,7 +38,6 @@ public final class EmptyStart {
   private final ConditionalBucket bucket;
   private final DeploymentGuard deployment;
   private final StartupRefusals refusals;
-  private final OwnerActivity owner;
   private final CopyMark mark;
   private final Disk disk = new LocalDisk();
   private final Path directory;
@@ -52,10 +50,7 @@ public final class EmptyStart {
     this.deployment =
         new DeploymentGuard(DeploymentConfig.of(settings), new BucketOwnerStore(bucket));
     this.refusals = new StartupRefusals(settings, bucket, List::of);
-    this.owner =
-        new OwnerActivity(
-            bucket, DeploymentConfig.of(settings), clock, line -> LOG.log(Level.INFO, line));
-    this.mark = new CopyMark(settings, bucket, owner, directory);
+    this.mark = new CopyMark(settings, bucket, directory, clock);
     this.directory = directory;
     this.clock = clock;
   }
@@ -90,7 +85,7 @@ public final class EmptyStart {
         new BucketRestore(bucket, executor, System::nanoTime)
             .runAtStartup(
                 (source, progress) -> {
-                  source.requireIdle(owner);
+                  source.requireIdle(mark.owner());
                   restore.run(source, progress);
                 },
                 settings.bucket().restoreAcceptLoss());
@@ -110,7 +105,7 @@ public final class EmptyStart {
         } else if (facts.decide() == Decision.RESTORE && facts.has(Fact.HAS_HEADS)) {
           // Here, so that an outage during the wait does not end the start.
           mark.requireAbsent();
-          owner.requireIdle();
+          mark.owner().requireIdle();
         }
       } catch (BucketException e) {
         facts.fail(e);

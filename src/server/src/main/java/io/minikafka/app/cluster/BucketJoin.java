@@ -14,14 +14,12 @@ import io.minikafka.bucket.RequestCounters;
 import io.minikafka.cluster.member.bucket.BucketElection;
 import io.minikafka.deployment.BucketOwnerStore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
-import io.minikafka.log.recoverypoint.restore.OwnerActivity;
 import io.minikafka.log.recoverypoint.restore.OwnerRunningException;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.text.Printable;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -32,7 +30,6 @@ import java.util.function.Consumer;
  * Finds, creates or restores the cluster in a prefix, or refuses the prefix. Blocks; one thread.
  */
 final class BucketJoin {
-  private static final System.Logger LOG = System.getLogger(BucketJoin.class.getName());
 
   private final ClusterCandidate candidate;
   private final BrokerSettings settings;
@@ -128,20 +125,14 @@ final class BucketJoin {
 
   private void restore(Optional<ClusterMarker> marker) throws IOException {
     Path cache = settings.dataDir().toAbsolutePath().normalize();
-    var owner =
-        new OwnerActivity(
-            bucket,
-            DeploymentConfig.of(settings),
-            InstantSource.system(),
-            line -> LOG.log(Level.INFO, line));
-    var mark = new CopyMark(settings, bucket, owner, cache);
+    var mark = new CopyMark(settings, bucket, cache, InstantSource.system());
     try (ExecutorService downloads = NodeThreads.unboundedPool("minikafka-restore-");
         Bucket points = BucketRuntime.connect(bucket.toString())) {
       mark.requireAbsent();
       new BucketRestore(points, downloads, System::nanoTime)
           .runAtStartup(
               (source, progress) ->
-                  new GenerationRestore(settings, bucket, source, owner)
+                  new GenerationRestore(settings, bucket, source, mark.owner())
                       .run(marker, cache, progress),
               settings.bucket().restoreAcceptLoss());
     } catch (IOException e) {
