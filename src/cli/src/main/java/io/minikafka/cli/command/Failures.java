@@ -1,6 +1,7 @@
 package io.minikafka.cli.command;
 
 import io.grpc.Status;
+import io.minikafka.cli.option.BrokerPort;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
@@ -63,8 +64,8 @@ public final class Failures {
   private static final Pattern CLASS_NAME = Pattern.compile(" \\((?:\\w+\\.)+\\w+(?:: .*)?\\)$");
 
   /** Matches the messages of the data port's and the HTTP port's clients. */
-  private static final Pattern REFUSED_BY_ANOTHER_MACHINE =
-      Pattern.compile("cannot connect to (?!localhost:|127\\.|\\[::1])[^ /]+: Connection refused");
+  private static final Pattern CONNECTION_REFUSED =
+      Pattern.compile("cannot connect to (?<address>[^ /]+): Connection refused");
 
   private static final String LOCALHOST_HINT =
       "; without security, a broker listens only on localhost unless it has MINIKAFKA_HOST";
@@ -206,7 +207,10 @@ public final class Failures {
   /** The message of a failure, with a hint at the options that can cause it. */
   public static String words(Exception e) {
     String words = describe(e);
-    return REFUSED_BY_ANOTHER_MACHINE.matcher(words).lookingAt() ? words + LOCALHOST_HINT : words;
+    Matcher refused = CONNECTION_REFUSED.matcher(words);
+    return refused.lookingAt() && !BrokerPort.isLocal(refused.group("address"))
+        ? words + LOCALHOST_HINT
+        : words;
   }
 
   private static String describe(Exception e) {

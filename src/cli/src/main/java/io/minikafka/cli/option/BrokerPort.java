@@ -10,8 +10,8 @@ public enum BrokerPort {
   DATA("data", "--broker", "MINIKAFKA_BROKER"),
   HTTP("HTTP", "--admin", "MINIKAFKA_ADMIN");
 
-  private static final Pattern LOCAL_OR_EMPTY =
-      Pattern.compile("(?i)((localhost|127\\.[\\d.]+|\\[::1])(:\\d+)?)?");
+  private static final Pattern LOCAL =
+      Pattern.compile("(?i)(localhost|127\\.[\\d.]+|\\[::1])(:\\d+)?");
 
   private final String label;
   private final String option;
@@ -21,6 +21,11 @@ public enum BrokerPort {
     this.label = label;
     this.option = option;
     this.variable = variable;
+  }
+
+  /** Whether HOST or HOST:PORT is a loopback address. It resolves no name. */
+  public static boolean isLocal(String address) {
+    return LOCAL.matcher(address).matches();
   }
 
   /**
@@ -34,7 +39,8 @@ public enum BrokerPort {
     String address = System.getenv().getOrDefault(other, "");
     if (command != null
         && System.getenv(variable) == null
-        && !LOCAL_OR_EMPTY.matcher(address).matches()
+        && !address.isEmpty()
+        && !isLocal(address)
         && !command.commandLine().getParseResult().hasMatchedOption(option)) {
       throw new ParameterException(
           command.commandLine(),
