@@ -90,6 +90,16 @@ public final class Admin implements AutoCloseable {
     return read(api -> api.groups().committed(group, partitions));
   }
 
+  /**
+   * Asks which hash placed the keys of a topic's newest records. It needs only the right to write.
+   *
+   * @throws ServerException with STORAGE_FAILED if the broker cannot read those records, or with
+   *     UNKNOWN_API if it is older than 1.0
+   */
+  public TopicKeyHash inferKeyHash(String topic) {
+    return read(api -> api.inferKeyHash(topic));
+  }
+
   /** Closes the connection. Waiting and later calls throw {@link ConnectionException}. */
   @Override
   public void close() {

@@ -5,6 +5,7 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
+import io.minikafka.protocol.InferKeyHash;
 import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.ListOffsets;
 import io.minikafka.protocol.Metadata;
@@ -65,6 +66,16 @@ record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner co
         .call(Metadata.V1, new Metadata.Request(List.of()), requestTimeoutMs)
         .answer()
         .thenApply(response -> response.topics().stream().map(BrokerApi::info).toList());
+  }
+
+  CompletableFuture<TopicKeyHash> inferKeyHash(String topic) {
+    return connection
+        .call(InferKeyHash.V1, new InferKeyHash.Request(topic), requestTimeoutMs)
+        .answer()
+        .thenApply(
+            keys ->
+                new TopicKeyHash(
+                    keys.hash(), keys.sampledKeys(), keys.misplacedKeys(), keys.fitting()));
   }
 
   private static TopicInfo info(Metadata.Topic topic) {

@@ -17,7 +17,8 @@ public enum Api {
   LEAVE_GROUP(10, 0, 1),
   HELLO(11, 1, 1),
   INIT_PRODUCER(12, 1, 1),
-  AUTHENTICATE(13, 1, 1);
+  AUTHENTICATE(13, 1, 1),
+  INFER_KEY_HASH(14, 1, 1);
 
   private static final Api[] BY_CODE = new Api[256];
 

@@ -32,7 +32,8 @@ public final class Calls {
           LeaveGroup.V1,
           Hello.V1,
           InitProducer.V1,
-          Authenticate.V1);
+          Authenticate.V1,
+          InferKeyHash.V1);
 
   private static final Call<?, ?>[][] TABLE = new Call<?, ?>[256][4];
 

@@ -187,6 +187,8 @@ final class FrameExamples {
         response(Authenticate.V1, 2, new Authenticate.Response(Bytes.EMPTY)),
         request(InitProducer.V1, 2, new InitProducer.Request()),
         response(InitProducer.V1, 2, new InitProducer.Response(1000)),
+        request(InferKeyHash.V1, 2, new InferKeyHash.Request("orders")),
+        response(InferKeyHash.V1, 2, new InferKeyHash.Response("crc32", 64, 1, List.of("crc32"))),
         request(Hello.V1, 1, new Hello.Request("minikafka-java", "0.1")),
         response(
             Hello.V1,

@@ -2,6 +2,7 @@ package io.minikafka.serde;
 
 import io.minikafka.record.KeyHash;
 import io.minikafka.record.Partitioner;
+import java.util.Locale;
 
 /**
  * The clients' default hashes of a key, the most common first. {@link Partitioner} has only two,
@@ -17,6 +18,11 @@ public enum ClientHash {
 
   ClientHash(String clients) {
     this.clients = clients;
+  }
+
+  /** The name on the command line and in the native protocol. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
   }
 
   public int partition(byte[] key, int count) {

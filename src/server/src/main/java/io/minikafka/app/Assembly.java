@@ -389,7 +389,11 @@ final class Assembly {
             logs.epochs()::epochs,
             storage.writeSchedule(settings.cluster()));
     RequestDispatcher dispatcher =
-        new RequestDispatcher(data, core.administration, resources.identity(port));
+        new RequestDispatcher(
+            data,
+            core.administration,
+            controls.thenApply(ControlPlane::records),
+            resources.identity(port));
     UnaryOperator<WireProtocol> guard =
         protocol -> mayServe.isPresent() ? new LeasedProtocol(protocol, mayServe.get()) : protocol;
     WireProtocol own = guard.apply(new NativeProtocol(dispatcher, data.limits().maxFrameBytes()));

@@ -5,7 +5,6 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.serde.ClientHash;
-import io.minikafka.serde.KeySample;
 import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,31 +21,32 @@ final class KeyPlacement {
   /** Every call must be for the same topic. */
   Result<Integer> partition(Topic topic, byte[] key) {
     if (inferred == null) {
-      inferred = infer(topic, ClientHash.MURMUR2);
+      inferred = sample(topic).map(keys -> keys.hashOr(ClientHash.MURMUR2));
     }
     return inferred.map(hash -> hash.partition(key, topic.partitions().size()));
   }
 
-  static Result<ClientHash> infer(Topic topic, ClientHash fallback) {
-    if (topic.partitions().size() == 1) {
-      return Result.done(fallback);
-    }
+  /** Reads the newest keys, unless the topic has only one partition. */
+  static Result<KeySample> sample(Topic topic) {
     var keys = new KeySample(topic.partitions().size());
+    if (topic.partitions().size() == 1) {
+      return Result.done(keys);
+    }
     List<Skipped> skipped = new ArrayList<>();
     topic.partitions().stream()
         .filter(partition -> partition.highWatermark() > partition.snapshot().start())
         .limit(KeySample.PARTITIONS)
-        .forEach(partition -> sample(new Target(topic, partition), keys, skipped));
+        .forEach(partition -> addNewest(new Target(topic, partition), keys, skipped));
     skipped.removeIf(range -> range.reason() != Skipped.Reason.UNREADABLE);
     if (keys.size() == 0 && !skipped.isEmpty()) {
       Refusal why = skipped.getFirst().storageFailure();
       return Result.refused(
           why.error(), "cannot tell how the topic's keys are partitioned: " + why.message());
     }
-    return Result.done(keys.hashOr(fallback));
+    return Result.done(keys);
   }
 
-  private static void sample(Target target, KeySample keys, List<Skipped> skipped) {
+  private static void addNewest(Target target, KeySample keys, List<Skipped> skipped) {
     long end = target.partition().highWatermark();
     long from = Math.max(target.partition().snapshot().start(), end - KeySample.OFFSETS);
     RawRecord.scan(

@@ -11,7 +11,6 @@ import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.serde.ClientHash;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
@@ -167,11 +166,10 @@ public final class RecordAccess {
                 caller, search.topic(), () -> search(caller, search), to, change));
   }
 
-  /** The hash that a topic's newest records show, or else the fallback. */
-  public CompletableFuture<Result<ClientHash>> keyHash(String topic, ClientHash fallback) {
+  /** Finds out which hashes placed a topic's newest keys. Refused if those cannot be read. */
+  public CompletableFuture<Result<KeySample>> sampleKeys(String topic) {
     return CompletableFuture.supplyAsync(
-        () -> locator.topic(topic).flatMap(found -> KeyPlacement.infer(found, fallback)),
-        dependencies.executor);
+        () -> locator.topic(topic).flatMap(KeyPlacement::sample), dependencies.executor);
   }
 
   private ShownRecord shown(Caller caller, Display display, String topic) {

@@ -3,7 +3,6 @@ package io.minikafka.cli.option;
 import io.minikafka.serde.ClientHash;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,9 +19,7 @@ public final class PartitionerOption {
   static final class Names implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return Arrays.stream(ClientHash.values())
-          .map(one -> one.name().toLowerCase(Locale.ROOT))
-          .iterator();
+      return Arrays.stream(ClientHash.values()).map(ClientHash::label).iterator();
     }
   }
 }

@@ -16,6 +16,7 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.record.Header;
+import io.minikafka.serde.ClientHash;
 import io.minikafka.text.TextInput;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -170,6 +171,9 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private final ProduceOutcome outcome = new ProduceOutcome();
 
+  /** Null until a record needs it, so that input without keys never asks the broker. */
+  private @Nullable ClientHash keyHash;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (input == OutputOption.Kind.JSON
@@ -284,15 +288,18 @@ public final class ProduceCommand extends BaseCommand implements Change {
     return schemas.encodes() ? new EncodingSink(topic, schemas, admin().orElseThrow(), sink) : sink;
   }
 
-  private ProducerRecord placeByKey(ProducerRecord record, Producer producer) {
+  private ProducerRecord placeByKey(ProducerRecord record, Producer producer) throws IOException {
     if (record.key().isEmpty() || record.partition().isPresent()) {
       return record;
     }
     int count = producer.partitionCount(topic);
-    if (partitioner.value == null) {
-      partitioner.value = TopicHash.infer(topic, count, broker.settings(), optionalAdmin(), err());
+    if (keyHash == null) {
+      keyHash =
+          partitioner.value != null
+              ? partitioner.value
+              : TopicHash.infer(topic, count, broker.settings(), err());
     }
-    return record.inPartition(partitioner.value.partition(record.key().get(), count));
+    return record.inPartition(keyHash.partition(record.key().get(), count));
   }
 
   /** Records that are typed, or come slowly, must not wait for a full batch. */
@@ -323,17 +330,14 @@ public final class ProduceCommand extends BaseCommand implements Change {
     }
   }
 
-  /** Other input never loads gRPC. */
+  /** A password is not sent to an HTTP port that nobody named. Other input never loads gRPC. */
   private void warnIfPlainJson(ProducerRecord first) {
     boolean json = first.value().filter(bytes -> bytes.length > 0 && bytes[0] == '{').isPresent();
-    if (json && !schemas.encodes()) {
-      optionalAdmin().ifPresent(admin -> SchemaWarning.print(first, admin, err()));
+    if (json
+        && !schemas.encodes()
+        && (schemas.admin != null || broker.credentials.get().isEmpty())) {
+      admin().ifPresent(admin -> SchemaWarning.print(first, admin, err()));
     }
-  }
-
-  /** For a check that the user did not ask for, no password goes to a port that nobody named. */
-  private Optional<AdminOption> optionalAdmin() {
-    return admin().filter(_ -> schemas.admin != null || broker.credentials.get().isEmpty());
   }
 
   private void summary(Progress progress) {

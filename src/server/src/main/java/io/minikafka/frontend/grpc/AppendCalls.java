@@ -97,8 +97,8 @@ final class AppendCalls {
     return infersHash(request)
         ? controls
             .records()
-            .keyHash(request.getTopic(), partitioner)
-            .thenCompose(hash -> hash.compose(append))
+            .sampleKeys(request.getTopic())
+            .thenCompose(sample -> sample.compose(keys -> append.apply(keys.hashOr(partitioner))))
         : append.apply(partitioner);
   }
 

@@ -14,6 +14,7 @@ import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Heartbeat;
 import io.minikafka.protocol.Hello;
+import io.minikafka.protocol.InferKeyHash;
 import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.JoinGroup;
 import io.minikafka.protocol.LeaveGroup;
@@ -47,6 +48,7 @@ record NativeRules(Access access, Topics topics) {
       case ListOffsets.RequestV0 r -> access.check(DESCRIBE, TOPIC, r.topic());
       case Metadata.RequestV0 r -> access.check(DESCRIBE, TOPIC, r.topic());
       case InitProducer.Request _ -> access.checkIdempotentWrite();
+      case InferKeyHash.Request r -> access.check(WRITE, TOPIC, r.topic());
       case CreateTopic.Request r -> access.checkTopicOrCluster(CREATE, r.topic());
       case CreateTopic.RequestV0 r -> access.checkTopicOrCluster(CREATE, r.topic());
       case OffsetCommit.Request r ->

@@ -6,6 +6,7 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.groups.AuditedRequests;
+import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Authenticate;
@@ -14,6 +15,7 @@ import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Heartbeat;
 import io.minikafka.protocol.Hello;
+import io.minikafka.protocol.InferKeyHash;
 import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.JoinGroup;
 import io.minikafka.protocol.LeaveGroup;
@@ -28,6 +30,7 @@ import java.lang.System.Logger.Level;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -47,8 +50,14 @@ public final class RequestDispatcher {
     void handle(Q request, Session session, Consumer<Reply<R>> done);
   }
 
+  /**
+   * @param records completes just after the data port opens
+   */
   public RequestDispatcher(
-      DataPlane data, TopicAdministration administration, BrokerIdentity identity) {
+      DataPlane data,
+      TopicAdministration administration,
+      CompletableFuture<RecordAccess> records,
+      BrokerIdentity identity) {
     this.data = data;
     BrokerLimits limits = data.limits();
     ProduceHandler produce = new ProduceHandler(data.topics(), data.producerIds());
@@ -60,6 +69,7 @@ public final class RequestDispatcher {
         new CommitHandler(data.coordinator(), limits, data.topics(), new AuditedRequests(data));
     MembershipHandler membership = new MembershipHandler();
     HelloHandler hello = new HelloHandler(identity, limits);
+    KeyHashHandler keyHash = new KeyHashHandler(records);
     on(CreateTopic.V0, createTopic::createVersion0);
     on(CreateTopic.V1, createTopic::create);
     on(Metadata.V0, metadata::partitionsVersion0);
@@ -86,6 +96,7 @@ public final class RequestDispatcher {
     on(Hello.V1, hello::hello);
     on(Authenticate.V1, AuthenticateHandler::authenticate);
     on(InitProducer.V1, (_, _, done) -> produce.initProducer(done));
+    on(InferKeyHash.V1, (request, _, done) -> keyHash.infer(request, done));
   }
 
   /** Starts a request on the connection's thread. Its bytes must stay valid until the reply. */

@@ -5,15 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.app.EngineBench;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.bucket.MemoryBucket.Fault;
+import io.minikafka.bucket.MemoryBucket.Hook;
+import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.console.Visitor;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.SharedRig;
+import io.minikafka.partition.Partition;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -96,6 +104,80 @@ class KeyPlacementIT {
       }
     }
     assertEachKeyInOnePartition("console", KEYS + 10);
+  }
+
+  @Test
+  void unreadableKeysRefuseOnlyTheRecordsThatNeedTheHash() throws Exception {
+    var bucket = new MemoryBucket();
+    var reads = new AtomicReference<>(Fault.NONE);
+    Hook outage =
+        (operation, key) ->
+            operation == Operation.GET && key.startsWith("data/") ? reads.get() : Fault.NONE;
+    try (var broker =
+        EmbeddedBroker.start(dir.resolve("data"), () -> bucket.newClient().hook(outage))) {
+      offloadKeys(broker, "cold", 2);
+      offloadKeys(broker, "single", 1);
+      broker.createTopic("new", 2);
+      broker.restart();
+      reads.set(Fault.UNAVAILABLE);
+
+      Launcher.Result refused = produce(broker, "cold --key k");
+      assertEquals(1, refused.exitCode(), refused::err);
+      assertTrue(refused.err().contains("cannot be read"), refused::err);
+      assertTrue(refused.err().contains("--partitioner"), refused::err);
+      assertEquals(
+          2,
+          broker
+              .data()
+              .topics()
+              .topic("cold")
+              .orElseThrow()
+              .partitions()
+              .getFirst()
+              .highWatermark());
+      assertEquals(
+          0,
+          broker
+              .data()
+              .topics()
+              .topic("cold")
+              .orElseThrow()
+              .partitions()
+              .getLast()
+              .highWatermark());
+
+      for (String arguments :
+          List.of(
+              "cold",
+              "cold --key k --partition 1",
+              "cold --key k --partitioner crc32",
+              "single --key k",
+              "new --key k")) {
+        Launcher.Result result = produce(broker, arguments);
+        assertEquals(0, result.exitCode(), result::err);
+        assertNoWarning(result.err());
+      }
+    }
+  }
+
+  /** Leaves the topic's only key in a segment that is only in the bucket. */
+  private static void offloadKeys(EmbeddedBroker broker, String topic, int partitions)
+      throws Exception {
+    broker.createTopic(topic, partitions, "segment.bytes", "4096", "local.retention.bytes", "1");
+    try (var producer = broker.producer()) {
+      producer.send(new ProducerRecord<>(topic, 0, new byte[1], new byte[3000])).get();
+      producer.send(new ProducerRecord<>(topic, 0, null, new byte[3000])).get();
+    }
+    Partition partition = broker.data().topics().topic(topic).orElseThrow().partitions().getFirst();
+    EngineBench.await(() -> partition.maintenance().remoteEnd() > 0);
+  }
+
+  private Launcher.Result produce(EmbeddedBroker broker, String arguments) throws Exception {
+    Path value = Files.writeString(dir.resolve("value"), "v");
+    return Launcher.run(
+        "produce %s --file %s --broker %s"
+            .formatted(arguments, value, broker.address())
+            .split(" "));
   }
 
   private static CommandLineRig create(String topic) throws Exception {

@@ -34,6 +34,7 @@ class SecuredKeyPlacementIT {
               as admin user create shop --new-password-file %1$s >&2
               as admin acl create shop --producer --topic t >&2
               seq -f k%%g:v 30 | as admin produce t --key-separator : --partitioner crc32
+              unset MINIKAFKA_ADMIN
               seq -f k%%g:v 30 | as shop produce t --key-separator :
               as admin consume t --format '%%k %%p\\n'
               """

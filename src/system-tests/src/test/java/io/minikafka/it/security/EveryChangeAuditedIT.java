@@ -90,7 +90,7 @@ public class EveryChangeAuditedIT {
               "LogService Flush",
               "rest (GET .*|POST subjects/\\*|POST compatibility/.*)",
               "native (HELLO|AUTHENTICATE|METADATA|LIST_OFFSETS|PRODUCE|INIT_PRODUCER|FETCH)",
-              "native (OFFSET_FETCH|JOIN_GROUP|HEARTBEAT|LEAVE_GROUP)",
+              "native (INFER_KEY_HASH|OFFSET_FETCH|JOIN_GROUP|HEARTBEAT|LEAVE_GROUP)",
               "kafka (ApiVersions|SaslHandshake|SaslAuthenticate|FindCoordinator|Produce|Fetch)",
               // It accepts only the assignment that a partition already has.
               "kafka AlterPartitionReassignments",

@@ -1,8 +1,9 @@
-package io.minikafka.serde;
+package io.minikafka.broker.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.serde.ClientHash;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
-package io.minikafka.serde;
+package io.minikafka.broker.records;
 
+import io.minikafka.serde.ClientHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -16,21 +17,21 @@ import java.util.Set;
  */
 public final class KeySample {
   /** The number of partitions that a caller should read. */
-  public static final int PARTITIONS = 8;
+  static final int PARTITIONS = 8;
 
   /** The number of offsets that a caller should read at the end of each. */
-  public static final int OFFSETS = 32;
+  static final int OFFSETS = 32;
 
   private final int partitionCount;
 
   /** For each key, the hashes that map it to the partition in which it was found. */
   private final List<Set<ClientHash>> matches = new ArrayList<>();
 
-  public KeySample(int partitionCount) {
+  KeySample(int partitionCount) {
     this.partitionCount = partitionCount;
   }
 
-  public void add(byte[] key, int partition) {
+  void add(byte[] key, int partition) {
     Set<ClientHash> matching = EnumSet.allOf(ClientHash.class);
     matching.removeIf(hash -> hash.partition(key, partitionCount) != partition);
     matches.add(matching);

@@ -1,0 +1,51 @@
+package io.minikafka.frontend.nativeprotocol;
+
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.records.KeySample;
+import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.protocol.InferKeyHash;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.serde.ClientHash;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** API 14: reports a topic's key hash, but no key, so a writer may ask for it. Any thread. */
+final class KeyHashHandler {
+  private static final System.Logger LOG = System.getLogger(KeyHashHandler.class.getName());
+
+  private final CompletableFuture<RecordAccess> records;
+
+  KeyHashHandler(CompletableFuture<RecordAccess> records) {
+    this.records = records;
+  }
+
+  void infer(InferKeyHash.Request request, Consumer<Reply<InferKeyHash.Response>> done) {
+    var _ =
+        records
+            .thenCompose(access -> access.sampleKeys(request.topic()))
+            .thenApply(KeyHashHandler::reply)
+            .exceptionally(
+                failure -> {
+                  LOG.log(Level.ERROR, "Sampling a topic's keys failed", failure);
+                  return Reply.internalError();
+                })
+            .thenAccept(done);
+  }
+
+  private static Reply<InferKeyHash.Response> reply(Result<KeySample> sample) {
+    return switch (sample) {
+      case Result.Done<KeySample>(KeySample keys) -> {
+        ClientHash hash = keys.hashOr(ClientHash.FNV1A);
+        yield Reply.answer(
+            new InferKeyHash.Response(
+                hash.label(),
+                keys.size(),
+                keys.misses(hash),
+                keys.fitting().stream().map(ClientHash::label).toList()));
+      }
+      case Result.Refused<KeySample>(Refusal refusal) -> Reply.failure(refusal);
+    };
+  }
+}
