@@ -186,6 +186,12 @@ public final class ShareFetch {
     return !reads.isEmpty();
   }
 
+  /** After the response, unlocks its records because they will not be sent after all. */
+  public void giveBack() {
+    send.cancel();
+    session.abandon();
+  }
+
   /** Any thread. */
   void stopWaiting() {
     connection.peer().execute(session::stopWaiting);

@@ -12,6 +12,8 @@ import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.data.ShareFetch;
 import io.minikafka.broker.data.ShareSession;
+import io.minikafka.broker.records.RawRecord;
+import io.minikafka.codec.Bytes;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.share.Worker;
 import io.minikafka.partition.Partition;
@@ -29,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * promises that no job was available. For the same reason, a partition that failed is reported if
  * the others have no job.
  */
-final class JobFetch {
+final class JobFetch<H> {
   /** The fetcher delays a read this long for a quota. A longer delay is left to the client. */
   private static final int MAX_QUOTA_DELAY_MS = 500;
 
@@ -52,9 +55,10 @@ final class JobFetch {
   private final ShareSession share;
   private final String group;
   private final String topic;
+  private final Function<RawRecord, H> describe;
   private final UUID token;
   private final long deadlineNanos;
-  private final Consumer<Reply<Optional<Job>>> done;
+  private final Consumer<Reply<Optional<Job<H>>>> done;
 
   /** The partitions that later fetches of this request leave out. */
   private final Map<PartitionId, Refusal> failed = new LinkedHashMap<>();
@@ -66,25 +70,25 @@ final class JobFetch {
   private boolean finished;
 
   // Written by the thread that reads the record, before the fetch responds.
-  private @Nullable JobHead head;
-  private int recordEnd;
+  private @Nullable H head;
+  private int valueAt;
+  private int valueBytes;
 
   JobFetch(
       DataPlane data,
       Session session,
-      String group,
-      String topic,
+      JobRequest<H> request,
       UUID token,
-      long waitMs,
-      Consumer<Reply<Optional<Job>>> done) {
+      Consumer<Reply<Optional<Job<H>>>> done) {
     this.data = data;
     this.session = session;
+    this.group = request.group();
+    this.topic = request.topic();
+    this.describe = request.describe();
     String member = "http:" + session.caller().principal() + ":" + topic;
     this.share = ShareSession.open(session, group, Worker.withToken(member, token));
-    this.group = group;
-    this.topic = topic;
     this.token = token;
-    this.deadlineNanos = data.timers().nanoTime() + MILLISECONDS.toNanos(waitMs);
+    this.deadlineNanos = data.timers().nanoTime() + MILLISECONDS.toNanos(request.waitMs());
     this.done = done;
   }
 
@@ -152,32 +156,32 @@ final class JobFetch {
   }
 
   private void onRecord(RecordView record) {
-    head = JobHead.of(record);
-    recordEnd = record.at() + record.bytes();
+    head = describe.apply(RawRecord.of(record));
+    valueBytes = record.value().map(Bytes::length).orElse(0);
+    valueAt = record.at() + record.bytes() - valueBytes;
   }
 
   private void onReply(Reply<ShareFetch.Response> reply) {
     if (!(reply instanceof Reply.Answer<ShareFetch.Response>(var response))) {
       finish(reply.map(_ -> Optional.empty()));
     } else if (!response.deliveries().isEmpty()) {
-      deliver(response);
+      deliver(Objects.requireNonNull(fetch), response);
     } else if (!finished) {
       fetchAgain(Objects.requireNonNull(fetch), response.fetchErrors());
     }
   }
 
-  private void deliver(ShareFetch.Response response) {
+  private void deliver(ShareFetch source, ShareFetch.Response response) {
     var delivery = response.deliveries().entrySet().iterator().next();
     DeliveredRange range = delivery.getValue().acquired().getFirst();
-    JobHead read = Objects.requireNonNull(head);
     var job =
-        new Job(
+        new Job<>(
             new Receipt(group, delivery.getKey(), range.first(), token),
             range.count(),
             response.lockMs(),
-            read,
-            delivery.getValue().records(),
-            recordEnd - Math.max(0, read.valueBytes()));
+            Objects.requireNonNull(head),
+            new JobValue(delivery.getValue().records(), valueAt, valueBytes),
+            source::giveBack);
     finish(Reply.answer(Optional.of(job)));
   }
 
@@ -200,7 +204,7 @@ final class JobFetch {
             : Reply.failure(failed.values().iterator().next()));
   }
 
-  private void finish(Reply<Optional<Job>> reply) {
+  private void finish(Reply<Optional<Job<H>>> reply) {
     if (finished) {
       return;
     }

@@ -43,26 +43,19 @@ public final class JobQueues {
    * Locks the group's next job, and creates the group if necessary.
    *
    * @param thread the thread of this call, of {@code done} and of the returned action
-   * @param done receives empty if no job was available within {@code waitMs}
+   * @param done receives empty if no job was available within the wait
    * @return the action that abandons the request, without using an attempt of any job
    */
-  public Runnable next(
+  public <H> Runnable next(
       Caller caller,
-      String group,
-      String topic,
-      long waitMs,
+      JobRequest<H> request,
       Executor thread,
-      Consumer<Reply<Optional<Job>>> done) {
+      Consumer<Reply<Optional<Job<H>>>> done) {
     Session session = data.openForRequest(caller, new RequestPeer(thread), coldReader);
     var token = new UUID(random.nextLong(), random.nextLong());
-    var fetch = new JobFetch(data, session, group, topic, token, waitMs, done);
+    var fetch = new JobFetch<>(data, session, request, token, done);
     fetch.start();
     return fetch::abandon;
-  }
-
-  /** How long the caller must wait until its fetch quota allows another job. */
-  public int quotaDelayMs(Caller caller) {
-    return data.security().quotas().fetch().delayMs(caller.principal());
   }
 
   /**

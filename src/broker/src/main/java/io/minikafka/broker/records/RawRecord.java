@@ -7,6 +7,7 @@ import io.minikafka.record.BatchCheck;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
+import io.minikafka.record.RecordView;
 import io.minikafka.result.Result;
 import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
@@ -38,6 +39,12 @@ public record RawRecord(
   /** Returns whether to go on. */
   public interface Visitor {
     boolean visit(long offset, RawRecord record);
+  }
+
+  public static RawRecord of(RecordView record) {
+    var in = new RecordFields();
+    in.setNative(record.buffer(), record.at());
+    return of(in, in.timestamp);
   }
 
   static RawRecord of(RecordFields in, long timestamp) {

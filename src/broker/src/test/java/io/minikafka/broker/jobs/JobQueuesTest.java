@@ -113,6 +113,15 @@ class JobQueuesTest {
   }
 
   @Test
+  void jobThatIsGivenBackKeepsItsAttempt() {
+    rig.send(0, "job");
+    Taken unsent = rig.take().orElseThrow();
+    unsent.giveBack().run();
+    assertEquals(1, rig.take().orElseThrow().attempt());
+    assertEquals(BrokerError.NOT_OWNER, rig.settle(unsent.receipt(), FINISH));
+  }
+
+  @Test
   void disconnectAfterTheResponseKeepsTheLock() {
     rig.send(0, "job");
     Request request = rig.next(0);

@@ -14,6 +14,7 @@ import io.minikafka.broker.TestDataPlane;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.records.RawRecord;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupTopics;
@@ -56,7 +57,7 @@ final class JobsRig implements AutoCloseable {
   private JobQueues queues;
 
   /** A job whose memory has been released. */
-  record Taken(Receipt receipt, int attempt, String value) {}
+  record Taken(Receipt receipt, int attempt, String value, Runnable giveBack) {}
 
   record Request(CompletableFuture<Reply<Optional<Taken>>> reply, Runnable abandon) {
     Optional<Taken> job() {
@@ -136,9 +137,7 @@ final class JobsRig implements AutoCloseable {
         reply,
         queues.next(
             CALLER,
-            "g",
-            "t",
-            waitMs,
+            new JobRequest<>("g", "t", waitMs, RawRecord::timestamp),
             thread,
             result -> reply.complete(result.map(job -> job.map(JobsRig::read)))));
   }
@@ -153,16 +152,17 @@ final class JobsRig implements AutoCloseable {
     return next(0).job();
   }
 
-  private static Taken read(Job job) {
+  private static Taken read(Job<?> job) {
     try {
       return new Taken(
           Receipt.parse(job.receipt().text()).orElseThrow(),
           job.attempt(),
-          new String(job.readValue(0, job.head().valueBytes()), UTF_8));
+          new String(job.value().read(0, job.value().length()), UTF_8),
+          job.giveBack());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      job.release();
+      job.value().release();
     }
   }
 
