@@ -20,7 +20,8 @@ import picocli.CommandLine.Command;
       BucketClusterCosts.class,
       SlowBuckets.class,
       NetworkFaults.class,
-      BackPressure.class
+      BackPressure.class,
+      HttpJobs.class
     })
 final class KafkaBench {
   private KafkaBench() {}

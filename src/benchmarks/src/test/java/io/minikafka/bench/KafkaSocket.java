@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -37,13 +38,25 @@ final class KafkaSocket implements AutoCloseable {
 
   /** A whole frame, which any number of connections may send. */
   static ByteBuffer encode(ApiMessage request) {
-    var header = new RequestHeader(ApiKeys.forId(request.apiKey()), VERSION, "bench", 0);
+    return encode(request, VERSION, ByteBuffer::allocateDirect);
+  }
+
+  private static ByteBuffer encode(
+      ApiMessage request, short version, IntFunction<ByteBuffer> allocate) {
+    var header = new RequestHeader(ApiKeys.forId(request.apiKey()), version, "bench", 0);
     ByteBuffer body =
-        RequestUtils.serialize(header.data(), header.headerVersion(), request, VERSION);
-    return ByteBuffer.allocateDirect(Integer.BYTES + body.remaining())
+        RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
+    return allocate
+        .apply(Integer.BYTES + body.remaining())
         .putInt(body.remaining())
         .put(body)
         .flip();
+  }
+
+  /** Encodes and sends one request, and returns the body of its response. */
+  ByteBufferAccessor call(ApiMessage request, short version) throws IOException {
+    send(encode(request, version, ByteBuffer::allocate));
+    return receive();
   }
 
   void send(ByteBuffer frame) throws IOException {

@@ -1,0 +1,104 @@
+package io.minikafka.bench;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.minikafka.client.ServerAddress;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/** Speaks just enough HTTP/1.1 for the routes of jobs. The group has the topic's name. */
+final class HttpJobClient implements JobClient {
+  private static final byte[] NO_BODY = {};
+
+  private final Socket socket;
+  private final ServerAddress server;
+  private final String topic;
+  private final byte[] response = new byte[16 << 10];
+
+  // The last response.
+  private String head = "";
+  private int length;
+
+  HttpJobClient(ServerAddress server, String topic) throws IOException {
+    this.socket = new Socket(server.host(), server.port());
+    this.server = server;
+    this.topic = topic;
+    socket.setTcpNoDelay(true);
+  }
+
+  @Override
+  public void send(byte[] job) throws IOException {
+    post("/v1/topics/" + topic + "/records", job);
+  }
+
+  @Override
+  public boolean work(int waitMs, Consumer<ByteBuffer> run) throws IOException {
+    post("/v1/groups/" + topic + "/topics/" + topic + "/next?wait=" + waitMs + "ms", NO_BODY);
+    String receipt = header("Minikafka-Receipt");
+    if (receipt.isEmpty()) {
+      return false;
+    }
+    run.accept(ByteBuffer.wrap(response).slice(head.length(), length - head.length()));
+    post("/v1/receipts/" + receipt + "/accept", NO_BODY);
+    return true;
+  }
+
+  private void post(String path, byte[] body) throws IOException {
+    byte[] start =
+        ("POST "
+                + path
+                + " HTTP/1.1\r\nHost: "
+                + server
+                + "\r\nContent-Length: "
+                + body.length
+                + "\r\n\r\n")
+            .getBytes(ISO_8859_1);
+    byte[] request = Arrays.copyOf(start, start.length + body.length);
+    System.arraycopy(body, 0, request, start.length, body.length);
+    socket.getOutputStream().write(request);
+    receive();
+    if (!head.startsWith("HTTP/1.1 20")) {
+      throw new IOException(new String(response, 0, length, ISO_8859_1));
+    }
+  }
+
+  private void receive() throws IOException {
+    length = 0;
+    do {
+      read();
+      head = new String(response, 0, length, ISO_8859_1);
+    } while (!head.contains("\r\n\r\n"));
+    head = head.substring(0, head.indexOf("\r\n\r\n") + 4);
+    int bodyBytes = Integer.parseInt("0" + header("content-length"));
+    while (length < head.length() + bodyBytes) {
+      read();
+    }
+  }
+
+  private void read() throws IOException {
+    int bytes = socket.getInputStream().read(response, length, response.length - length);
+    if (bytes <= 0) {
+      throw new EOFException("the broker closed the connection, or its response is too long");
+    }
+    length += bytes;
+  }
+
+  /** Returns an empty string if the response does not have the header. */
+  private String header(String name) {
+    for (int at = head.indexOf('\n') + 1; at < head.length(); at = head.indexOf('\n', at) + 1) {
+      if (head.regionMatches(true, at, name, 0, name.length())) {
+        return head.substring(at + name.length() + 1, head.indexOf('\r', at)).strip();
+      }
+    }
+    return "";
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

@@ -1,0 +1,234 @@
+package io.minikafka.bench;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.minikafka.bench.model.RecordValues;
+import io.minikafka.bench.model.Spread;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToDoubleFunction;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Uuid;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Compares jobs over HTTP with the same jobs over Kafka's protocol, on one broker. */
+@Command(name = "http-jobs", description = "Send and work off jobs over HTTP and Kafka's protocol.")
+final class HttpJobs implements Callable<Integer> {
+  private static final int JOB_BYTES = 1_000;
+  private static final int WAIT_MS = 1_000;
+  private static final Executor THREADS = Thread.ofPlatform().daemon()::start;
+
+  enum Protocol {
+    KAFKA,
+    HTTP
+  }
+
+  @Option(names = "--connections", description = "Senders, and then workers.")
+  int connections = 64;
+
+  @Option(names = "--seconds", description = "Time for each of the three measurements of a round.")
+  int seconds = 10;
+
+  @Option(names = "--warm-ups", description = "Rounds per protocol that are not counted.")
+  int warmUps = 1;
+
+  @Option(names = "--reps", description = "Rounds per protocol.")
+  int reps = 3;
+
+  @Option(names = "--program", description = "The minikafka launcher; it inherits JAVA_OPTS.")
+  Path program = Path.of("target/minikafka");
+
+  @Option(names = "--out", description = "Directory for the broker's log and data.")
+  Path out = Path.of("bench-results", "http-jobs");
+
+  private record Rate(double perSecond, double brokerCpuMicros) {}
+
+  private record Round(Protocol protocol, Rate sends, Rate jobs, LatencySeries latency) {}
+
+  /** Returns false to stop its connection. */
+  private interface Step {
+    boolean run(JobClient client) throws IOException;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Files.createDirectories(out);
+    List<Round> rounds = new ArrayList<>();
+    try (var side = OurSide.start("minikafka", List.of(program.toString()), out, Optional.empty());
+        var admin = Admin.create(Map.of("bootstrap.servers", side.bootstrap()))) {
+      for (int rep = -warmUps; rep < reps; rep++) {
+        for (Protocol protocol : Protocol.values()) {
+          Round round = runRound(side, admin, protocol, protocol + "-" + (rep + warmUps));
+          if (rep >= 0) {
+            rounds.add(round);
+          }
+        }
+      }
+    }
+    System.out.printf(
+        "%d connections, load %.1f; the median and range of %d rounds%n%n",
+        connections, ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(), reps);
+    System.out.println("| | Kafka's protocol | HTTP | Ratio |\n|---|---|---|---|");
+    print("Sends/s", "%,.0f", rounds, round -> round.sends.perSecond);
+    print("Broker CPU per send, µs", "%.0f", rounds, round -> round.sends.brokerCpuMicros);
+    print("Finished jobs/s", "%,.0f", rounds, round -> round.jobs.perSecond);
+    print("Broker CPU per job, µs", "%.0f", rounds, round -> round.jobs.brokerCpuMicros);
+    print("Send to worker p50, ms", "%.2f", rounds, round -> round.latency.percentileMs(50));
+    print("Send to worker p99, ms", "%.2f", rounds, round -> round.latency.percentileMs(99));
+    return 0;
+  }
+
+  private Round runRound(OurSide side, Admin admin, Protocol protocol, String name)
+      throws Exception {
+    byte[] job = RecordValues.value(JOB_BYTES);
+    Rate sends;
+    Rate jobs;
+    try (var backlog = new Queue(side, admin, protocol, name + "-backlog")) {
+      sends =
+          backlog.measure(
+              client -> {
+                client.send(job);
+                return true;
+              });
+      jobs = backlog.measure(client -> client.work(0, _ -> {}));
+    }
+    try (var idle = new Queue(side, admin, protocol, name + "-idle")) {
+      return new Round(protocol, sends, jobs, idle.measureLatency());
+    }
+  }
+
+  /** A new topic of one partition, with its connections. */
+  private final class Queue implements AutoCloseable {
+    private final OurSide side;
+    private final String topic;
+    private final List<JobClient> clients = new ArrayList<>();
+
+    /** Sends while the others wait for jobs. */
+    private final JobClient sender;
+
+    Queue(OurSide side, Admin admin, Protocol protocol, String topic) throws Exception {
+      this.side = side;
+      this.topic = topic;
+      Uuid id = admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).topicId(topic).get();
+      while (clients.size() <= connections) {
+        clients.add(
+            switch (protocol) {
+              case KAFKA -> new KafkaJobClient(side.bootstrap(), topic, id);
+              case HTTP -> new HttpJobClient(side.broker().http(), topic);
+            });
+      }
+      this.sender = clients.removeLast();
+    }
+
+    Rate measure(Step step) {
+      var count = new LongAdder();
+      double cpuBefore = side.usage().cpuNanos().orElseThrow();
+      long began = System.nanoTime();
+      repeat(
+              client -> {
+                boolean done = step.run(client);
+                count.add(done ? 1 : 0);
+                return done && System.nanoTime() - began < SECONDS.toNanos(seconds);
+              })
+          .join();
+      return new Rate(
+          count.doubleValue() * 1e9 / (double) (System.nanoTime() - began),
+          (side.usage().cpuNanos().orElseThrow() - cpuBefore) / 1e3 / count.doubleValue());
+    }
+
+    /** Each job carries its due time, so a stall counts against every job that it delays. */
+    LatencySeries measureLatency() throws IOException {
+      int[] micros = new int[seconds * LatencySeries.PER_SECOND];
+      var received = new AtomicInteger();
+      CompletableFuture<?> workers =
+          repeat(
+              client -> {
+                client.work(
+                    WAIT_MS,
+                    job ->
+                        micros[received.getAndIncrement()] =
+                            (int) ((System.nanoTime() - job.getLong()) / 1000));
+                return received.get() < micros.length;
+              });
+      byte[] job = RecordValues.value(JOB_BYTES);
+      // The workers need time to join.
+      long firstNanos = System.nanoTime() + SECONDS.toNanos(1);
+      for (int i = 0; i < micros.length; i++) {
+        long dueNanos = firstNanos + SECONDS.toNanos(i) / LatencySeries.PER_SECOND;
+        while (dueNanos - System.nanoTime() > 0) {
+          LockSupport.parkNanos(dueNanos - System.nanoTime());
+        }
+        sender.send(ByteBuffer.wrap(job).putLong(dueNanos).array());
+      }
+      workers.join();
+      return new LatencySeries("", micros);
+    }
+
+    /** Repeats the step on every connection, each on its own thread. */
+    private CompletableFuture<?> repeat(Step step) {
+      return CompletableFuture.allOf(
+          clients.stream()
+              .map(client -> CompletableFuture.runAsync(() -> repeat(step, client), THREADS))
+              .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static void repeat(Step step, JobClient client) {
+      try {
+        while (step.run(client)) {
+          // The step does the work.
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      sender.close();
+      for (JobClient client : clients) {
+        client.close();
+      }
+      OurSide.remove(side.broker().http(), topic);
+    }
+  }
+
+  private static void print(
+      String title, String format, List<Round> rounds, ToDoubleFunction<Round> figure) {
+    var line = new StringBuilder("| " + title);
+    List<Double> medians = new ArrayList<>();
+    for (Protocol protocol : Protocol.values()) {
+      Spread spread =
+          Spread.of(
+              rounds.stream()
+                  .filter(round -> round.protocol == protocol)
+                  .mapToDouble(figure)
+                  .toArray());
+      medians.add(spread.median());
+      line.append(
+          String.format(
+              Locale.ROOT,
+              " | " + format + " (" + format + " to " + format + ")",
+              spread.median(),
+              spread.min(),
+              spread.max()));
+    }
+    System.out.printf(Locale.ROOT, "%s | %.2f |%n", line, medians.getLast() / medians.getFirst());
+  }
+}
