@@ -70,9 +70,13 @@ final class ShareDriver {
   private long tickets;
 
   ShareDriver(long maxBytes) {
+    this(maxBytes, DEFAULTS);
+  }
+
+  ShareDriver(long maxBytes, GroupConfig defaults) {
     limits =
         new GroupLimits(
-            10, 0, 5, 10, 200, 4096, 100, 60_000, 0, 1_000, 20, maxBytes, true, DEFAULTS);
+            10, 0, 5, 10, 200, 4096, 100, 60_000, 0, 1_000, 20, maxBytes, true, defaults);
     restart();
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.share.LogBounds;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +60,28 @@ class ShareStartOffsetsTest {
     grow(2);
     fetch(join("latest"), PARTITION, Map.of());
     assertEquals(List.of(10L, 10L), startOffsets());
+  }
+
+  @Test
+  void workerWithATokenIgnoresKafkasDefaultButNotAConfig() {
+    var key = GroupConfigKey.SHARE_AUTO_OFFSET_RESET;
+    GroupConfig kafkaEnv = GroupConfig.DEFAULT.withKafkaDefaults(true);
+    Worker http = Worker.withToken("a", new UUID(1, 2));
+    assertEquals(10, startOf(new Worker("a", 1), kafkaEnv, Map.of()));
+    assertEquals(0, startOf(http, kafkaEnv, Map.of()));
+    assertEquals(
+        0, startOf(http, kafkaEnv, Map.of(GroupConfigKey.SHARE_DELIVERY_COUNT_LIMIT, "9")));
+    assertEquals(10, startOf(http, kafkaEnv, Map.of(key, "latest")));
+    assertEquals(
+        10, startOf(http, new GroupConfig(Map.of(), Map.of(key, "latest"), true), Map.of()));
+  }
+
+  private long startOf(Worker worker, GroupConfig defaults, Map<GroupConfigKey, String> configs) {
+    driver = new ShareDriver(1 << 20, defaults);
+    configs.forEach(driver::configure);
+    driver.join(worker.member());
+    fetch(worker, PARTITION, Map.of());
+    return startOffsets().getFirst();
   }
 
   @Test

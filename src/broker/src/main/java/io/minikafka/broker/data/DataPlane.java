@@ -10,7 +10,6 @@ import io.minikafka.broker.data.slowclient.WriteSchedule;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.directory.LeaderEpochs;
-import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.security.Security;
 import io.minikafka.topic.Topics;
 import java.util.Optional;
@@ -46,16 +45,14 @@ public record DataPlane(
   }
 
   public Session open(Caller caller, Endpoint endpoint, Session.Peer peer) {
-    return new Session(this, caller, endpoint, peer, Optional.empty());
+    return new Session(this, caller, endpoint, peer, /* isConnection= */ true);
   }
 
   /**
    * Opens a session that lasts for one request. The coordinator does not track it as a connection.
-   *
-   * @param coldReader outlives the session, so that later requests find its downloads
    */
-  public Session openForRequest(Caller caller, Session.Peer peer, NonBlockingReader coldReader) {
-    return new Session(this, caller, Endpoint.DEFAULT, peer, Optional.of(coldReader));
+  public Session openForRequest(Caller caller, Session.Peer peer) {
+    return new Session(this, caller, Endpoint.DEFAULT, peer, /* isConnection= */ false);
   }
 
   public LeaderEpochs epochs() {

@@ -4,6 +4,7 @@ import io.minikafka.limit.Holder;
 import io.minikafka.limit.LimitUse;
 import io.minikafka.limit.LimitWarnings;
 import io.minikafka.limit.SharedLimit;
+import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.Partition;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +45,12 @@ public final class ParkedFetches {
   final FetchSessions sessions;
   final ShareWatches shareWatches = new ShareWatches();
   final ActiveShareFetches shareFetches = new ActiveShareFetches();
+
+  /**
+   * Reads the bucket for all sessions of one request. With a reader for each, its download would be
+   * cancelled when the request ends, and the cache could drop a part after every record.
+   */
+  final NonBlockingReader requestReader = new NonBlockingReader();
 
   /** {@code sessionBytes} limits the heap of all fetch sessions. */
   public ParkedFetches(int limit, long sessionBytes, LongSupplier nanoTime) {

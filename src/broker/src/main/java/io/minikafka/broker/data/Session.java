@@ -130,14 +130,9 @@ public final class Session {
     }
   }
 
-  Session(
-      DataPlane data,
-      Caller caller,
-      Endpoint endpoint,
-      Peer peer,
-      Optional<NonBlockingReader> sharedReader) {
-    this.isConnection = sharedReader.isEmpty();
-    this.coldReader = sharedReader.orElseGet(NonBlockingReader::new);
+  Session(DataPlane data, Caller caller, Endpoint endpoint, Peer peer, boolean isConnection) {
+    this.isConnection = isConnection;
+    this.coldReader = isConnection ? new NonBlockingReader() : data.parkedFetches().requestReader;
     this.endpoint = endpoint;
     this.data = data;
     this.caller = caller;

@@ -186,7 +186,8 @@ final class JobFetch<H> {
   }
 
   private void fetchAgain(ShareFetch previous, Map<PartitionId, Refusal> errors) {
-    failed.putAll(errors);
+    errors.forEach(
+        (id, why) -> failed.put(id, previous.hasAcquired() ? inPartition(id, why) : why));
     if (waitLeftMs() > 0) {
       start();
     } else if (previous.hasAcquired()) {
@@ -195,6 +196,12 @@ final class JobFetch<H> {
     } else {
       finishWithoutJob();
     }
+  }
+
+  /** Adds what a Kafka client learns from the other fields of its response. */
+  private Refusal inPartition(PartitionId id, Refusal why) {
+    return Refusal.of(
+        why.error(), "%s-%d: %s (%s)".formatted(topic, id.partition(), why.message(), why.error()));
   }
 
   private void finishWithoutJob() {

@@ -12,7 +12,6 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.ShareRequest;
-import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -28,12 +27,9 @@ import java.util.function.Consumer;
 public final class JobQueues {
   private static final Refusal TOPIC_GONE =
       Refusal.of(BrokerError.NOT_OWNER, "The receipt's topic does not exist any more");
+  private static final SecureRandom RANDOM = new SecureRandom();
 
   private final DataPlane data;
-  private final SecureRandom random = new SecureRandom();
-
-  /** With a reader for each request, the bucket's cache would drop a part after every job. */
-  private final NonBlockingReader coldReader = new NonBlockingReader();
 
   public JobQueues(DataPlane data) {
     this.data = data;
@@ -51,8 +47,8 @@ public final class JobQueues {
       JobRequest<H> request,
       Executor thread,
       Consumer<Reply<Optional<Job<H>>>> done) {
-    Session session = data.openForRequest(caller, new RequestPeer(thread), coldReader);
-    var token = new UUID(random.nextLong(), random.nextLong());
+    Session session = data.openForRequest(caller, new RequestPeer(thread));
+    var token = new UUID(RANDOM.nextLong(), RANDOM.nextLong());
     var fetch = new JobFetch<>(data, session, request, token, done);
     fetch.start();
     return fetch::abandon;

@@ -30,6 +30,8 @@ final class JobError extends RuntimeException {
           case UNAUTHENTICATED -> 401;
           case FORBIDDEN -> 403;
           case UNKNOWN_TOPIC -> 404;
+          case NOT_POSSIBLE -> 409;
+          case NOT_OWNER -> 410;
           case MESSAGE_TOO_LARGE -> 413;
           case THROTTLED -> 429;
           default -> 503;

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.minikafka.frontend.grpc.BrokerAccess;
 import io.minikafka.frontend.grpc.http.JobPaths;
+import io.minikafka.group.share.Acknowledgement.Action;
+import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -18,10 +20,13 @@ public final class JobRoutes {
 
   private final BrokerAccess broker;
   private final SendHandler send;
+  private final NextHandler next;
 
-  public JobRoutes(BrokerAccess broker, HttpSettings settings, InstantSource clock) {
+  public JobRoutes(
+      BrokerAccess broker, HttpSettings settings, CallMemory memory, InstantSource clock) {
     this.broker = broker;
     this.send = new SendHandler(settings, clock);
+    this.next = new NextHandler(settings, memory);
   }
 
   public void install(Router router) {
@@ -47,7 +52,11 @@ public final class JobRoutes {
   private void handle(JobCall call) {
     switch (call.route()) {
       case SEND -> send.handle(call);
-      case NEXT, ACCEPT, RELEASE, REJECT, RENEW -> throw new JobError(501, "Not implemented");
+      case NEXT -> next.handle(call);
+      case ACCEPT -> ReceiptHandler.handle(call, Action.FINISH);
+      case RELEASE -> ReceiptHandler.handle(call, Action.RELEASE);
+      case REJECT -> ReceiptHandler.handle(call, Action.REJECT);
+      case RENEW -> ReceiptHandler.handle(call, Action.RENEW);
     }
   }
 }

@@ -20,6 +20,9 @@ public final class CallMemory {
 
   private static final int TYPICAL_REQUEST_BYTES = 2 << 10;
 
+  /** The state of a call that waits for a job. */
+  public static final int WAITING_CALL_BYTES = CALL_BYTES + TYPICAL_REQUEST_BYTES;
+
   private final long limitBytes;
 
   // Guarded by this. Least recently changed first, which decides ties.
@@ -50,6 +53,11 @@ public final class CallMemory {
    */
   public long maxStreamingCalls() {
     return limitBytes / 2 / CALL_BYTES;
+  }
+
+  /** How many calls may wait for a job. With the streaming calls, they leave a fifth free. */
+  public long maxWaitingCalls() {
+    return limitBytes * 3 / 10 / WAITING_CALL_BYTES;
   }
 
   /** The value for HTTP/2's MAX_CONCURRENT_STREAMS. Clients queue any further calls. */

@@ -6,6 +6,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.frontend.grpc.BrokerAccess;
 import io.minikafka.net.DataServer;
+import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -45,7 +46,7 @@ final class JobServer implements BrokerAccess, AutoCloseable {
   JobServer(EmbeddedBroker broker, HttpSettings settings) {
     this.broker = broker;
     Router router = Router.router(vertx);
-    new JobRoutes(this, settings, InstantSource.system()).install(router);
+    new JobRoutes(this, settings, new CallMemory(4 << 20), InstantSource.system()).install(router);
     port =
         vertx
             .createHttpServer(

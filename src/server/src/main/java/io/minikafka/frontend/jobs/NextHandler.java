@@ -1,0 +1,192 @@
+package io.minikafka.frontend.jobs;
+
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.jobs.Job;
+import io.minikafka.broker.jobs.JobQueues;
+import io.minikafka.broker.jobs.JobRequest;
+import io.minikafka.broker.jobs.JobValue;
+import io.minikafka.net.http.CallMemory;
+import io.minikafka.net.http.HttpSettings;
+import io.minikafka.net.http.OpenCalls;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.text.Units;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Locks a group's next job and sends it, or waits for one.
+ *
+ * <p>A waiting request holds a connection and some heap, so only a limited number may wait. A
+ * further request takes a job if one is available, and is otherwise refused.
+ */
+final class NextHandler {
+  private static final Duration DEFAULT_WAIT = Duration.ofSeconds(20);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(60);
+
+  /** A client that reads slowly keeps one part on the heap, which is less than a wait takes. */
+  private static final int PART_BYTES = 8 << 10;
+
+  private final int maxWaiting;
+  private final Semaphore waitingPlaces;
+
+  NextHandler(HttpSettings settings, CallMemory memory) {
+    // Jobs may keep half of the connections busy. A quarter of those is left for sends and
+    // receipts.
+    long byConnections = settings.maxConnections() * 3L / 8;
+    this.maxWaiting = (int) Math.min(byConnections, memory.maxWaitingCalls());
+    this.waitingPlaces = new Semaphore(maxWaiting);
+  }
+
+  void handle(JobCall call) {
+    authorize(call);
+    long waitMs = waitMs(call.parameters());
+    checkQuota(call);
+    boolean isTurnedAway = waitMs > 0 && !takeWaitingPlace(call);
+    var request =
+        new JobRequest<>(
+            call.variable("group"),
+            call.variable("topic"),
+            isTurnedAway ? 0 : waitMs,
+            JobHeaders::ofRecord);
+    Runnable abandon =
+        new JobQueues(call.data())
+            .next(
+                call.caller(),
+                request,
+                work -> call.loop().runOnContext(_ -> work.run()),
+                reply -> onReply(call, reply, isTurnedAway));
+    if (!call.isOver()) {
+      call.onEnd(abandon);
+    }
+  }
+
+  private static void authorize(JobCall call) {
+    call.authorize(READ, GROUP, call.variable("group"));
+    call.authorize(READ, TOPIC, call.variable("topic"));
+  }
+
+  private static void checkQuota(JobCall call) {
+    call.checkQuota(call.data().security().quotas().fetch(), "fetch");
+  }
+
+  private static long waitMs(Parameters parameters) {
+    return parameters.text("wait").map(NextHandler::parseWait).orElse(DEFAULT_WAIT).toMillis();
+  }
+
+  private static Duration parseWait(String text) {
+    return Units.duration(text.equals("0") ? "0s" : text)
+        .filter(wait -> wait.compareTo(MAX_WAIT) <= 0)
+        .orElseThrow(
+            () ->
+                JobError.badRequest(
+                    "'wait' must be a duration with a unit, from 0s to %ds, not '%s'"
+                        .formatted(MAX_WAIT.toSeconds(), Echo.of(text))));
+  }
+
+  private boolean takeWaitingPlace(JobCall call) {
+    if (!waitingPlaces.tryAcquire()) {
+      return false;
+    }
+    Optional<OpenCalls> calls = OpenCalls.of(call.request());
+    calls.ifPresent(open -> open.countHttp1Body(() -> CallMemory.WAITING_CALL_BYTES));
+    call.onEnd(
+        () -> {
+          calls.ifPresent(open -> open.countHttp1Body(() -> 0));
+          waitingPlaces.release();
+        });
+    return true;
+  }
+
+  private void onReply(JobCall call, Reply<Optional<Job<MultiMap>>> reply, boolean isTurnedAway) {
+    switch (reply) {
+      case Reply.Answer(Optional<Job<MultiMap>> job) when job.isPresent() ->
+          deliver(call, job.get());
+      case Reply.Answer(var _) -> call.step(() -> respondWithoutJob(call, isTurnedAway));
+      case Reply.Failure(Refusal why) -> call.step(() -> refuse(call, why));
+      case Reply.Abandoned() -> {}
+    }
+  }
+
+  private void respondWithoutJob(JobCall call, boolean isTurnedAway) {
+    call.checkLease();
+    if (isTurnedAway) {
+      throw new JobError(
+          429,
+          "No job is available, and %d requests already wait; the limit grows with minikafka.http.max-connections and the heap"
+              .formatted(maxWaiting));
+    }
+    call.response().setStatusCode(204).end();
+  }
+
+  private static void refuse(JobCall call, Refusal why) {
+    call.checkLease();
+    if (why.error() == BrokerError.THROTTLED) {
+      checkQuota(call);
+    }
+    // Unlike in a send, a corrupt record is not the client's fault.
+    throw why.error() == BrokerError.CORRUPT_MESSAGE
+        ? JobError.unavailable(why.message())
+        : JobError.of(why);
+  }
+
+  private static void deliver(JobCall call, Job<MultiMap> job) {
+    // A call that has ended has abandoned its request, so this one is still open.
+    call.onEnd(job.value()::release);
+    call.step(
+        () -> {
+          // The login, the ACLs or the lease may have ended during the wait.
+          authorize(call);
+          call.checkLease();
+          send(call, job);
+        });
+    if (!call.response().headers().contains(JobHeaders.RECEIPT)) {
+      job.giveBack().run();
+    }
+  }
+
+  private static void send(JobCall call, Job<MultiMap> job) {
+    Buffer first = part(job.value(), 0);
+    call.response()
+        .headers()
+        .add("Content-Type", "application/octet-stream")
+        .add("Content-Length", Integer.toString(job.value().length()))
+        .add(JobHeaders.RECEIPT, job.receipt().text())
+        .add(JobHeaders.ATTEMPT, Integer.toString(job.attempt()))
+        .add(JobHeaders.PARTITION, Integer.toString(job.receipt().partition().partition()))
+        .add(JobHeaders.OFFSET, Long.toString(job.receipt().offset()))
+        .add(JobHeaders.LOCK_MS, Integer.toString(job.lockMs()))
+        .addAll(job.head());
+    write(call, job.value(), 0, first);
+  }
+
+  /** Reads the next part only when the connection has taken this one. */
+  private static void write(JobCall call, JobValue value, int from, Buffer part) {
+    int end = from + part.length();
+    if (end == value.length()) {
+      call.response().end(part);
+      return;
+    }
+    Runnable next = () -> write(call, value, end, part(value, end));
+    // A new task for each part keeps the stack flat, and lets other connections take turns.
+    call.response().write(part).onSuccess(_ -> call.loop().runOnContext(_ -> call.step(next)));
+  }
+
+  private static Buffer part(JobValue value, int from) {
+    try {
+      return Buffer.buffer(value.read(from, Math.min(PART_BYTES, value.length() - from)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
