@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -295,7 +296,11 @@ public final class Groups {
         return new GroupsPart(described, true);
       }
       GroupDescription description = description(group, nowMs);
-      partitions += description.topics().stream().mapToInt(TopicView::partitions).sum();
+      partitions +=
+          description.topics().stream()
+              .flatMap(id -> table.topics.withId(id).stream())
+              .mapToInt(TopicView::partitions)
+              .sum();
       described.add(description);
     }
     return new GroupsPart(described, false);
@@ -377,15 +382,15 @@ public final class Groups {
         group.table.config(group.name));
   }
 
-  private static List<TopicView> topicsOf(Group group, List<MemberView> members) {
-    TopicsView topics = group.table.topics;
-    Set<TopicView> read = new HashSet<>();
-    group.offsets.topicIds().forEach(id -> topics.withId(id).ifPresent(read::add));
+  private static List<UUID> topicsOf(Group group, List<MemberView> members) {
+    Set<UUID> ids = new HashSet<>(group.offsets.topicIds());
     for (MemberView member : members) {
-      member.topics().forEach(name -> topics.named(name).ifPresent(read::add));
-      member.owned().forEach(one -> topics.withId(one.partition().topicId()).ifPresent(read::add));
+      member.owned().forEach(owned -> ids.add(owned.partition().topicId()));
+      for (String name : member.topics()) {
+        group.table.topics.named(name).ifPresent(topic -> ids.add(topic.id()));
+      }
     }
-    return List.copyOf(read);
+    return List.copyOf(ids);
   }
 
   /** The whole persistent state: what a replay of all records so far would make. */

@@ -253,7 +253,7 @@ final class LagLookup {
       member.owned().forEach(owned -> owners.put(owned.partition(), member.member()));
     }
     return group.topics().stream()
-        .flatMap(view -> topics.topic(view.id()).stream())
+        .flatMap(id -> topics.topic(id).stream())
         .filter(Topic::isConsumable)
         .flatMap(
             topic ->

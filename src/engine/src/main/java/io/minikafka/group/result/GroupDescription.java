@@ -1,17 +1,18 @@
 package io.minikafka.group.result;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.config.GroupConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /**
  * All there is to know about a group.
  *
  * @param lastUsedMs when it last had a member or a commit; the highest value while it has members
- * @param topics the topics in which the group has a commit, an owned partition or a subscription
+ * @param topics the IDs of the topics in which the group has a commit, an owned partition or a
+ *     subscription
  * @param rebalances the newest first
  * @param inFlight the locked records of a share group, in the partitions that have any
  */
@@ -20,7 +21,7 @@ public record GroupDescription(
     long lastUsedMs,
     List<MemberView> members,
     List<GroupResult.FetchedOffset> commits,
-    List<TopicView> topics,
+    List<UUID> topics,
     List<Rebalance> rebalances,
     Map<PartitionId, Long> inFlight,
     GroupConfig config) {
