@@ -67,13 +67,18 @@
 
     <!-- Those that boot Quarkus, and those whose threads race. -->
     <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HealthAndMetrics|Race|Races|Stress))Test.class]</tests.apart>
-    <!-- The unit tests that a plain verify leaves to -Pextended: simulations, races, the tests of ports and front
-         ends, those that run Helm or a shell, and other slow ones. Surefire allows no space after the comma. -->
+    <!-- The unit tests that a plain verify leaves to -Pextended: simulations, races, the tests of the gRPC
+         services, those that run Helm or a shell, and other slow ones. Surefire allows no space after the comma. -->
     <unit.extended>${tests.apart},%regex[(?x) io/minikafka/(
         .*(Simulation|Crash|Fuzz|Properties|NegativeControls|Cost)
-      | (sim|frontend|limit|net|undo|deploy|it|log/recoverypoint|cli/importer)/.*
-      | (bookkeeper|bucket/s3|build|log/remote|log/repair|security)/.*
+      | (sim|deploy|it|log/recoverypoint|cli/importer)/.*
+      | (bookkeeper|bucket/s3|build|log/remote|log/repair)/.*
       | app/[^/]*
+      | frontend/kafka/.*/(CommittedReads|ConsumerGroup|MinikafkaScenarios|UnusedState)
+      | limit/SharedLimits
+      | net/(DisconnectedProducers|GroupBadInput|LeakedConnections|TlsHalfFrames|TlsProviders)
+      | security/(DataPortAuthentication|Reauthentication|SubjectAcls)
+      | undo/(ConsumersAfterLoss|Erasure|OffsetGap|.*Restore.*|RunningClients)
       | .*/(BrokenIndex|ColdReads|CommandLineContract|CommandTree|CorruptSwap|DeadLetterQueues|DiskModel|FlippedBit
           |GroupVersion0|Interleavings|MillionCommits|RecoveryCleanStart|RecoveryCorruption|Refill|RegistryStorage
           |RequestTimeouts|Retention|RetentionHold|Utf8)
@@ -90,7 +95,8 @@
             the other overrides below once it has their versions.
          2. Review DataPort, ClusterPorts, Relays, HttpLimits, OpenCalls and LocalCall, which use the impl packages
             of Vert.x. Review SettingsReader, HealthGrpcService and the filters in frontend.grpc.http, which use
-            Quarkus's runtime classes.
+            Quarkus's runtime classes. Review PausableInput, which depends on how Netty's epoll transport reads
+            after a disconnect, and run PausableInputTest and DepartureMemoryTest on Linux.
          3. If the layout of target/quarkus-app changes, update the launcher, trim-natives, BenchCurves and
             src/benchmarks/run.
          4. Run ".ci/release long-commands long small-pod images", compare "minikafka bench start" before and
@@ -108,6 +114,7 @@
     <commons-codec.version>1.23.0</commons-codec.version>
     <commons-collections.version>4.6.0</commons-collections.version>
     <commons-configuration.version>2.15.1</commons-configuration.version>
+    <commons-text.version>1.15.0</commons-text.version>
     <!-- To upgrade Kafka:
          1. Set the same version in the POMs under src/system-tests/programs, and raise the codecs below if it has newer ones.
          2. Review frontend.kafka and cli.importer, which use the internals of org.apache.kafka.common.
