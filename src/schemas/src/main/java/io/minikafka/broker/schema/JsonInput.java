@@ -17,7 +17,8 @@ import java.math.BigDecimal;
 /** Parses a user's JSON without rounding its numbers. */
 final class JsonInput extends JsonParserDelegate {
   /**
-   * A parsed JSON value takes about 100 bytes of heap, and an error about it several times that.
+   * Callers allow one JSON value for this many bytes of their payload limit. A parsed value takes
+   * about 100 bytes of heap, so a parsed document takes up to three times that limit.
    */
   static final int BYTES_PER_VALUE = 32;
 

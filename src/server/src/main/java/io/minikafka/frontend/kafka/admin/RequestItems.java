@@ -14,18 +14,23 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Processes the topics or resources of one request, each of which has its own result. */
 public final class RequestItems {
-  /** So many share their writes and a recovery point. Other clients wait for no more. */
-  private static final int ITEMS_AT_ONCE = 1000;
+  /**
+   * This many items share their writes and one recovery point. The limit also bounds how long one
+   * request delays other clients.
+   */
+  private static final int BATCH_SIZE = 1000;
 
   private RequestItems() {}
 
-  /** Gives one result per key, in request order. As in Kafka, a repeated key is not processed. */
+  /**
+   * Processes the items, and returns one result per key, in request order. As in Kafka, a key that
+   * is listed more than once gets an error, and none of its items is processed.
+   */
   static <T, R> CompletableFuture<List<R>> eachOnce(
       Collection<T> items,
       Function<T, Object> key,
       Function<T, CompletableFuture<R>> process,
       BiFunction<T, ApiError, R> failed) {
-
     ApiError duplicate = AdminErrors.invalidRequest("Listed more than once in the request");
     Map<Object, List<T>> byKey =
         items.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
@@ -37,21 +42,26 @@ public final class RequestItems {
                 : CompletableFuture.completedFuture(failed.apply(same.getFirst(), duplicate)));
   }
 
-  /** Starts the items in order, without waiting for each one's write. */
+  /** Processes the items in batches of {@link #BATCH_SIZE}. */
   public static <T, R> CompletableFuture<List<R>> inOrder(
       Collection<T> items, Function<T, CompletableFuture<R>> process) {
-    return inOrder(ITEMS_AT_ONCE, items, process);
+    return inOrder(BATCH_SIZE, items, process);
   }
 
+  /**
+   * Starts a batch of items in order, and starts the next batch when they have all completed.
+   *
+   * @return the results, in the order of the items
+   */
   public static <T, R> CompletableFuture<List<R>> inOrder(
-      int atOnce, Collection<T> items, Function<T, CompletableFuture<R>> process) {
+      int batchSize, Collection<T> items, Function<T, CompletableFuture<R>> process) {
     List<R> results = new ArrayList<>();
     CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
-    for (List<T> window : items.stream().gather(Gatherers.windowFixed(atOnce)).toList()) {
+    for (List<T> batch : items.stream().gather(Gatherers.windowFixed(batchSize)).toList()) {
       last =
           last.thenCompose(
               _ -> {
-                List<CompletableFuture<R>> running = window.stream().map(process).toList();
+                List<CompletableFuture<R>> running = batch.stream().map(process).toList();
                 return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
                     .thenRun(() -> running.forEach(one -> results.add(one.resultNow())));
               });
