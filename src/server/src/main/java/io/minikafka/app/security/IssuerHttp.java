@@ -2,8 +2,10 @@ package io.minikafka.app.security;
 
 import io.minikafka.app.tls.PrivateCa;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
+import java.net.http.HttpClient.Redirect;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -17,8 +19,8 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * Sends a few requests to an identity provider, within one deadline. Redirects are not followed,
- * because requests hold secrets. Failures have a message for the operator. One thread.
+ * Sends a few requests to an identity provider, within one deadline. Failures have a message for
+ * the operator. One thread.
  */
 public final class IssuerHttp implements AutoCloseable {
   public static final int MAX_BYTES = 256 << 10;
@@ -28,11 +30,17 @@ public final class IssuerHttp implements AutoCloseable {
   private final Duration timeout;
   private final long deadlineNanos;
 
-  /** Fails if the CA's file cannot be used. */
-  public IssuerHttp(String caSetting, Optional<Path> caFile, Duration timeout) throws IOException {
+  /**
+   * Fails if the CA's file cannot be used.
+   *
+   * @param redirects must be {@code NEVER} if a request's body holds a secret
+   */
+  public IssuerHttp(String caSetting, Optional<Path> caFile, Duration timeout, Redirect redirects)
+      throws IOException {
     this.caSetting = caSetting;
     this.timeout = timeout;
-    HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).followRedirects(redirects);
     if (caFile.isPresent()) {
       builder.sslContext(PrivateCa.trusting(caFile.get()));
     }
@@ -62,6 +70,10 @@ public final class IssuerHttp implements AutoCloseable {
               ? "unknown host"
               : "cannot connect";
       case SSLHandshakeException e -> e.getMessage() + " (for a private CA, set " + caSetting + ")";
+      // Its message has the location, which may hold a signature.
+      case UncheckedIOException e
+          when e.getCause().getCause() instanceof IllegalArgumentException ->
+          "a redirect has a malformed location";
       case null, default -> String.valueOf(failure.getMessage());
     };
   }

@@ -9,16 +9,14 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.URISyntaxException;
+import java.net.http.HttpClient.Redirect;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -30,9 +28,6 @@ import java.util.concurrent.CompletableFuture;
  * @param timeout for the whole download with its redirects
  */
 record JwksDownload(URI url, Optional<Path> caFile, Optional<Path> tokenFile, Duration timeout) {
-  private static final int MAX_REDIRECTS = 10;
-  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
-
   /** Fails with a message for the operator. */
   CompletableFuture<String> start() {
     var result = new CompletableFuture<String>();
@@ -64,71 +59,33 @@ record JwksDownload(URI url, Optional<Path> caFile, Optional<Path> tokenFile, Du
     }
   }
 
+  /** The JDK drops the token at a redirect to another origin, and never leaves HTTPS. */
   private byte[] get() throws IOException {
-    try (var http = new IssuerHttp("minikafka.security.oauth-ca-file", caFile, timeout)) {
-      return followRedirects(http);
+    HttpRequest.Builder request = HttpRequest.newBuilder(url);
+    if (tokenFile.isPresent()) {
+      request.header("Authorization", "Bearer " + BearerToken.read(tokenFile.get()));
     }
-  }
-
-  /** The client's own redirects would not say why one was not followed. */
-  private byte[] followRedirects(IssuerHttp http) throws IOException {
-    String token = tokenFile.isPresent() ? BearerToken.read(tokenFile.get()) : null;
-    URI target = url;
-    for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      HttpRequest.Builder request = HttpRequest.newBuilder(target);
-      if (token != null) {
-        request.header("Authorization", "Bearer " + token);
-      }
+    try (var http =
+        new IssuerHttp("minikafka.security.oauth-ca-file", caFile, timeout, Redirect.NORMAL)) {
       HttpResponse<byte[]> response = http.send(request.build());
-      int status = response.statusCode();
-      if (status == 200) {
-        return response.body();
+      if (response.statusCode() != 200) {
+        throw new IOException("HTTP status " + response.statusCode() + hint(response));
       }
-      Optional<String> location = response.headers().firstValue("Location");
-      if (!REDIRECTS.contains(status) || location.isEmpty()) {
-        throw new IOException(explain(status, target));
-      }
-      target = redirectTarget(target, location.get());
-      if (!origin(target).equals(origin(url))) {
-        token = null;
-      }
+      return response.body();
     }
-    throw new IOException("more than %d redirects".formatted(MAX_REDIRECTS));
   }
 
-  /** Errors name only the origin, because the rest of a location may hold a signature. */
-  private static URI redirectTarget(URI from, String location) throws IOException {
-    URI target;
-    try {
-      target = from.resolve(new URI(location));
-    } catch (URISyntaxException e) {
-      throw new IOException("a redirect has a malformed location", e);
+  /** Names only a redirect's host, because the rest of its location may hold a signature. */
+  private static String hint(HttpResponse<?> response) {
+    int status = response.statusCode();
+    if (status / 100 == 3) {
+      return " (too many redirects, or one to another scheme than HTTPS)";
     }
-    if (target.getHost() == null || !target.getScheme().matches("(?i)https?")) {
-      throw new IOException("a redirect does not lead to an HTTP URL");
-    }
-    if (isHttps(from) && !isHttps(target)) {
-      throw new IOException("refusing a redirect from HTTPS to " + origin(target));
-    }
-    return target;
-  }
-
-  private static boolean isHttps(URI uri) {
-    return uri.getScheme().equalsIgnoreCase("https");
-  }
-
-  private static String origin(URI uri) {
-    int port = uri.getPort() >= 0 ? uri.getPort() : isHttps(uri) ? 443 : 80;
-    return (uri.getScheme() + "://" + uri.getHost() + ":" + port).toLowerCase(Locale.ROOT);
-  }
-
-  private String explain(int status, URI target) {
-    String problem = "HTTP status " + status;
-    if (!origin(target).equals(origin(url))) {
-      return problem + " after a redirect to " + origin(target);
+    if (response.previousResponse().isPresent()) {
+      return " after a redirect to " + response.uri().getHost();
     }
     return status == 401 || status == 403
-        ? problem + " (for credentials, see minikafka.security.oauth-jwks-token-file)"
-        : problem;
+        ? " (for credentials, see minikafka.security.oauth-jwks-token-file)"
+        : "";
   }
 }

@@ -14,6 +14,7 @@ import io.minikafka.app.security.IssuerHttp;
 import io.minikafka.app.security.SsoConfig;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient.Redirect;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -30,7 +31,7 @@ final class ProviderHttp implements AutoCloseable {
 
   ProviderHttp(SsoConfig config, Duration timeout) {
     try {
-      http = new IssuerHttp(CA_SETTING, config.caFile(), timeout);
+      http = new IssuerHttp(CA_SETTING, config.caFile(), timeout, Redirect.NEVER);
     } catch (IOException e) {
       throw unavailable(CA_SETTING + ": " + e.getMessage());
     }

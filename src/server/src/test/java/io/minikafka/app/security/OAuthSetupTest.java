@@ -160,12 +160,14 @@ class OAuthSetupTest {
           List.of(secure + "/keys", other + "/keys", other + "/302?" + plain + "/keys")) {
         assertEquals("null", from.apply(plain + "/302?" + away).start().get());
       }
-      assertFails("from HTTPS to " + plain, from.apply(secure + "/302?" + plain + "/keys?hunter2"));
-      assertFails("from HTTPS", from.apply(plain + "/302?" + secure + "/302?" + plain + "/keys"));
-      assertFails("an HTTP URL", from.apply(plain + "/302?" + token.toUri()));
+      assertFails("another scheme", from.apply(secure + "/302?" + plain + "/keys?hunter2"));
+      assertFails(
+          "another scheme", from.apply(plain + "/302?" + secure + "/302?" + plain + "/keys"));
+      assertFails("another scheme", from.apply(plain + "/302?" + token.toUri()));
       assertFails("malformed location", from.apply(plain + "/302?a%20hunter2"));
-      assertFails("more than 10 redirects", from.apply(plain + "/302"));
-      assertFails("401 after a redirect to " + other, from.apply(plain + "/302?" + other + "/401"));
+      assertFails("too many redirects", from.apply(plain + "/302"));
+      assertFails(
+          "401 after a redirect to 127.0.0.1", from.apply(plain + "/302?" + other + "/401"));
     } finally {
       servers.forEach(server -> server.stop(0));
     }
