@@ -1,8 +1,5 @@
 package io.minikafka.text;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
@@ -11,18 +8,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.Writer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /** Reads text files as editors, spreadsheets and Windows shells save them. */
 public final class TextInput {
   private static final int MAX_BYTES = 32 << 20;
+
+  /** No byte-order mark starts with a lower byte. */
+  private static final int MIN_MARK_BYTE = 0xEF;
 
   private TextInput() {}
 
@@ -42,7 +41,7 @@ public final class TextInput {
   }
 
   /**
-   * Reads up to 32 MiB of UTF-8, UTF-16 or, if it is neither, Windows-1252.
+   * Reads up to 32 MiB of UTF-8, or of UTF-16 with a byte-order mark.
    *
    * @param name names the input in errors
    * @return the text without byte-order marks, with {@code \n} for every line ending
@@ -57,9 +56,16 @@ public final class TextInput {
     if (bytes.length > MAX_BYTES) {
       throw new IOException("%s is larger than %d bytes".formatted(name, MAX_BYTES));
     }
-    String text = decode(bytes);
+    String text = new String(bytes, UTF_8);
     if (text.indexOf('\0') >= 0) {
       throw new IOException(name + " is not a text file; save it as UTF-8 text or CSV");
+    }
+    try (var strict = new InputStreamReader(new ByteArrayInputStream(bytes), UTF_8.newDecoder())) {
+      strict.transferTo(Writer.nullWriter());
+    } catch (CharacterCodingException e) {
+      long line = text.substring(0, text.indexOf('\uFFFD') + 1).lines().count();
+      throw new IOException(
+          "%s: line %d is not valid UTF-8; save the file as UTF-8".formatted(name, line), e);
     }
     // Concatenated files have a byte-order mark at the start of each part.
     return text.replace("\r\n", "\n").replace('\r', '\n').replace("\n\uFEFF", "\n");
@@ -72,51 +78,28 @@ public final class TextInput {
   public static InputStream asUtf8(InputStream source) throws IOException {
     InputStream in = new BufferedInputStream(source);
     in.mark(1);
-    if (in.read() < 0) {
+    int first = in.read();
+    if (first < 0) {
       // A terminal reports its end only once: another read would block.
       return InputStream.nullInputStream();
     }
     in.reset();
-    if (startsWith(in, 0xFF, 0xFE) || startsWith(in, 0xFE, 0xFF)) {
-      return new Utf16Transcoder(new InputStreamReader(in, UTF_16.newDecoder()));
+    if (first < MIN_MARK_BYTE) {
+      // BOMInputStream waits for three bytes, which would hold back a short line from a pipe.
+      return in;
     }
-    if (startsWith(in, 0xEF, 0xBB, 0xBF)) {
-      in.skipNBytes(3);
-    }
-    return in;
+    BOMInputStream text =
+        BOMInputStream.builder()
+            .setInputStream(in)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get();
+    return !text.hasBOM() || text.hasBOM(ByteOrderMark.UTF_8)
+        ? text
+        : new Utf16Transcoder(
+            new InputStreamReader(text, Charset.forName(text.getBOMCharsetName()).newDecoder()));
   }
 
-  /** Stops at the first mismatch, so that a short line from a pipe is not held back. */
-  private static boolean startsWith(InputStream in, int... prefix) throws IOException {
-    in.mark(prefix.length);
-    int matched = 0;
-    while (matched < prefix.length && in.read() == prefix[matched]) {
-      matched++;
-    }
-    in.reset();
-    return matched == prefix.length;
-  }
-
-  private static String decode(byte[] bytes) {
-    // Without a byte-order mark, UTF-16 shows in the zero half of its first ASCII character.
-    if (bytes.length >= 2 && (bytes[0] == 0) != (bytes[1] == 0)) {
-      return new String(bytes, bytes[0] == 0 ? UTF_16BE : UTF_16LE);
-    }
-    return new String(bytes, isUtf8(bytes) ? UTF_8 : Charset.forName("windows-1252"));
-  }
-
-  /** Decodes in pieces, because a buffer for the whole text takes twice the file's size. */
-  private static boolean isUtf8(byte[] bytes) {
-    CharsetDecoder decoder = UTF_8.newDecoder();
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharBuffer piece = CharBuffer.allocate(8192);
-    CoderResult result;
-    do {
-      result = decoder.decode(in, piece.clear(), true);
-    } while (result.isOverflow());
-    return !result.isError();
-  }
-
+  /** Returns what has arrived. Commons IO's ReaderInputStream would wait for a full buffer. */
   private static final class Utf16Transcoder extends InputStream {
     private final Reader reader;
     private final char[] chars = new char[8192];

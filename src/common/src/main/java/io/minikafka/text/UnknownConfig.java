@@ -1,6 +1,5 @@
 package io.minikafka.text;
 
-import io.minikafka.Spelling;
 import java.util.List;
 
 /** The advice in an error about an unknown topic or group config. */

@@ -1,16 +1,20 @@
 package io.minikafka.text;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.util.HexFormat;
+import org.apache.commons.io.input.BrokenInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextInputTest {
@@ -18,10 +22,32 @@ class TextInputTest {
     return TextInput.read("f", new ByteArrayInputStream(bytes));
   }
 
+  @Test
+  void normalizesLineEndings() throws IOException {
+    assertEquals("café\n€\nb\uFFFD\n", read("café\r\n€\rb\uFFFD\n".getBytes(UTF_8)));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"})
-  void detectsTheEncodingAndNormalizesLineEndings(Charset charset) throws IOException {
-    assertEquals("café\n€\nb\n", read("café\r\n€\rb\n".getBytes(charset)));
+  @CsvSource({
+    "windows-1252, f: line 2 is not valid UTF-8; save the file as UTF-8",
+    "UTF-16LE, f is not a text file; save it as UTF-8 text or CSV",
+    "UTF-16BE, f is not a text file; save it as UTF-8 text or CSV"
+  })
+  void doesNotGuessAnEncoding(Charset charset, String error) {
+    byte[] bytes = "a\r\ncafé\r\n".getBytes(charset);
+    assertEquals(error, assertThrows(IOException.class, () -> read(bytes)).getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0a, 0a", "610a, 610a", "efbbbf0a, 0a", "efbc8c0a, efbc8c0a", "fffe0a00, 0a"})
+  void shortLineFromAnOpenPipeIsNotHeldBack(String sent, String received) throws IOException {
+    var pipe =
+        new SequenceInputStream(
+            new ByteArrayInputStream(HexFormat.of().parseHex(sent)),
+            new BrokenInputStream(new IOException("this read would block")));
+    byte[] line = new byte[100];
+    int length = TextInput.asUtf8(pipe).read(line);
+    assertEquals(received, HexFormat.of().formatHex(line, 0, length));
   }
 
   @ParameterizedTest

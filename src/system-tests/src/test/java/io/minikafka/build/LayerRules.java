@@ -31,6 +31,7 @@ final class LayerRules {
   private static final Map<String, String> LIBRARIES =
       Map.ofEntries(
           entry("protocol security net frontend app client cli", "javax"),
+          entry("text", "org.apache.commons.io org.apache.commons.text"),
           entry("kafkabatch", "com.github.luben.zstd net.jpountz org.xerial.snappy"),
           entry(
               "bookkeeper",

@@ -1,6 +1,6 @@
 package io.minikafka.cli.command;
 
-import io.minikafka.Spelling;
+import io.minikafka.text.Spelling;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.minikafka.app.settings.reader;
 
-import io.minikafka.Spelling;
 import io.minikafka.app.settings.Setting;
+import io.minikafka.text.Spelling;
 import io.minikafka.topic.SettingKey;
 import io.smallrye.config.ConfigValidationException;
 import java.util.LinkedHashSet;

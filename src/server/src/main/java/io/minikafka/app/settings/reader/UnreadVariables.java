@@ -1,7 +1,7 @@
 package io.minikafka.app.settings.reader;
 
-import io.minikafka.Spelling;
 import io.minikafka.app.settings.Setting;
+import io.minikafka.text.Spelling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
