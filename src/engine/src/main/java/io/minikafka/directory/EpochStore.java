@@ -37,11 +37,6 @@ public final class EpochStore {
     return epochs;
   }
 
-  /** Whether any partition has started an epoch by itself. */
-  public boolean hasTruncations() {
-    return !epochs.truncations().partitions().isEmpty();
-  }
-
   /**
    * Starts an epoch in partitions that lose records once {@code decision} is durable. The epoch is
    * stored first, because a start completes a truncation after a crash.

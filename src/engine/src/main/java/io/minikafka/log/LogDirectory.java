@@ -101,11 +101,7 @@ public final class LogDirectory implements PartitionStores {
 
   private static final String AFTER_A_FAILED_FORCE = "an fsync failed; restart the broker";
 
-  /**
-   * An obsolete file of release 0.6.0. Startup deletes it, because after a downgrade that release
-   * would apply the file to newer records.
-   */
-  private static final String RECENT_LOSSES = "recent-losses";
+  private static final String STOP_EPOCH = "stop-epoch";
 
   private final Path data;
   private final Disk disk;
@@ -303,10 +299,11 @@ public final class LogDirectory implements PartitionStores {
             restore.leaderEpochs().orElse(LeaderEpochs.INITIAL),
             meta.readOrDiscard(EpochStore.NAME));
     var resumeOffsets = new ResumeOffsets(meta, meta.readOrDiscard(ResumeOffsets.NAME));
-    if (disk.exists(LogFiles.meta(data).resolve(RECENT_LOSSES))) {
-      meta.delete(RECENT_LOSSES);
+    // Releases up to 0.11.0 write this file at a stop. After going back, they would find it
+    // outdated and drop their truncation epochs.
+    if (disk.exists(LogFiles.meta(data).resolve(STOP_EPOCH))) {
+      meta.delete(STOP_EPOCH);
     }
-    new RollbackDetector(meta, epochs).onStart(loaded.entries().values().stream());
     this.crashLosses = new CrashLosses(meta, epochs, resumeOffsets);
     this.transactionsRecovered = () -> restore.kind() == StartKind.RESTART;
     this.cleaner =
@@ -758,10 +755,6 @@ public final class LogDirectory implements PartitionStores {
       }
       if (allClosed && unreplayed.isEmpty()) {
         Journal.delete(disk, data);
-      }
-      if (allClosed) {
-        new RollbackDetector(meta, context.epochs())
-            .onStop(checkpointer.ids().stream().flatMap(id -> checkpointer.entry(id).stream()));
       }
       checkpointer.writeLast(allClosed && cleanShutdown.mayBeMarked(checkpointer.ids()));
       if (!checkpointer.hasEndedClean()) {

@@ -11,7 +11,6 @@ import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.ResumeOffsets;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.golden.HexText;
-import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Reserve;
@@ -58,16 +57,6 @@ class EpochStoreTest {
     assertEquals(
         ByteBuffer.wrap(HexText.golden("resume-offsets")),
         meta.read(ResumeOffsets.NAME).orElseThrow().value());
-  }
-
-  @Test
-  void storesTheGoldenBytesOfTheStopEpoch() throws IOException {
-    truncate(9, 5);
-    new RollbackDetector(meta, open())
-        .onStop(Stream.of(new CheckpointEntry(ID, 1005, 0, 0, 0, 0, 0, 0)));
-    assertEquals(
-        ByteBuffer.wrap(HexText.golden("stop-epoch")),
-        meta.read("stop-epoch").orElseThrow().value());
   }
 
   @Test

@@ -1,8 +1,10 @@
 package io.minikafka.undo;
 
 import static io.minikafka.app.EngineBench.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.client.Consumer;
@@ -11,7 +13,6 @@ import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.suite.Interop;
 import io.minikafka.suite.Slow;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -116,33 +117,19 @@ class ConsumersAfterLossTest extends LossRig {
     }
   }
 
+  /** The last release would drop its epochs after going back, if it found the file outdated. */
   @Test
-  void anUpgradeAfterARollbackRepeatsNothing() throws Exception {
-    produce("t", "lost", 4);
-    cut();
+  void aStartDeletesTheStopEpochAndKeepsTheTruncation() throws Exception {
+    cutAndRestart();
     broker.stop();
-    // Release 0.5.0 neither reads nor changes these files.
-    moveEpochFiles(data.resolve("meta"), root);
-    broker.restart();
-    consumers.addUnvalidating();
-    consumers.addJava("assigned").assign(List.of(T0));
-    List<String> before = concat(kept, produce("t", "old", 4));
-    readAll(before);
+    Path meta = data.resolve("meta");
+    byte[] truncations = Files.readAllBytes(meta.resolve("truncations"));
+    Files.copy(meta.resolve("truncations"), meta.resolve("stop-epoch"));
 
-    broker.stop();
-    moveEpochFiles(root, data.resolve("meta"));
     broker.restart();
-    List<String> all = concat(before, produce("t", "new", 2));
-    readAll(all);
-    assertEquals(Set.of(all), Set.copyOf(consumers.seen.values()));
-  }
 
-  private static void moveEpochFiles(Path from, Path to) throws IOException {
-    try (var files = Files.newDirectoryStream(from, "{truncations,stop-epoch,resume-offsets}")) {
-      for (Path file : files) {
-        Files.move(file, to.resolve(file.getFileName()));
-      }
-    }
+    assertFalse(Files.exists(meta.resolve("stop-epoch")));
+    assertArrayEquals(truncations, Files.readAllBytes(meta.resolve("truncations")));
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.minikafka.it.startup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.Launcher;
@@ -67,16 +66,6 @@ class TrainingScriptTest {
       write("quarkus-app/" + jar, "new");
       assertFalse(usesCache(), jar);
       write("quarkus-app/" + jar, "old");
-    }
-  }
-
-  /** Its launcher uses a cache unless the first line of this file differs from its directory. */
-  @Test
-  void release070DoesNotRecognizeTheCaches() throws Exception {
-    run("minikafka-train", "never");
-    for (String cache : List.of("broker", "cli")) {
-      List<String> lines = Files.readAllLines(home().resolve("quarkus-app/" + cache + ".aot.home"));
-      assertNotEquals(home().toRealPath().toString(), lines.getFirst());
     }
   }
 
