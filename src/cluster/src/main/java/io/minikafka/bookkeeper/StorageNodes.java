@@ -101,7 +101,7 @@ public final class StorageNodes {
     }
   }
 
-  /** Returns the reasons. A plain bookie or a node of release 0.4.0 has no report, and counts. */
+  /** Returns the reasons. A plain bookie has no report, and counts. */
   private List<String> markUnready(Map<String, State> states, long nowMs) throws IOException {
     Map<String, NodeReport> reports = reports();
     List<String> reasons = new ArrayList<>();

@@ -12,8 +12,8 @@ import java.util.Set;
  * @param dataPorts the ports that it opens as the leader; empty if unknown
  * @param advertised the address that it gives to clients; empty if that depends on the connection
  * @param fileTableBytes the heap that limits the number of files it can hold; 0 if unknown
- * @param settingsChecksum of its {@link SharedSettings}; empty before release 0.6.0
- * @param nodeId that it reports to Kafka clients; empty before release 0.7.0
+ * @param settingsChecksum of its {@link SharedSettings}
+ * @param nodeId that it reports to Kafka clients; empty if unknown
  */
 public record BrokerProfile(
     String version,
@@ -23,22 +23,6 @@ public record BrokerProfile(
     long fileTableBytes,
     String settingsChecksum,
     OptionalInt nodeId) {
-
-  /** Release 0.3.0, the first with cluster mode, registers no profile. */
-  public static final BrokerProfile UNREGISTERED =
-      new BrokerProfile(
-          "0.3.0",
-          Map.of(StoredFormat.DIRECTORY, 3, StoredFormat.CATALOG, 3, StoredFormat.LEDGERS, 1),
-          Set.of(),
-          "",
-          0,
-          "",
-          OptionalInt.empty());
-
-  /** Whether, as the leader, it accepts connections that a standby relays. */
-  public boolean acceptsRelays() {
-    return !version.matches("0\\.[34]\\..*");
-  }
 
   public boolean reads(StoredFormat format, int formatVersion) {
     return formats.getOrDefault(format, 0) >= formatVersion;

@@ -14,11 +14,6 @@ public record BrokerStatus(
     String address, Role role, long lagMs, String reason, BrokerProfile profile) {
   private static final long MAX_LAG_MS = 5_000;
 
-  /** A broker that has registered no profile. */
-  public BrokerStatus(String address, Role role, long lagMs) {
-    this(address, role, lagMs, "", BrokerProfile.UNREGISTERED);
-  }
-
   /** Whether clients reach both brokers at one address. */
   boolean sharesAddressWith(BrokerStatus other) {
     return addressKey().equalsIgnoreCase(other.addressKey());

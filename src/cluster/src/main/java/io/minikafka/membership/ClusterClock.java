@@ -73,7 +73,7 @@ public final class ClusterClock implements InstantSource {
     SortedMap<String, Long> clocks = readings(own, brokers);
     boolean storageNodesVote = storageNodes.size() >= MIN_VOTES || setByStorageNodes;
     if (!storageNodesVote) {
-      // Plain bookies and the storage nodes of release 0.4.0 write no reports.
+      // Plain bookies write no reports.
       votes = new TreeMap<>(clocks);
       votes.put("ZooKeeper's leader", own.serverMs());
     }

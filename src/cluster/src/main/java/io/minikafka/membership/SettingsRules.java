@@ -26,11 +26,6 @@ import java.util.regex.Pattern;
  * @param address this broker's admin address
  */
 public record SettingsRules(SharedSettings own, String address) {
-  /** The legacy settings that decide neither who has access nor where the data is. */
-  private static final Pattern DATA_POLICY =
-      Pattern.compile(
-          "minikafka\\.((log|group)\\..*|bucket\\.history-ms|cluster\\.replicas)|KAFKA_LOG_.*");
-
   /** The settings that decide how a connection proves its client's identity. */
   private static final Pattern CLIENT_IDENTITY =
       Pattern.compile(
@@ -94,7 +89,7 @@ public record SettingsRules(SharedSettings own, String address) {
   public StoredSettings afterTakeover(Optional<StoredSettings> before, List<BrokerStatus> others)
       throws IOException {
     if (before.isEmpty()) {
-      return new StoredSettings(own, address, others.isEmpty(), own.legacyPart());
+      return new StoredSettings(own, address, others.isEmpty());
     }
     StoredSettings stored = before.get();
     Optional<String> conflict = conflict(stored, others);
@@ -109,25 +104,7 @@ public record SettingsRules(SharedSettings own, String address) {
             || (stored.leader().equals(address) && (stored.singleBroker() || overrides(stored)));
     var next =
         new SharedSettings(Math.max(own.version(), stored.settings().version()), own.values());
-    return new StoredSettings(
-        next,
-        address,
-        noKnownStandby && others.isEmpty(),
-        keepsLegacy(stored) ? stored.legacy() : next.legacyPart());
-  }
-
-  /**
-   * If an upgrade also changes settings, its rollback starts the older release with the earlier
-   * values, so that release must still find them. It cannot be told from an outdated standby, so a
-   * change of security locks it out.
-   */
-  private boolean keepsLegacy(StoredSettings stored) {
-    boolean isUpgrade = stored.leader().isEmpty();
-    boolean wasKept = !stored.settings().differentFrom(stored.legacy()).isEmpty();
-    List<String> different = own.differentFrom(stored.legacy());
-    return (isUpgrade || (wasKept && !overrides(stored)))
-        && !different.isEmpty()
-        && different.stream().allMatch(DATA_POLICY.asMatchPredicate());
+    return new StoredSettings(next, address, noKnownStandby && others.isEmpty());
   }
 
   /**

@@ -43,15 +43,9 @@ public record SharedSettings(long version, Map<String, String> values) {
           "minikafka.audit.retention-ms", 31_536_000_000L,
           "minikafka.audit.retention-bytes", 33_554_432L);
 
-  /** Releases 0.4.0 and 0.5.0 refuse to join a cluster that shows them any other name. */
+  /** Whether the setting is stored only if it is not at its default. */
   public static boolean isLegacy(String name) {
     return LEGACY.matcher(name).matches();
-  }
-
-  SharedSettings legacyPart() {
-    Map<String, String> part = new TreeMap<>(values);
-    part.keySet().removeIf(name -> !isLegacy(name));
-    return new SharedSettings(version, part);
   }
 
   /** Equal for equal values, whatever the version. It detects mistakes, not forgeries. */

@@ -14,34 +14,28 @@ import java.util.Properties;
 /**
  * What a cluster stores about its shared settings, as Java properties.
  *
- * <p>Only {@code legacy} is visible to releases 0.4.0 and 0.5.0; the rest is in comments. Release
- * 0.5.0 misses its own comment with the group defaults, and so rewrites the text when it takes
- * over. That removes the comments, which would be outdated by the next upgrade.
+ * <p>The lines that start with {@code #+} hold the state. The others repeat the settings, because
+ * the last release parses them too. Data of releases before 0.6.0 has only those.
  *
- * @param leader the admin address of the broker that took over last; empty after an older release
+ * @param leader the admin address of the broker that took over last; empty in data of releases
+ *     before 0.6.0
  * @param singleBroker whether that broker is known to have had no standby
- * @param legacy what the older releases compare their settings with
  */
-public record StoredSettings(
-    SharedSettings settings, String leader, boolean singleBroker, SharedSettings legacy) {
+public record StoredSettings(SharedSettings settings, String leader, boolean singleBroker) {
   private static final String COMMENT = "#+";
   private static final String VERSION = "settings-version";
   private static final String LEADER = "leader";
   private static final String SINGLE_BROKER = "single-broker";
 
-  public StoredSettings withLeader(String address) {
-    return new StoredSettings(settings, address, singleBroker, legacy);
-  }
-
   public StoredSettings withSecondBroker() {
-    return new StoredSettings(settings, leader, false, legacy);
+    return new StoredSettings(settings, leader, false);
   }
 
   public byte[] encode() throws IOException {
     Properties current = fields(settings);
     current.setProperty(LEADER, leader);
     current.setProperty(SINGLE_BROKER, Boolean.toString(singleBroker));
-    return (lines("", fields(legacy)) + lines(COMMENT, current)).getBytes(UTF_8);
+    return (lines("", fields(settings)) + lines(COMMENT, current)).getBytes(UTF_8);
   }
 
   private static Properties fields(SharedSettings settings) {
@@ -73,11 +67,11 @@ public record StoredSettings(
                 .map(line -> line.substring(COMMENT.length()))
                 .collect(joining("\n")));
     if (current.isEmpty()) {
-      return new StoredSettings(visible, "", false, visible.legacyPart());
+      return new StoredSettings(visible, "", false);
     }
     String leader = Objects.toString(current.remove(LEADER), "");
     boolean singleBroker = "true".equals(current.remove(SINGLE_BROKER));
-    return new StoredSettings(settingsIn(current), leader, singleBroker, visible);
+    return new StoredSettings(settingsIn(current), leader, singleBroker);
   }
 
   private static Properties parse(String text) throws IOException {

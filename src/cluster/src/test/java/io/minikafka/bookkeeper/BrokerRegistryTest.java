@@ -15,8 +15,8 @@ import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.SettingsRules;
 import io.minikafka.membership.SharedSettings;
 import io.minikafka.membership.StoredSettings;
+import io.minikafka.membership.TestBrokers;
 import io.minikafka.membership.node.Certificates.Use;
-import io.minikafka.text.PropertiesText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -80,10 +80,11 @@ class BrokerRegistryTest {
   void aFormatIsRaisedOnlyWhenEveryRegisteredBrokerReadsIt() throws Exception {
     registry.publish(NEWER, Map.of());
     assertEquals(List.of(NEWER), registry.brokers());
-    // What release 0.3.0 registers.
+
     Znodes znodes = new Znodes(zk);
     znodes.create(
-        "/brokers/b%3A8080", "role=STANDBY\nlag-ms=5\n".getBytes(UTF_8), CreateMode.EPHEMERAL);
+        "/brokers/b%3A8080",
+        "role=STANDBY\nversion=0.3.0\nformat.directory=3\n".getBytes(UTF_8), CreateMode.EPHEMERAL);
 
     registry.checkRaise(StoredFormat.DIRECTORY, 3);
     assertRefused(
@@ -109,7 +110,7 @@ class BrokerRegistryTest {
   @Test
   void aStandbyThatStopsReportingIsNotReady() throws Exception {
     var expiry = Map.of(Use.LISTENER, Instant.parse("2030-01-01T00:00:00Z"));
-    new ZooKeeperRegistry(zk, "").publish(new BrokerStatus("b", Role.STANDBY, 0), expiry);
+    new ZooKeeperRegistry(zk, "").publish(TestBrokers.status("b", Role.STANDBY, 0), expiry);
     registry.publish(NEWER, Map.of());
     assertEquals(Role.STANDBY, registry.brokers().getFirst().role());
     assertEquals(expiry, registry.reports().get("b").certificates());
@@ -125,26 +126,22 @@ class BrokerRegistryTest {
   void settingsAreReplacedOnlyIfNoOtherBrokerHasChangedThem() throws Exception {
     SharedSettingsStore store = registry.settings();
     var secured = new SharedSettings(0, Map.of("minikafka.security.super-users", "CN=a b;ü"));
-    var first = new StoredSettings(secured, "a:8080", true, secured);
+    var first = new StoredSettings(secured, "a:8080", true);
     assertEquals(Optional.empty(), store.update(_ -> first));
-    assertEquals(Optional.of(first), store.update(_ -> first.withLeader("b")));
+    assertEquals(Optional.of(first), store.update(_ -> new StoredSettings(secured, "b", true)));
     assertThrows(
         IOException.class,
-        () -> store.update(_ -> store.update(_ -> first).orElseThrow().withLeader("c")));
+        () -> store.update(_ -> store.update(_ -> first).orElseThrow().withSecondBroker()));
     assertEquals(Optional.of(first), store.read());
   }
 
   @Test
-  void groupDefaultsAreSharedWithoutLockingOutRelease040() throws Exception {
+  void groupDefaultsAreShared() throws Exception {
     adopt("a", new SharedSettings(2, Map.of()));
     adopt("b", new SharedSettings(0, Map.of(SharedSettings.GROUP_DEFAULTS, "a=1,b=2")));
     var other = new SharedSettings(2, Map.of(SharedSettings.GROUP_DEFAULTS, ""));
     assertRefused(
         "minikafka.group.defaults", assertThrows(IOException.class, () -> adopt("a", other)));
-    // That release compares every property.
-    assertEquals(
-        Map.of("settings-version", "2"),
-        PropertiesText.decode(zk.getData("/settings", false, null)));
   }
 
   private void adopt(String address, SharedSettings own) throws IOException {

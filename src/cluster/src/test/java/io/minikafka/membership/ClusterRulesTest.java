@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a cluster is healthy, and when it can do without a storage node. */
 class ClusterRulesTest {
-  private static final BrokerStatus LEADER = new BrokerStatus("a:8080", Role.LEADER, 0);
+  private static final BrokerStatus LEADER = TestBrokers.status("a:8080", Role.LEADER, 0);
 
   private List<BrokerStatus> brokers = List.of(LEADER, standby(50));
   private LedgerTotal onEachLostNode = new LedgerTotal(2, 100);
@@ -32,7 +32,7 @@ class ClusterRulesTest {
   private long usableBytes = 500;
 
   private static BrokerStatus standby(long lagMs) {
-    return new BrokerStatus("b:8080", Role.STANDBY, lagMs);
+    return TestBrokers.status("b:8080", Role.STANDBY, lagMs);
   }
 
   /** Each running node has 350 bytes to spare. */
@@ -125,8 +125,7 @@ class ClusterRulesTest {
 
   @Test
   void aMissingLeaderIsExplainedByEachBroker() {
-    brokers =
-        List.of(new BrokerStatus("b:8080", Role.JOINING, 0, "no port", BrokerProfile.UNREGISTERED));
+    brokers = List.of(new BrokerStatus("b:8080", Role.JOINING, 0, "no port", TestBrokers.PROFILE));
     assertEquals(
         List.of(
             "no broker is serving",
@@ -137,7 +136,7 @@ class ClusterRulesTest {
 
   @Test
   void aBrokerThatIsTakingOverDoesNotServe() {
-    brokers = List.of(new BrokerStatus("a:8080", Role.TAKING_OVER, 0), standby(50));
+    brokers = List.of(TestBrokers.status("a:8080", Role.TAKING_OVER, 0), standby(50));
     assertEquals(List.of("no broker is serving"), cluster(UP, UP, UP).problems());
   }
 

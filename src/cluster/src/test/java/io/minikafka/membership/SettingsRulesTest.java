@@ -142,18 +142,18 @@ class SettingsRulesTest {
     var outside = new SharedSettings(0, Map.of(REGISTRY, "http://r"));
     restart("a", outside);
     assertServes(outside);
-    assertEquals(new SharedSettings(7, Map.of()), stored.orElseThrow().legacy());
+
     restart("b", new SharedSettings(0, Map.of(REGISTRY, "")));
     stop("a");
     assertNull(leader);
   }
 
   @Test
-  void release050FindsItsValuesAfterAnUpgradeThatChangedRetention() throws IOException {
+  void storesTheGoldenTextAndReadsThatOfTheLastRelease() throws IOException {
     storeAsRelease050();
     var changed = new SharedSettings(0, Map.of(RETENTION, "1000", REGISTRY, "http://r/ü\nx"));
     roll(changed, List.of("a", "b", "a", "b"));
-    String golden =
+    String state =
         """
         settings-version=7
         #+leader=a
@@ -162,25 +162,16 @@ class SettingsRulesTest {
         #+settings-version=7
         #+single-broker=false
         """;
+    String golden =
+        """
+        minikafka.log.retention-ms=1000
+        minikafka.schema-registry.url=http\\://r/ü\\nx
+        """
+            + state;
     assertEquals(golden, new String(stored.orElseThrow().encode(), UTF_8));
-    assertEquals(
-        new StoredSettings(
-            new SharedSettings(7, changed.values()), "a", false, new SharedSettings(7, Map.of())),
-        StoredSettings.decode(golden.getBytes(UTF_8)));
-
-    roll(new SharedSettings(8, changed.values()), List.of("b", "a"));
-    assertEquals(new SharedSettings(8, SHORT.values()), stored.orElseThrow().legacy());
-  }
-
-  @Test
-  void release050FindsAChangeOfSecurityAndAChangeAfterTheUpgrade() throws IOException {
-    for (var changes : List.of(List.of(SECURED), List.of(SHORT, SECURED), List.of(OPEN, SHORT))) {
-      storeAsRelease050();
-      for (SharedSettings change : changes) {
-        roll(change, List.of("a", "b"));
-      }
-      assertEquals(changes.getLast().values(), stored.orElseThrow().legacy().values());
-    }
+    var expected = new StoredSettings(new SharedSettings(7, changed.values()), "a", false);
+    assertEquals(expected, StoredSettings.decode(golden.getBytes(UTF_8)));
+    assertEquals(expected, StoredSettings.decode(state.getBytes(UTF_8)));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.broker.BucketStatuses;
 import io.minikafka.coordinator.StillCoordinator;
 import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.TestBrokers;
 import io.minikafka.topic.Topic;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,7 +41,7 @@ final class OneOfEach {
     EngineGauges.registerScheduleLateness(registry, () -> 0);
     new GroupGauges(
         registry, StillCoordinator.make(), 10, 1 << 20, InstantSource.system(), Long.MAX_VALUE);
-    BrokerStatus self = new BrokerStatus("a:8080", BrokerStatus.Role.LEADER, 0);
+    BrokerStatus self = TestBrokers.status("a:8080", BrokerStatus.Role.LEADER, 0);
     new ClusterGauges("c", () -> self, Optional::empty, () -> 1, () -> 2, () -> 3, () -> 4)
         .register(registry);
     new BucketMeters(BucketStatuses::healthy).register(registry);

@@ -60,15 +60,13 @@ public final class Registrations {
   }
 
   private static BrokerProfile profile(Properties fields) {
-    if (!fields.containsKey("version")) {
-      return BrokerProfile.UNREGISTERED;
-    }
+
     Map<StoredFormat, Integer> formats = new EnumMap<>(StoredFormat.class);
     for (StoredFormat format : StoredFormat.values()) {
       formats.put(format, Integer.valueOf(fields.getProperty("format." + format.text(), "0")));
     }
     return new BrokerProfile(
-        fields.getProperty("version"),
+        fields.getProperty("version", "unknown"),
         formats,
         Arrays.stream(fields.getProperty("data-ports", "").split(","))
             .filter(port -> !port.isEmpty())

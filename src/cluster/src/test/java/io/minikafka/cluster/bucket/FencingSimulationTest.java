@@ -33,8 +33,7 @@ class FencingSimulationTest {
   enum Mistake {
     NONE,
     CONFIRMS_OUT_OF_ORDER,
-    TAKES_THE_LAST_LISTED_OBJECT_AS_THE_END,
-    ENDS_THE_LEDGER_AFTER_EIGHT_PROBES
+    TAKES_THE_LAST_LISTED_OBJECT_AS_THE_END
   }
 
   @ParameterizedTest
@@ -61,8 +60,7 @@ class FencingSimulationTest {
     "4,NONE,CONFIRMS_OUT_OF_ORDER," + LOST,
     "32,NONE,CONFIRMS_OUT_OF_ORDER," + LOST,
     "4,NONE,TAKES_THE_LAST_LISTED_OBJECT_AS_THE_END," + BEYOND,
-    "32,NONE,TAKES_THE_LAST_LISTED_OBJECT_AS_THE_END," + BEYOND,
-    "32,NONE,ENDS_THE_LEDGER_AFTER_EIGHT_PROBES," + LOST
+    "32,NONE,TAKES_THE_LAST_LISTED_OBJECT_AS_THE_END," + BEYOND
   })
   void aBrokenProtocolIsFound(int window, Bug bug, Mistake mistake, String symptom) {
     for (long seed = 0; seed < SEEDS; seed++) {
@@ -259,10 +257,6 @@ class FencingSimulationTest {
 
     private void fence() throws IOException {
       BucketStorage successor = connect();
-      boolean endsEarly = mistake == Mistake.ENDS_THE_LEDGER_AFTER_EIGHT_PROBES;
-      if (endsEarly || random.nextBoolean()) {
-        new ReleasedFencing(store(), writer.id(), endsEarly).run();
-      }
       LedgerReader reader = successor.ledgers().fence(writer.id());
       long entries = reader.end().entries();
       // A broker that fences a deleted ledger has read an old root record, and cannot take over.

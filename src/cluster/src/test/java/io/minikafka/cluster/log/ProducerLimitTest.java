@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.TestBrokers;
 import io.minikafka.sim.SimClock;
 import io.minikafka.time.TransferRate;
 import java.util.ArrayDeque;
@@ -19,7 +20,7 @@ class ProducerLimitTest {
   private static final long MIB = 1 << 20;
   private static final long MB = 1_000_000;
   private static final int ROUND_TRIP_MS = 150;
-  private static final BrokerStatus LEADER = new BrokerStatus("a", Role.LEADER, 0);
+  private static final BrokerStatus LEADER = TestBrokers.status("a", Role.LEADER, 0);
 
   /** Six seconds, for the standby's registration and the leader's check. */
   private static final int REPORT_ROUND_TRIPS = 40;
@@ -135,7 +136,7 @@ class ProducerLimitTest {
       reachedEndMs = replayed == confirmed ? clock.millis() : reachedEndMs;
       long lagMs = clock.millis() - reachedEndMs;
       longestLagMs = Math.max(longestLagMs, lagMs);
-      reported.add(new BrokerStatus("b", Role.STANDBY, lagMs));
+      reported.add(TestBrokers.status("b", Role.STANDBY, lagMs));
       if (reports && reported.size() > REPORT_ROUND_TRIPS) {
         limit.setStandbysLag(BrokerStatus.standbysLag(List.of(LEADER, reported.remove())));
       }
@@ -145,12 +146,14 @@ class ProducerLimitTest {
 
   @Test
   void oneStandbyThatKeepsUpIsEnough() {
-    var joining = new BrokerStatus("b", Role.JOINING, 9_000);
+    var joining = TestBrokers.status("b", Role.JOINING, 9_000);
     assertFalse(BrokerStatus.standbysLag(List.of(LEADER)));
     assertTrue(BrokerStatus.standbysLag(List.of(LEADER, joining)));
     assertTrue(
-        BrokerStatus.standbysLag(List.of(LEADER, joining, new BrokerStatus("c", Role.JOINING, 0))));
+        BrokerStatus.standbysLag(
+            List.of(LEADER, joining, TestBrokers.status("c", Role.JOINING, 0))));
     assertFalse(
-        BrokerStatus.standbysLag(List.of(LEADER, joining, new BrokerStatus("c", Role.STANDBY, 0))));
+        BrokerStatus.standbysLag(
+            List.of(LEADER, joining, TestBrokers.status("c", Role.STANDBY, 0))));
   }
 }

@@ -212,7 +212,7 @@ public final class ClusterRouting implements Routing {
       for (BrokerStatus broker : brokers) {
         if (elected.equals(Optional.of(broker.address())) && !elected.equals(awaitedLeader)) {
           awaitedLeader = elected;
-          waitFor(broker.profile().acceptsRelays() ? waitMs(self.settings()) : 0);
+          waitFor(waitMs(self.settings()));
         }
       }
     }

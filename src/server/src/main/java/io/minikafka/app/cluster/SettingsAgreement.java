@@ -23,9 +23,6 @@ final class SettingsAgreement {
   private final SettingsRules rules;
   private final BrokerRegistry registry;
 
-  /** For the leader of an older release, which does not store its address. */
-  private String lastElected = "";
-
   private final AtomicBoolean warnedOfSharedAddress = new AtomicBoolean();
   private String loggedDifferences = "";
   private volatile Optional<String> disagreement = Optional.empty();
@@ -53,7 +50,7 @@ final class SettingsAgreement {
   /** Returns why this broker's settings keep it from leading, and records it as a standby. */
   Optional<String> check() throws IOException {
     recordSharedAddress();
-    lastElected = otherLeader().orElse(lastElected);
+
     Optional<StoredSettings> found = registry.settings().read();
     if (found.isEmpty()) {
       return Optional.empty();
@@ -69,10 +66,10 @@ final class SettingsAgreement {
           "The cluster keeps its settings until every broker has this one's: " + differences);
     }
     loggedDifferences = differences;
-    StoredSettings known = stored.leader().isEmpty() ? stored.withLeader(lastElected) : stored;
+
     List<BrokerStatus> others = registry.brokersExcept(rules.address());
-    disagreement = rules.disagreement(known, others);
-    return rules.conflict(known, others).map(Printable::of);
+    disagreement = rules.disagreement(stored, others);
+    return rules.conflict(stored, others).map(Printable::of);
   }
 
   /**

@@ -105,7 +105,7 @@ class ClusterCandidateTest {
   }
 
   @Test
-  void release050StillSeesEverySettingThatItCompares() {
+  void theSettingsThatAreNotStoredAtTheirDefaultsNeverChange() {
     assertEquals(
         25, ClusterMode.sharedSettings().stream().filter(SharedSettings::isLegacy).count());
   }
@@ -164,7 +164,7 @@ class ClusterCandidateTest {
   }
 
   private static Optional<String> conflict(String leader, String standby) {
-    var stored = new StoredSettings(shared(leader), "leader", false, shared(leader));
+    var stored = new StoredSettings(shared(leader), "leader", false);
     return new SettingsRules(shared(standby), "standby").conflict(stored, List.of());
   }
 

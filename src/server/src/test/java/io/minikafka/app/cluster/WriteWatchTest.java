@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.cluster.ReplicaStatus;
-import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.ClusterStatus;
+import io.minikafka.membership.TestBrokers;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -44,8 +44,7 @@ class WriteWatchTest {
     }
 
     BrokerStatus report(String address, Role role) {
-      return new BrokerStatus(
-          address, role, 0, watch.problem().orElse(""), BrokerProfile.UNREGISTERED);
+      return new BrokerStatus(address, role, 0, watch.problem().orElse(""), TestBrokers.PROFILE);
     }
   }
 

@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * What a broker or a storage node writes about itself every two seconds. A storage node of release
- * 0.4.0 writes no report, and a broker of that release has no clock or certificates in it.
+ * What a broker or a storage node writes about itself every two seconds.
  *
  * @param writtenMs by the clock of ZooKeeper or of the bucket's server
  * @param reason why the node is not ready; empty if it is

@@ -15,6 +15,7 @@ import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.SharedSettings;
 import io.minikafka.membership.StoredSettings;
+import io.minikafka.membership.TestBrokers;
 import io.minikafka.membership.node.ClockSample;
 import java.io.IOException;
 import java.util.List;
@@ -59,7 +60,7 @@ class BucketMembershipTest {
       if (nowMs % 2_000 == 0) {
         assertTrue(election.renew());
         registry.publish(
-            new BrokerStatus(address, leads ? Role.LEADER : Role.STANDBY, 0), Map.of());
+            TestBrokers.status(address, leads ? Role.LEADER : Role.STANDBY, 0), Map.of());
       }
     }
 
@@ -188,15 +189,15 @@ class BucketMembershipTest {
   @Test
   void settingsAreReplacedOnlyIfNoOtherBrokerHasChangedThem() throws IOException {
     var secured = new SharedSettings(0, Map.of("minikafka.security.enabled", "true"));
-    var first = new StoredSettings(secured, "a", true, secured);
+    var first = new StoredSettings(secured, "a", true);
     var ofA = a.registry.settings();
     var ofB = b.registry.settings();
     assertEquals(Optional.empty(), ofA.update(_ -> first));
-    assertEquals(Optional.of(first), ofB.update(_ -> first.withLeader("b")));
+    assertEquals(Optional.of(first), ofB.update(_ -> new StoredSettings(secured, "b", true)));
     assertEquals("b", ofB.read().orElseThrow().leader());
     assertThrows(
         IOException.class,
-        () -> ofB.update(_ -> ofA.update(_ -> first).orElseThrow().withLeader("c")));
+        () -> ofB.update(_ -> ofA.update(_ -> first).orElseThrow().withSecondBroker()));
     assertEquals(Optional.of(first), ofA.read());
   }
 }

@@ -13,8 +13,8 @@ import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.bucket.PacedBucket;
 import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.bucket.WriteLimit;
-import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.TestBrokers;
 import io.minikafka.membership.node.ClockSample;
 import java.io.IOException;
 import java.util.List;
@@ -61,7 +61,7 @@ class PacedMembershipTest {
     }
 
     void publish(Role role) throws IOException {
-      registry.publish(new BrokerStatus(address, role, 0), Map.of());
+      registry.publish(TestBrokers.status(address, role, 0), Map.of());
     }
   }
 

@@ -125,18 +125,8 @@ public class LeaderProxy {
         String origin = ClientOrigin.of(request, broker).orElseThrow().sign(route.get().key());
         send(open(route.get().http()).map(call -> call.putHeader(ClientOrigin.HEADER, origin)));
       } else {
-        olderLeader().ifPresentOrElse(leader -> send(open(leader)), this::retryLater);
+        retryLater();
       }
-    }
-
-    /** A leader of release 0.4.0 has no route, and would take the standby for the client. */
-    private Optional<InetSocketAddress> olderLeader() {
-      return !routing.expectsLeader()
-              && !request.isSSL()
-              && !broker.requiresAuthentication()
-              && broker.state() instanceof BrokerAccess.State.Unavailable state
-          ? state.leader().filter(address -> address.contains(":")).map(Route::address)
-          : Optional.empty();
     }
 
     private Future<HttpClientRequest> open(InetSocketAddress leader) {
