@@ -285,8 +285,7 @@ final class AclSection implements Section {
   /** Empty on a broker without authentication, which also refuses to create an ACL. */
   private AclServiceListResponse list() throws IOException {
     try {
-      return admin.acls(
-          stub -> stub.list(AclServiceListRequest.newBuilder().setAcceptGroups(true).build()));
+      return admin.acls(stub -> stub.list(AclServiceListRequest.getDefaultInstance()));
     } catch (CallFailedException e) {
       if (e.reason().equals("SECURITY_DISABLED")) {
         return AclServiceListResponse.getDefaultInstance();

@@ -2,7 +2,6 @@ package io.minikafka.cli.apply;
 
 import io.minikafka.admin.v1.GroupServiceDescribeConfigRequest;
 import io.minikafka.admin.v1.GroupServiceListRequest;
-import io.minikafka.admin.v1.GroupServiceListResponse;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.cli.command.AdminOption;
 import java.io.IOException;
@@ -88,10 +87,6 @@ final class GroupSection implements Section {
 
   private List<String> list() throws IOException {
     var request = GroupServiceListRequest.newBuilder().setConfigured(true).build();
-    GroupServiceListResponse response = admin.groups(stub -> stub.list(request));
-    if (!response.hasConfigured()) {
-      throw new IOException("listing group configs needs a broker of version 0.5.0 or later");
-    }
-    return response.getConfigured().getNamesList();
+    return admin.groups(stub -> stub.list(request)).getConfigured().getNamesList();
   }
 }

@@ -8,7 +8,6 @@ import io.minikafka.admin.v1.UserServiceListResponse;
 import io.minikafka.admin.v1.UserServiceSetGroupsRequest;
 import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.cli.command.AdminOption;
-import io.minikafka.cli.security.UserGroupsSupport;
 import io.minikafka.text.PasswordFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,7 +84,6 @@ final class UserSection implements Section {
             .setName(name)
             .setPassword(password(source))
             .addAllGroups(groups(item));
-    UserGroupsSupport.require(admin, request);
     Step.Call call =
         validate -> admin.users(stub -> stub.create(request.setValidateOnly(validate).build()));
     validateAndAdd(
@@ -249,11 +247,6 @@ final class UserSection implements Section {
   }
 
   static UserServiceListResponse list(AdminOption admin) throws IOException {
-    UserServiceListResponse listing =
-        admin.users(stub -> stub.list(UserServiceListRequest.getDefaultInstance()));
-    if (!listing.hasCaller()) {
-      throw new IOException("users and ACLs in a file need a broker of version 0.5.0 or later");
-    }
-    return listing;
+    return admin.users(stub -> stub.list(UserServiceListRequest.getDefaultInstance()));
   }
 }

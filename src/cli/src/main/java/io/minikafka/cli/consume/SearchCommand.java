@@ -233,7 +233,6 @@ public final class SearchCommand extends AdminCommand {
     boolean print(RecordServiceSearchResponse response) {
       report.eraseProgress();
       try {
-        checkSupport(response);
         for (FoundRecord found : response.getRecordsList()) {
           if (columns.isEmpty()) {
             print(found);
@@ -247,19 +246,6 @@ public final class SearchCommand extends AdminCommand {
       }
       report.update(response);
       return true;
-    }
-
-    /** An older broker ignores the fields that it does not know, and would return every record. */
-    private void checkSupport(RecordServiceSearchResponse response) throws IOException {
-      boolean needed =
-          !request.getFilter().isEmpty()
-              || request.getColumnsCount() > 0
-              || request.getKeyFormatValue() != 0
-              || request.getValueFormatValue() != 0;
-      if (needed && !response.getSupportsFilter()) {
-        throw new IOException(
-            "--filter, --column, --key-format and --value-format need a broker of version 0.4.0 or later");
-      }
     }
 
     private void printColumns(FoundRecord found) throws IOException {

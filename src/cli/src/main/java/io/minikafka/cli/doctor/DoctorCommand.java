@@ -105,9 +105,9 @@ public final class DoctorCommand extends AdminCommand {
     if (failure.code() == Status.Code.UNIMPLEMENTED) {
       return broken(
           CONNECTION,
-          admin.address + " is not a minikafka broker of release 0.6.0 or later.",
-          "Check --admin, or upgrade the broker.",
-          "operate/upgrade.md");
+          admin.address + " is not a minikafka broker.",
+          "Check --admin.",
+          "recover/troubleshooting.md");
     }
     if (failure.code() == Status.Code.UNAUTHENTICATED || message.endsWith(Failures.TLS_HINT)) {
       return broken(

@@ -143,15 +143,9 @@ final class EditingSink implements RecordSink {
         .setSameAs(first.stored.substring(0, Math.min(first.stored.size(), PREFIX_BYTES)));
     edits.forEach(edit -> request.addJsonBytes(edit.json).addOriginals(edit.stored));
     try {
-      SchemaServiceEncodeResponse response =
-          admin
-              .orElseThrow(() -> new IOException(SchemaOptions.NEEDS_ADMIN))
-              .schemas(stub -> stub.encode(request.build()));
-      if (!response.getEdited()) {
-        throw new IOException(
-            "--set on records with a schema needs a broker of release 0.5.0 or later");
-      }
-      return response;
+      return admin
+          .orElseThrow(() -> new IOException(SchemaOptions.NEEDS_ADMIN))
+          .schemas(stub -> stub.encode(request.build()));
     } catch (CallFailedException e) {
       throw e.withPrefix(where());
     }

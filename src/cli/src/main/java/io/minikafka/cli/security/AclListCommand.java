@@ -31,7 +31,7 @@ final class AclListCommand extends AdminCommand {
 
   static List<Acl> list(AdminOption admin, @Nullable String principal) throws IOException {
     return admin
-        .acls(stub -> stub.list(AclServiceListRequest.newBuilder().setAcceptGroups(true).build()))
+        .acls(stub -> stub.list(AclServiceListRequest.getDefaultInstance()))
         .getAclsList()
         .stream()
         .filter(acl -> principal == null || acl.getPrincipal().equals(AclText.principal(principal)))

@@ -41,7 +41,6 @@ final class UserCreateCommand extends ChangeCommand {
             .setName(name)
             .addAllGroups(groups)
             .setPassword(password.read(spec.commandLine()));
-    UserGroupsSupport.require(admin, request);
     admin.users(stub -> stub.create(request.setValidateOnly(dryRun).build()));
     printResult(
         new JsonObject().put("user", name).put("dryRun", dryRun),

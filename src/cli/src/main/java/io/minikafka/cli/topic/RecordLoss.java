@@ -23,8 +23,7 @@ public final class RecordLoss {
   private final Optional<DeletionPreview> preview;
 
   private interface Request {
-    /** Empty if the broker's release has no previews. */
-    Optional<DeletionPreview> validate(PreviewMode mode) throws IOException;
+    DeletionPreview validate(PreviewMode mode) throws IOException;
   }
 
   private RecordLoss(boolean changesConfigs, Request request) throws IOException {
@@ -38,10 +37,7 @@ public final class RecordLoss {
     var request = change.toBuilder().setValidateOnly(true);
     return new RecordLoss(
         false,
-        mode -> {
-          var response = admin.call(stub -> stub.delete(request.setPreviewMode(mode).build()));
-          return Optional.of(response.getPreview()).filter(_ -> response.hasPreview());
-        });
+        mode -> admin.call(stub -> stub.delete(request.setPreviewMode(mode).build())).getPreview());
   }
 
   public static RecordLoss of(AdminOption admin, TopicServiceUpdateConfigRequest change)
@@ -49,11 +45,10 @@ public final class RecordLoss {
     var request = change.toBuilder().setValidateOnly(true);
     return new RecordLoss(
         true,
-        mode -> {
-          var response =
-              admin.call(stub -> stub.updateConfig(request.setPreviewMode(mode).build()));
-          return Optional.of(response.getPreview()).filter(_ -> response.hasPreview());
-        });
+        mode ->
+            admin
+                .call(stub -> stub.updateConfig(request.setPreviewMode(mode).build()))
+                .getPreview());
   }
 
   static RecordLoss of(AdminOption admin, TopicServiceDeleteRecordsRequest change)
@@ -61,17 +56,16 @@ public final class RecordLoss {
     var request = change.toBuilder().setValidateOnly(true);
     return new RecordLoss(
         false,
-        mode -> {
-          var response =
-              admin.call(stub -> stub.deleteRecords(request.setPreviewMode(mode).build()));
-          return Optional.of(response.getPreview()).filter(_ -> response.hasPreview());
-        });
+        mode ->
+            admin
+                .call(stub -> stub.deleteRecords(request.setPreviewMode(mode).build()))
+                .getPreview());
   }
 
   /** A slow preview must not prevent the deletion that frees a disk. */
   private Optional<DeletionPreview> send(PreviewMode mode) throws IOException {
     try {
-      return request.validate(mode);
+      return Optional.of(request.validate(mode));
     } catch (CallFailedException e) {
       if (e.code() == Status.Code.DEADLINE_EXCEEDED) {
         return Optional.empty();

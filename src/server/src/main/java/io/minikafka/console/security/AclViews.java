@@ -40,10 +40,7 @@ public final class AclViews {
     var page = new Page("ACLs");
     List<Acl> acls;
     try {
-      acls =
-          acls(request)
-              .list(AclServiceListRequest.newBuilder().setAcceptGroups(true).build())
-              .getAclsList();
+      acls = acls(request).list(AclServiceListRequest.getDefaultInstance()).getAclsList();
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION) {
         throw e;

@@ -11,7 +11,6 @@ import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.AclServiceListResponse;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
-import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Acl;
@@ -71,18 +70,9 @@ public class AclGrpcService implements AclService {
         RuleWarnings::in,
         (authorizer, _, _) -> {
           response.setStrict(authorizer.isStrict());
-          return CompletableFuture.completedFuture(checkUnderstood(authorizer.list(), request));
+          return CompletableFuture.completedFuture(Result.done(authorizer.list()));
         },
         acls -> response.addAllAcls(acls).build());
-  }
-
-  /** Release 0.5.0 exports a group as a user, and an incomplete list would lose denies too. */
-  private static Result<List<Acl>> checkUnderstood(List<Acl> acls, AclServiceListRequest request) {
-    return request.getAcceptGroups() || acls.stream().noneMatch(Acl::forGroup)
-        ? Result.done(acls)
-        : Result.refused(
-            BrokerError.NOT_POSSIBLE,
-            "Some ACLs are for groups; use the command line of 0.6.0 or later, or set accept_groups in the request");
   }
 
   @Override

@@ -21,6 +21,12 @@ class ProtoBreakingTest {
   private static final Path SET = Path.of("src/test-data/admin-v1.binpb").toAbsolutePath();
   private static final Path TOPICS = Path.of("minikafka/admin/v1/topic_service.proto");
 
+  /** Each has an upgrade step in the changelog. Empty this after a release. */
+  private static final String INTENDED_BREAKS =
+      """
+      Previously present field "1" with name "accept_groups" on message "AclServiceListRequest" was deleted.
+      """;
+
   @TempDir Path temp;
 
   private static FileDescriptorSet committed() throws IOException {
@@ -46,10 +52,11 @@ class ProtoBreakingTest {
   }
 
   @Test
-  void bufFindsNothingBroken() throws IOException {
+  void bufFindsOnlyTheIntendedBreaks() throws IOException {
     committed();
     Buf.Run run = Buf.orSkip().run(AdminDescriptors.PROTO, breaking());
-    assertEquals(new Buf.Run(0, "", ""), run);
+    assertEquals("", run.err());
+    assertEquals(INTENDED_BREAKS, run.out().replaceAll("(?m)^\\S+:\\d+:\\d+:", ""));
   }
 
   @Test

@@ -102,18 +102,16 @@ class GroupAclsIT {
     assertTrue(log.indexOf(" serves: ") < log.indexOf("super-users names only users"), log);
   }
 
-  /** The request of release 0.5.0, whose {@code export} would write a group as a user. */
   @Test
-  void aClientThatKnowsNoGroupsCannotListTheirAcls() {
+  void anEmptyRequestListsTheAclsOfGroups() {
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress("127.0.0.1", broker.httpPort()).usePlaintext().build();
     try {
       var acls = AclServiceGrpc.newBlockingStub(SecuredBroker.as("admin", channel));
-      var refused =
-          assertThrows(
-              StatusRuntimeException.class,
-              () -> acls.list(AclServiceListRequest.getDefaultInstance()));
-      assertEquals(Status.Code.FAILED_PRECONDITION, refused.getStatus().getCode());
+      var listed = acls.list(AclServiceListRequest.getDefaultInstance()).getAclsList();
+      assertTrue(
+          listed.stream().anyMatch(acl -> acl.getPrincipal().startsWith("Group:")),
+          listed::toString);
     } finally {
       channel.shutdownNow();
     }
