@@ -5,9 +5,6 @@ import java.util.UUID;
 /**
  * Receives the engine's events, for metrics and logging. Any thread may call these methods on a hot
  * path, so they must return quickly and never block or throw. They do nothing by default.
- *
- * <p><b>Not for applications.</b> This broker interface remains in the client jar for
- * compatibility.
  */
 public interface EngineObserver {
   EngineObserver NONE = new EngineObserver() {};

@@ -9,9 +9,6 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Verifies the copies of a cluster's data on its storage nodes. A read uses the cache or the first
  * intact copy, so only these checks notice that another copy is bad. Thread-safe.
- *
- * <p><b>Not for applications.</b> This broker interface remains in the client jar for
- * compatibility.
  */
 public interface StoredCopies {
   /** A segment of a partition. */

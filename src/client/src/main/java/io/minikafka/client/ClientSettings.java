@@ -49,29 +49,6 @@ public record ClientSettings(
     Bounds.within("maxFrameBytes", maxFrameBytes, 1 << 10, 1 << 30);
   }
 
-  /** Creates settings without credentials or TLS. */
-  public ClientSettings(
-      ServerAddress server,
-      String clientName,
-      int connectTimeoutMs,
-      int requestTimeoutMs,
-      int outageMs,
-      int backoffMs,
-      int maxBackoffMs,
-      int maxFrameBytes) {
-    this(
-        server,
-        clientName,
-        connectTimeoutMs,
-        requestTimeoutMs,
-        outageMs,
-        backoffMs,
-        maxBackoffMs,
-        maxFrameBytes,
-        Optional.empty(),
-        Optional.empty());
-  }
-
   /** Returns the default settings for a broker. */
   public static ClientSettings of(ServerAddress server) {
     return builder(server).build();

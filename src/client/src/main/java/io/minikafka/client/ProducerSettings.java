@@ -71,35 +71,6 @@ public record ProducerSettings(
     Bounds.within("metadataMaxAgeMs", metadataMaxAgeMs, 1, MAX_MS);
   }
 
-  /** Creates settings with the default idempotence and partitioner. */
-  public ProducerSettings(
-      ClientSettings client,
-      int batchRecords,
-      int batchBytes,
-      int lingerMs,
-      int maxInFlight,
-      int maxBufferedBytes,
-      WhenFull whenFull,
-      int maxBlockMs,
-      Durability durability,
-      Keyless keyless,
-      int metadataMaxAgeMs) {
-    this(
-        client,
-        batchRecords,
-        batchBytes,
-        lingerMs,
-        maxInFlight,
-        maxBufferedBytes,
-        whenFull,
-        maxBlockMs,
-        durability,
-        keyless,
-        metadataMaxAgeMs,
-        maxInFlight <= InitProducer.MAX_IN_FLIGHT,
-        Partitioner.FNV1A);
-  }
-
   int inFlightLimit() {
     return idempotence ? Math.min(maxInFlight, InitProducer.MAX_IN_FLIGHT) : maxInFlight;
   }

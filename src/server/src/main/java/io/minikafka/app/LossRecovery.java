@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The engine calls the three steps in order. Blocks.
  */
 record LossRecovery(LogDirectory logs, @Nullable BucketRuntime bucket) {
-  // The released logger name, which log rules may match.
-  private static final System.Logger LOG = System.getLogger("io.minikafka.app.Engine");
+  private static final System.Logger LOG = System.getLogger(LossRecovery.class.getName());
 
   /** Decides the {@link StartKind}; see {@link CleanStop}. */
   void beforeLogsOpen() {

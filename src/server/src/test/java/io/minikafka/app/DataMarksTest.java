@@ -104,7 +104,7 @@ class DataMarksTest {
     var refused = assertThrows(StartRefused.class, () -> owner(restored, "bucket.restore", "true"));
 
     assertTrue(refused.getMessage().contains(HAD_SECURITY), refused::getMessage);
-    try (var log = new LogLines(Engine.class.getName())) {
+    try (var log = new LogLines(LossRecovery.class.getName())) {
       owner(restored, with(SECURED, "bucket.restore", "true")).close();
       assertTrue(log.lines().toString().contains("has lost nothing"), log.lines()::toString);
     }

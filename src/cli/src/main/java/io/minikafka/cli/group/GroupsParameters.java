@@ -22,9 +22,6 @@ final class GroupsParameters {
   @Parameters(paramLabel = "GROUP", arity = "0..*", description = "Group names.")
   List<String> positional = new ArrayList<>();
 
-  @Option(names = "--group", paramLabel = "G", hidden = true, description = "Same as GROUP.")
-  List<String> named = new ArrayList<>();
-
   @Option(names = "--all-groups", description = "Show all groups.")
   boolean all;
 
@@ -48,7 +45,6 @@ final class GroupsParameters {
    */
   Set<String> names(CommandSpec spec) {
     Set<String> names = new LinkedHashSet<>(positional);
-    names.addAll(named);
     if (all && !names.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(), "GROUP and --all-groups are mutually exclusive");

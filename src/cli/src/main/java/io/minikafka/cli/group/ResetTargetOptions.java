@@ -46,14 +46,6 @@ final class ResetTargetOptions {
   @Nullable Instant time;
 
   @Option(
-      names = "--to-timestamp",
-      paramLabel = "TIME",
-      hidden = true,
-      converter = TimeConverter.class,
-      description = "Same as --to-time.")
-  @Nullable Instant timestamp;
-
-  @Option(
       names = "--by-duration",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
@@ -99,9 +91,6 @@ final class ResetTargetOptions {
     }
     if (time != null) {
       request.setTimestamp(Formats.toProto(time));
-    }
-    if (timestamp != null) {
-      request.setTimestamp(Formats.toProto(timestamp));
     }
     if (duration != null) {
       request.setDuration(Formats.toProto(duration));

@@ -62,9 +62,7 @@ public final class CachedPart implements AutoCloseable {
       try {
         file.close();
       } catch (IOException e) {
-        // The released logger name, which log rules may match.
-        System.getLogger("io.minikafka.log.part.CachedPart")
-            .log(Level.DEBUG, "Cannot close " + file, e);
+        System.getLogger(CachedPart.class.getName()).log(Level.DEBUG, "Cannot close " + file, e);
       }
     }
   }

@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread. No lock is held during I/O.
  */
 public final class PartCache {
-  // The released logger name, which log rules may match.
-  private static final System.Logger LOG = System.getLogger("io.minikafka.log.part.PartCache");
+  private static final System.Logger LOG = System.getLogger(PartCache.class.getName());
 
   /** About 1 MiB of heap. */
   private static final int MAX_FILES = 4096;

@@ -43,8 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread; never blocks. Tasks and callbacks run outside the lock.
  */
 public final class Prefetcher {
-  // The released logger name, which log rules may match.
-  private static final System.Logger LOG = System.getLogger("io.minikafka.log.part.Prefetcher");
+  private static final System.Logger LOG = System.getLogger(Prefetcher.class.getName());
 
   private static final int MIN_DOWNLOADS = TransferLimits.SMALLEST.partDownloads();
 

@@ -45,9 +45,7 @@ public final class LogTransactions implements TransactionIndex {
    */
   private static final int MIN_BATCHES_TO_SAVE_ON_CLOSE = 100;
 
-  // This logger name must not change, because operators' logging rules may match it.
-  private static final System.Logger LOG =
-      System.getLogger("io.minikafka.log.producer.LogTransactions");
+  private static final System.Logger LOG = System.getLogger(LogTransactions.class.getName());
 
   private final OpenLog log;
   private final AtomicBoolean saving = new AtomicBoolean();

@@ -3,7 +3,6 @@ package io.minikafka.app.settings;
 import static io.minikafka.app.settings.Range.DAY_MS;
 import static io.minikafka.app.settings.Range.MIB;
 
-import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 import java.util.Optional;
 
@@ -31,12 +30,6 @@ public interface ClusterSettings {
   @WithDefault("250")
   @Range(min = 10, max = 2_000)
   long writeIntervalMs();
-
-  /** Has no effect. It is accepted so that settings for 0.6.0 stay valid. */
-  @Local
-  @WithDefault("true")
-  @WithConverter(TrueOrFalse.class)
-  boolean paceProducers();
 
   /**
    * Time after which a silent leader is replaced. The lease is two thirds of it, and a storage node

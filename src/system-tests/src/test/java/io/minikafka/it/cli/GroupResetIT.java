@@ -265,7 +265,7 @@ public class GroupResetIT {
     rig.ok("group", "reset", "g", "--by-duration", "PT1H", "--yes");
     assertEquals(0, committed());
     rig.ok("group", "reset", "g", "--to-latest", "--yes");
-    rig.ok("group", "reset", "g", "--to-timestamp", "-1h30m", "--yes");
+    rig.ok("group", "reset", "g", "--to-time", "-1h30m", "--yes");
     assertEquals(0, committed());
     String beyond = rig.ok("group", "reset", "g", "--to-time", "2100-01-01T00:00:00Z", "--yes");
     assertTrue(

@@ -201,9 +201,7 @@ public class LagCommandLineIT {
       rig.ok("consume", "t", "--group", group, "--max", "70");
     }
     assertEquals(List.of("a", "b", "c"), names(rig.ok("lag", "--output", "json")));
-    assertEquals(
-        List.of("a", "c"),
-        names(rig.ok("lag", "--group", "c", "--group", "a", "--output", "json")));
+    assertEquals(List.of("a", "c"), names(rig.ok("lag", "c", "a", "--output", "json")));
     assertEquals(List.of("a", "c"), names(rig.ok("lag", "c", "a", "--output", "json")));
     assertEquals(List.of("a", "b", "c"), names(rig.ok("lag", "--all-groups", "--output", "json")));
     String table = rig.ok("lag", "b");
@@ -269,11 +267,11 @@ public class LagCommandLineIT {
     Launcher.Result described = rig.run("group", "describe", "nobody");
     assertEquals(1, described.exitCode());
     assertOneLine(described.err(), "there is no group 'nobody'");
-    Launcher.Result lag = rig.run("lag", "--group", "g", "--group", "nobody");
+    Launcher.Result lag = rig.run("lag", "g", "nobody");
     assertEquals(1, lag.exitCode());
     assertOneLine(lag.err(), "there is no group 'nobody'");
     assertEquals(2, lag.out().lines().count(), "what there is is shown");
-    Launcher.Result json = rig.run("lag", "--group", "nobody", "--output", "json");
+    Launcher.Result json = rig.run("lag", "nobody", "--output", "json");
     assertEquals(1, json.exitCode());
     assertEquals(List.of(), names(json.out()));
     JsonObject error = object(json.err());
@@ -321,8 +319,7 @@ public class LagCommandLineIT {
   void watchInJsonPrintsOneObjectPerLine() throws Exception {
     Path out = dir.resolve("watched");
     Process watch =
-        rig.background(
-            out, "lag", "--group", "g", "--watch", "--interval", "100ms", "--output", "json");
+        rig.background(out, "lag", "g", "--watch", "--interval", "100ms", "--output", "json");
     await(out, () -> text(out).lines().count() > 1);
     rig.ok("consume", "t", "--group", "g", "--max", "70");
     await(out, () -> text(out).contains("\"lagRecords\":30"));

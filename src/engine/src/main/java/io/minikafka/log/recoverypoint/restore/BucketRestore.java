@@ -37,9 +37,7 @@ import java.util.function.LongSupplier;
  */
 public final class BucketRestore {
 
-  // The released logger name, which log rules may match.
-  private static final System.Logger LOG =
-      System.getLogger("io.minikafka.log.recoverypoint.BucketRestore");
+  private static final System.Logger LOG = System.getLogger(BucketRestore.class.getName());
 
   private final Prefix prefix;
   private final Executor executor;
