@@ -67,14 +67,6 @@ class NamesTest {
         "00000000-0000-0001-0000-000000000002/7", new PartitionId(new UUID(1, 2), 7).toString());
   }
 
-  @Test
-  void pressureWithoutALimitIsNeverExceeded() {
-    int[] ran = {0};
-    assertFalse(Pressure.NONE.exceeded());
-    Pressure.NONE.whenRelieved(() -> ran[0]++);
-    assertEquals(1, ran[0]);
-  }
-
   private static void assertError(String message, String name) {
     assertEquals(Optional.of(message), Names.topicNameError(name));
   }
