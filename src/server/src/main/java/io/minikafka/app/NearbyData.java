@@ -7,9 +7,7 @@ import io.smallrye.config.SmallRyeConfig;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -19,7 +17,7 @@ import java.util.Optional;
  * @param directory the data directory; all paths are absolute
  * @param isDefault whether no setting names it
  * @param replacesDefault whether the environment or the settings file names it, for a single broker
- *     under systemd. The unit of 0.7.0 ignored both, and used its own directory.
+ *     under systemd, whose data may still be in the unit's own directory
  * @param imageDefault the default data directory of the container image or the systemd unit
  */
 public record NearbyData(
@@ -27,8 +25,7 @@ public record NearbyData(
     boolean isDefault,
     boolean replacesDefault,
     Optional<Path> imageDefault,
-    Path workDir,
-    Path home) {
+    Path workDir) {
   private static final String DEFAULT_NAME = "minikafka-data";
   private static final List<String> USUAL_NAMES = List.of("data", DEFAULT_NAME);
   private static final long NEVER = -1;
@@ -45,8 +42,7 @@ public record NearbyData(
             && config.getOptionalValue(SYSTEMD_VARIABLE, String.class).isPresent()
             && config.getOptionalValue(ClusterMode.PEERS, String.class).isEmpty(),
         config.getOptionalValue(SettingNormalizer.IMAGE_DATA_DIR, String.class).map(Path::of),
-        Path.of("").toAbsolutePath(),
-        Path.of(System.getProperty("user.home")).toAbsolutePath());
+        Path.of("").toAbsolutePath());
   }
 
   /** Why the broker must not start, naming both directories. */
@@ -58,14 +54,6 @@ public record NearbyData(
           .findFirst()
           .map(other -> hasNoData(other) + "; set --data-dir to that directory, or move it away")
           .or(() -> dataLeftInDefault(usedMs));
-    }
-    // The image of 0.2.0 switched to this directory when serve was given any flag.
-    Path former = workDir.resolve(DEFAULT_NAME);
-    if (isDefault && !former.equals(directory) && lastUsedMs(former) > usedMs) {
-      return Optional.of(
-          ("%s was used more recently than the default data directory %s; choose one with"
-                  + " --data-dir or MINIKAFKA_DATA_DIR")
-              .formatted(former, directory));
     }
     return dataLeftInDefault(usedMs);
   }
@@ -106,19 +94,12 @@ public record NearbyData(
     if (isDefault) {
       candidates.add(workDir.resolve(DEFAULT_NAME));
     }
-    // Release 0.2.0 took a tilde and a trailing comment literally.
-    if (directory.startsWith(home)) {
-      candidates.add(workDir.resolve("~").resolve(home.relativize(directory)));
-    }
     Path parent = directory.getParent();
     if (parent != null) {
       String name = String.valueOf(directory.getFileName());
       if (USUAL_NAMES.contains(name)) {
         candidates.add(parent);
       }
-      Arrays.stream(Objects.requireNonNullElse(parent.toFile().listFiles(), new File[0]))
-          .filter(file -> file.getName().replaceFirst("\\s+[#;].*", "").equals(name))
-          .forEach(file -> candidates.add(file.toPath()));
     }
     return candidates;
   }

@@ -24,9 +24,7 @@ class NearbyDataTest {
     "volume/data, true, volume",
     "volume/data, false, volume",
     "volume, false, volume/data",
-    "volume/data, true, volume/minikafka-data",
-    "volume/events, false, volume/events # the data",
-    "home/events, false, volume/~/events"
+    "volume/data, true, volume/minikafka-data"
   })
   void refusesToStartEmptyBesideData(String chosen, boolean isDefault, String other)
       throws IOException {
@@ -43,14 +41,6 @@ class NearbyDataTest {
   @Test
   void aSecondBrokerMayStartInASiblingDirectory() throws IOException {
     data("volume/minikafka-data", 2_000);
-    assertEquals(Optional.empty(), nearby("volume/data", false).error());
-  }
-
-  @Test
-  void refusesAStaleDefaultUntilTheOperatorChooses() throws IOException {
-    data("volume/data", 1_000);
-    data("volume/minikafka-data", 2_000);
-    assertTrue(nearby("volume/data", true).error().orElseThrow().contains("more recently"));
     assertEquals(Optional.empty(), nearby("volume/data", false).error());
   }
 
@@ -128,8 +118,7 @@ class NearbyDataTest {
         isDefault,
         false,
         Optional.of(dir.resolve("volume/data")),
-        dir.resolve("volume"),
-        dir.resolve("home"));
+        dir.resolve("volume"));
   }
 
   private void data(String directory, long usedMs) throws IOException {
