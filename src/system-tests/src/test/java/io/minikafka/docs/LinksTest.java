@@ -79,7 +79,7 @@ class LinksTest {
     Path index = DOCS.resolve("README.md");
     List<Path> unlisted = new ArrayList<>();
     for (Path page : documents()) {
-      if (page.startsWith(DOCS) && !page.equals(index) && !isPointer(page)) {
+      if (page.startsWith(DOCS) && !page.equals(index)) {
         unlisted.add(page);
       }
     }
@@ -88,14 +88,7 @@ class LinksTest {
   }
 
   private boolean resolves(Path file, String anchor) throws IOException {
-    return Files.exists(file)
-        && !isPointer(file)
-        && (anchor == null || anchors(file).contains(anchor));
-  }
-
-  /** Such a page exists only because a release names it. Nothing current may link to it. */
-  private static boolean isPointer(Path file) throws IOException {
-    return file.toString().endsWith(".md") && Files.readString(file).startsWith("# Moved\n");
+    return Files.exists(file) && (anchor == null || anchors(file).contains(anchor));
   }
 
   /** The anchors that GitHub gives the headings. A comment in a code block is not a heading. */
