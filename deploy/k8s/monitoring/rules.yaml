@@ -100,11 +100,8 @@ spec:
             summary: The group coordinator is unavailable.
             runbook: docs/recover/alerts.md#minikafkagroupsunavailable
         - alert: MinikafkaConsumerLag
-          # The summary comes first, because a group can lose its other series, which would restart the wait.
-          # Brokers before 1.0 have no summary.
-          expr: >-
-            minikafka_group_summary_lag_seconds > 300
-            or ignoring (topic) max without (partition) (minikafka_group_lag_seconds) > 300
+          # The summary, because a group can lose its other series, which would restart the wait.
+          expr: minikafka_group_summary_lag_seconds > 300
           for: 10m
           labels:
             severity: warning
@@ -144,8 +141,7 @@ spec:
             summary: A schedule delivers its jobs more than five minutes late.
             runbook: docs/recover/alerts.md#minikafkaschedulelate
         - alert: MinikafkaLagUnmeasured
-          # Brokers before 1.0 have only the second metric.
-          expr: (minikafka_groups_unmeasured or minikafka_group_lag_unmeasured) > 0
+          expr: minikafka_groups_unmeasured > 0
           for: 15m
           labels:
             severity: warning

@@ -111,11 +111,10 @@ tests:
       - {series: 'minikafka_group_summary_lag_seconds{group="g",instance="healthy"}', values: 20x60}
       - {series: 'minikafka_group_summary_lag_seconds{group="g",instance="broken"}', values: 0+60x60}
       - {series: 'minikafka_group_summary_lag_seconds{group="only-summary",instance="broken"}', values: 0+60x60}
-      - {series: 'minikafka_group_lag_seconds{group="no-summary",topic="t",partition="0",instance="broken"}', values: 0+60x60}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaConsumerLag",alertstate="firing"})
         eval_time: 1h
-        exp_samples: [{labels: '{instance="broken"}', value: 3}]
+        exp_samples: [{labels: '{instance="broken"}', value: 2}]
   - interval: 1m
     input_series:
       - {series: 'minikafka_group_deleted_unread_records{group="g",topic="t",partition="0",instance="healthy"}', values: 0x60}
@@ -157,11 +156,10 @@ tests:
       - {series: 'minikafka_group_lag_unmeasured{instance="healthy"}', values: 13x60}
       - {series: 'minikafka_groups_unmeasured{instance="healthy"}', values: 0x60}
       - {series: 'minikafka_groups_unmeasured{instance="broken"}', values: 5x60}
-      - {series: 'minikafka_group_lag_unmeasured{instance="0.7.0"}', values: 13x60}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaLagUnmeasured",alertstate="firing"})
         eval_time: 1h
-        exp_samples: [{labels: '{instance="broken"}', value: 1}, {labels: '{instance="0.7.0"}', value: 1}]
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'minikafka_connections_refused_total{reason="connection limit",instance="healthy"}', values: 4x60}
