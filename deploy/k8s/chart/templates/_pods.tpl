@@ -64,7 +64,7 @@ affinity:
 
 {{/* A ResourceQuota that requires a CPU limit of the brokers requires one of the Jobs too. */}}
 {{- define "minikafka.jobResources" -}}
-{{- $given := (.Values.jobs).resources | default dict -}}
+{{- $given := .Values.jobs.resources -}}
 {{- $limits := merge (dict) ($given.limits | default dict) (pick .Values.resources.limits "cpu") (dict "memory" "256Mi") -}}
 {{- $requests := merge (dict) ($given.requests | default dict) (dict "cpu" "100m" "memory" $limits.memory) -}}
 {{ dict "requests" $requests "limits" $limits | toYaml }}

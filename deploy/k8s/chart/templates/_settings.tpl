@@ -35,7 +35,7 @@ AWS_REGION: {{ quote . }}
 AWS_ENDPOINT_URL_S3: {{ quote . }}
 {{- end }}
 {{- range $key, $variable := dict "account" "AZURE_STORAGE_ACCOUNT" "clientId" "AZURE_CLIENT_ID" "tenantId" "AZURE_TENANT_ID" }}
-{{- with get ($bucket.azure | default dict) $key }}
+{{- with get $bucket.azure $key }}
 {{ $variable }}: {{ quote . }}
 {{- end }}
 {{- end }}
@@ -63,7 +63,7 @@ MINIKAFKA_SHUTDOWN_DELAY_MS: 5000
 MINIKAFKA_STATEFULSET_POD: ${POD_NAME:}
 MINIKAFKA_DEPLOYMENT_NAME: ${POD_NAMESPACE}/{{ $name }}
 MINIKAFKA_DEPLOYMENT_FINGERPRINT_FILE: /etc/minikafka/kubernetes/ca.crt
-{{- with (.Values.deployment).takeOver }}
+{{- with .Values.deployment.takeOver }}
 MINIKAFKA_DEPLOYMENT_TAKE_OVER: {{ quote . }}
 {{- end }}
 {{- include "minikafka.commandSettings" . }}
@@ -79,7 +79,7 @@ MINIKAFKA_AUDIT_ENABLED: true
 MINIKAFKA_SECURITY_ADMIN_PASSWORD_FILE: /etc/minikafka/admin/password
 {{- end }}
 
-{{- if (.Values.auth.sso).issuer }}
+{{- if .Values.auth.sso.issuer }}
 MINIKAFKA_CONSOLE_SSO_ISSUER: {{ quote .Values.auth.sso.issuer }}
 MINIKAFKA_CONSOLE_SSO_CLIENT_ID: {{ quote .Values.auth.sso.clientId }}
 MINIKAFKA_CONSOLE_SSO_CLIENT_SECRET_FILE: /etc/minikafka/sso/client-secret

@@ -124,7 +124,7 @@ spec:
             {{- if .Values.auth.enabled }}
             - {name: admin, mountPath: /etc/minikafka/admin, readOnly: true}
             {{- end }}
-            {{- if (.Values.auth.sso).issuer }}
+            {{- if .Values.auth.sso.issuer }}
             - {name: sso, mountPath: /etc/minikafka/sso, readOnly: true}
             {{- end }}
             {{- if eq $mode "cluster" }}
@@ -153,7 +153,7 @@ spec:
             secretName: {{ include "minikafka.adminSecret" . | quote }}
             defaultMode: 288 # 0440
         {{- end }}
-        {{- if (.Values.auth.sso).issuer }}
+        {{- if .Values.auth.sso.issuer }}
         - name: sso
           secret:
             secretName: {{ quote .Values.auth.sso.existingSecret }}
@@ -202,7 +202,7 @@ spec:
 apiVersion: v1
 kind: ServiceAccount
 {{ include "minikafka.metadata" (list . "") }}
-  {{- with (.Values.bucket.google).serviceAccount }}
+  {{- with .Values.bucket.google.serviceAccount }}
   annotations:
     iam.gke.io/gcp-service-account: {{ quote . }}
   {{- end }}

@@ -30,7 +30,7 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 
-{{- with (.Values.auth.sso).issuer }}
+{{- with .Values.auth.sso.issuer }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

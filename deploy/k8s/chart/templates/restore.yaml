@@ -17,7 +17,7 @@ mv -T data.new data
 {{- end }}
 {{- end }}
 
-{{- if (.Values.restore).from }}
+{{- if .Values.restore.from }}
 {{- $name := include "minikafka.name" . }}
 {{- $from := .Values.restore.from }}
 {{- $mode := include "minikafka.mode" . }}

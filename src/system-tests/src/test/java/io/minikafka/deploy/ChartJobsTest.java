@@ -114,10 +114,7 @@ class ChartJobsTest {
     String values =
         FILE
             + ",backup.enabled=true,cluster.enabled=true,cluster.tls.issuerRef.name=ca,resources.limits.cpu=2";
-    assertEquals(
-        List.of("2 256Mi"),
-        limits(values + ",jobs=null,deployment=null"),
-        "--reuse-values of an older chart");
+    assertEquals(List.of("2 256Mi"), limits(values));
     assertEquals(
         List.of("500m 300Mi"),
         limits(values + ",jobs.resources.limits.cpu=500m,jobs.resources.limits.memory=300Mi"));

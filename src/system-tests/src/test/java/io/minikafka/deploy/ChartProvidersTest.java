@@ -80,11 +80,9 @@ class ChartProvidersTest {
   }
 
   @Test
-  void theReusedValuesOfAnEarlierReleaseLackTheNewOnes() throws Exception {
+  void anS3RoleNeedsOnlyItsRegion() throws Exception {
     var live =
-        Chart.offline(dir)
-            .render(
-                "bucket.url=s3://b/p,bucket.region=r,bucket.credentials=role,bucket.azure=null,bucket.google=null");
+        Chart.offline(dir).render("bucket.url=s3://b/p,bucket.region=r,bucket.credentials=role");
     assertEquals(List.of("AWS_REGION=r"), providerVariables(live));
   }
 

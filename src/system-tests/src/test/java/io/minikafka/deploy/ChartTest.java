@@ -135,8 +135,6 @@ class ChartTest {
     assertTrue(brokers.findValuesAsText("secretName").contains("minikafka-sso"));
     assertEquals(
         443, live.get("NetworkPolicy/minikafka-sso").at("/spec/egress/0/ports/0/port").asInt());
-    var reused = Chart.offline(dir).render("auth.sso=null");
-    assertEquals(Chart.offline(dir).render(""), reused, "--reuse-values of an older chart");
   }
 
   @Test
@@ -145,9 +143,8 @@ class ChartTest {
     Chart.seeing(live, dir).assertRefuses(BUCKET_CLUSTER, "would strand");
     Chart.seeing(install(BUCKET_CLUSTER), dir)
         .assertRefuses(BUCKET + "," + CLUSTER, "would strand");
-    var reused =
-        Chart.seeing(live, dir).render(BUCKET + "," + CLUSTER + ",cluster.backend=null", UPGRADE);
-    assertEquals(live.get(BROKERS), reused.get(BROKERS), "--reuse-values of an older chart");
+    Chart.seeing(live, dir)
+        .assertRefuses(BUCKET + "," + CLUSTER + ",cluster.backend=null", "backend");
   }
 
   /** Kubernetes evicts a pod that exceeds the limit. */
