@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Lost connections.</b> The producer never writes a record twice. After a lost connection or
  * a broker restart, it resends the in-flight batches for up to {@code outageMs}, provided that
- * idempotence is enabled . A batch that cannot be resent, or still has no response, fails with
+ * idempotence is enabled. A batch that cannot be resent, or still has no response, fails with
  * {@link UnknownOutcomeException}. Its partition's unsent batches then fail with {@link
  * NotSentException}. Failures are reported in order, so the application can resend in order. A
  * partition with nothing in flight just waits for a new connection, for up to {@code outageMs}.
