@@ -2,7 +2,6 @@ package io.minikafka.app.security;
 
 import io.minikafka.app.tls.PrivateCa;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Redirect;
@@ -71,8 +70,7 @@ public final class IssuerHttp implements AutoCloseable {
               : "cannot connect";
       case SSLHandshakeException e -> e.getMessage() + " (for a private CA, set " + caSetting + ")";
       // Its message has the location, which may hold a signature.
-      case UncheckedIOException e
-          when e.getCause().getCause() instanceof IllegalArgumentException ->
+      case IOException e when e.getCause() instanceof IllegalArgumentException ->
           "a redirect has a malformed location";
       case null, default -> String.valueOf(failure.getMessage());
     };
