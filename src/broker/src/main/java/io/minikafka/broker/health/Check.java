@@ -18,6 +18,7 @@ public enum Check {
   LAG("recover/alerts.md#minikafkaunreadrecordsdeleted"),
   TRANSACTIONS("develop/transactions.md#inspect-and-abort"),
   DEAD_LETTERS("recover/alerts.md#minikafkadeadlettersblocked"),
+  SCHEDULES("recover/alerts.md#minikafkaschedulelate"),
   CLIENTS("operate/bucket-cluster.md#client-settings"),
   AUTHENTICATION("operate/security.md#authentication"),
   ACLS("operate/security.md#authorization"),

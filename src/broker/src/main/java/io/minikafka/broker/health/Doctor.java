@@ -11,6 +11,7 @@ import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.broker.SingleNodeAdministration;
+import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.caller.Caller;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.result.BrokerError;
@@ -74,6 +75,13 @@ public final class Doctor {
     add(Check.TRANSACTIONS, clients::transactions);
     add(Check.CLIENTS, ifAllowed(DESCRIBE, clients::connections));
     add(Check.DEAD_LETTERS, ifAllowed(DESCRIBE, own), _ -> clients.deadLetters());
+    List<ScheduleStatus> schedules =
+        sources.topics().stream()
+            .flatMap(topic -> controls.topics().scheduleStatus(topic.id()).stream())
+            .toList();
+    if (!schedules.isEmpty()) {
+      add(Check.SCHEDULES, own, _ -> ScheduleChecks.check(schedules, sources.now(), access));
+    }
     add(Check.BACKUP, ifAllowed(DESCRIBE, own), _ -> StorageChecks.backup(controls, sources));
 
     var security =

@@ -37,6 +37,9 @@ final class ScheduleRunner {
   /** A schedule without a target has no share of the memory, and needs only its next due time. */
   private static final int JOBS_WITHOUT_TARGET = 32;
 
+  private static final String CLOCK_HELD =
+      "the clock has jumped forward, or the machine has slept, and the retention hold keeps the earlier time; if the clock is right, run 'minikafka broker resume-retention'";
+
   private final Topics topics;
   private final Target schedule;
   private final Schedules.Dependencies dependencies;
@@ -60,6 +63,9 @@ final class ScheduleRunner {
 
   /** Whether the last step had no topic for its copies. */
   private boolean lacksTarget;
+
+  /** Whether the current hold of the clock is in the broker's log. */
+  private boolean hasReportedHold;
 
   private record Problem(Cause cause, String message) {}
 
@@ -133,6 +139,7 @@ final class ScheduleRunner {
 
   /** Returns whether the next step follows at once. */
   private boolean afterStep(Result<Next> result) {
+    reportHold();
     Delivery current = delivery;
     if (current != null) {
       nextDueMs = current.nextDueMs();
@@ -162,6 +169,22 @@ final class ScheduleRunner {
         yield false;
       }
     };
+  }
+
+  /** A hold fails no step, and retention reports one only if it keeps records. */
+  private void reportHold() {
+    boolean isHeld = isClockHeld(dependencies.wallClock().millis());
+    if (isHeld && !hasReportedHold) {
+      LOG.log(
+          Level.WARNING,
+          "The jobs of schedule '%s' are late for up to an hour: %s"
+              .formatted(schedule.topic().name(), CLOCK_HELD));
+    }
+    hasReportedHold = isHeld;
+  }
+
+  private boolean isClockHeld(long nowMs) {
+    return nowMs - shared.clock().getAsLong() > 1000;
   }
 
   /** Empty once the schedule is deleted. */
@@ -218,10 +241,8 @@ final class ScheduleRunner {
     if (!failed.isEmpty()) {
       return new Problem(Cause.STORAGE, failed);
     }
-    if (isLate && nowMs - shared.clock().getAsLong() > 1000) {
-      return new Problem(
-          Cause.CLOCK_HELD,
-          "the clock has jumped forward; if it is right, run 'minikafka broker resume-retention'");
+    if (isLate && isClockHeld(nowMs)) {
+      return new Problem(Cause.CLOCK_HELD, CLOCK_HELD);
     }
     return isLate && awaitsTransaction
         ? new Problem(

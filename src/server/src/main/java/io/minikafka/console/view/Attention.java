@@ -92,6 +92,8 @@ final class Attention {
           Link.to(VerifyViews.mayRepair(request) ? "Repair" : "Details", Url.of("verify"));
       case PARTITIONS ->
           name.isEmpty() ? section("Topics") : Link.to("Partitions", Urls.topic(name, ""));
+      case SCHEDULES ->
+          name.isEmpty() ? section("Topics") : Link.to("Schedule", Urls.topic(name, ""));
       case LAG, DEAD_LETTERS ->
           name.isEmpty() ? section("Groups") : Link.to("Lag", Urls.group(name, "lag"));
       case TRANSACTIONS ->

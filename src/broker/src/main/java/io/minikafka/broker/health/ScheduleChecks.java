@@ -1,0 +1,62 @@
+package io.minikafka.broker.health;
+
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.security.Access;
+import io.minikafka.text.Amounts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Reports the schedules that do not deliver their jobs on time, or will not. */
+final class ScheduleChecks {
+  /** As in the alert MinikafkaScheduleLate. */
+  private static final long LATE_SECONDS = 300;
+
+  private ScheduleChecks() {}
+
+  static List<Finding> check(List<ScheduleStatus> schedules, Instant now, Access access) {
+    return Finding.summarize(
+        schedules.stream()
+            .flatMap(
+                status ->
+                    finding(status, now).stream()
+                        .map(found -> found.about(status.name()))
+                        // The cause names the target, which is a config.
+                        .flatMap(
+                            found ->
+                                found.shownTo(
+                                    access,
+                                    access.allows(DESCRIBE_CONFIGS, TOPIC, status.name())))));
+  }
+
+  private static Optional<Finding> finding(ScheduleStatus status, Instant now) {
+    boolean hasOverdueJobs = status.nextDueMs().orElse(Long.MAX_VALUE) <= now.toEpochMilli();
+    String message =
+        "Schedule '%s' %s%s."
+            .formatted(
+                status.name(),
+                state(status, hasOverdueJobs),
+                status.problem().isEmpty() ? "" : ": " + status.problem());
+    Finding risk = Check.SCHEDULES.risky(message, "");
+    return switch (status.cause()) {
+      case STORAGE -> Optional.of(Check.SCHEDULES.broken(message, ""));
+      case TARGET_MISSING, TARGET_UNUSABLE, CLOCK_HELD ->
+          Optional.of(Check.SCHEDULES.brokenIf(hasOverdueJobs, message, ""));
+      case PAUSED -> Optional.of(risk).filter(_ -> hasOverdueJobs);
+      case OPEN_TRANSACTION ->
+          Optional.of(risk).filter(_ -> status.lateSeconds() > Thresholds.BLOCKING_TRANSACTION_S);
+      case NONE -> Optional.of(risk).filter(_ -> status.lateSeconds() > LATE_SECONDS);
+    };
+  }
+
+  private static String state(ScheduleStatus status, boolean hasOverdueJobs) {
+    if (status.lateSeconds() > 0) {
+      return "is %s late".formatted(Amounts.duration(Duration.ofSeconds(status.lateSeconds())));
+    }
+    return hasOverdueJobs ? "has overdue jobs" : "cannot deliver jobs";
+  }
+}
