@@ -95,7 +95,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
       paramLabel = "TIME",
       converter = DueTimeConverter.class,
       description =
-          "The timestamp of every record: a duration after now (+30d) or RFC 3339 with a zone. Only a topic with schedule.target.topic delays records until then.")
+          "The timestamp of every record: now, a duration after now (+30d) or a time with a zone. Only a topic with schedule.target.topic delays records until then.")
   @Nullable Long timestamp;
 
   @Option(
@@ -198,9 +198,13 @@ public final class ProduceCommand extends BaseCommand implements Change {
       // Report an unknown topic before reading any input.
       int partitionCount = producer.partitionCount(topic);
       checkPartition(partitionCount);
+      var guard = new ScheduleGuard(topic, this::optionalAdmin);
+      if (timestamp != null) {
+        guard.checkDueTime(timestamp, err());
+      }
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
         try {
-          RecordSink sink = sink(producer, progress);
+          RecordSink sink = sink(producer, guard, progress);
           if (assignments.isEmpty()) {
             send(
                 source(schemas.encodes() ? flushing(in, sink) : in, records, partitionCount, null),
@@ -271,13 +275,14 @@ public final class ProduceCommand extends BaseCommand implements Change {
     return schemas.admin(broker).map(address -> AdminOption.beside(broker, address));
   }
 
-  private RecordSink sink(Producer producer, Progress progress) {
+  private RecordSink sink(Producer producer, ScheduleGuard guard, Progress progress) {
     RecordSink sink =
         record -> {
           if (outcome.failure() == null) {
+            ProducerRecord timed = timestamp == null ? record : record.at(timestamp);
+            guard.checkValue(timed);
             var callback = outcome.of(record.value().map(value -> value.length).orElse(0));
             try {
-              ProducerRecord timed = timestamp == null ? record : record.at(timestamp);
               producer.send(placeByKey(timed, producer), callback);
             } catch (MinikafkaException e) {
               callback.failed(e);
@@ -330,14 +335,17 @@ public final class ProduceCommand extends BaseCommand implements Change {
     }
   }
 
-  /** A password is not sent to an HTTP port that nobody named. Other input never loads gRPC. */
+  /** Other input never loads gRPC. */
   private void warnIfPlainJson(ProducerRecord first) {
     boolean json = first.value().filter(bytes -> bytes.length > 0 && bytes[0] == '{').isPresent();
-    if (json
-        && !schemas.encodes()
-        && (schemas.admin != null || broker.credentials.get().isEmpty())) {
-      admin().ifPresent(admin -> SchemaWarning.print(first, admin, err()));
+    if (json && !schemas.encodes()) {
+      optionalAdmin().ifPresent(admin -> SchemaWarning.print(first, admin, err()));
     }
+  }
+
+  /** For a check that the user did not ask for, no password goes to a port that nobody named. */
+  private Optional<AdminOption> optionalAdmin() {
+    return admin().filter(_ -> schemas.admin != null || broker.credentials.get().isEmpty());
   }
 
   private void summary(Progress progress) {

@@ -46,7 +46,7 @@ final class SchemaOptions {
       defaultValue = "${env:MINIKAFKA_ADMIN}",
       converter = BrokerOption.Address.class,
       description =
-          "The broker's HTTP port, for schemas. Default: $MINIKAFKA_ADMIN, or localhost:8080 with the default --broker.")
+          "The broker's HTTP port, for schemas and schedules. Default: $MINIKAFKA_ADMIN, or localhost:8080 with the default --broker.")
   @Nullable ServerAddress admin;
 
   boolean encodes() {
