@@ -125,7 +125,8 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
 
   /** A record can move from a schedule to its target, and from any topic to a dead-letter topic. */
   private boolean readsCopyOf(String topic) {
-    Optional<String> target = topics.scheduleTarget(topic);
+    Optional<String> target =
+        topics.topic(topic).flatMap(one -> one.entry().own().lastScheduleTarget());
     Stream<String> derived =
         Stream.concat(Stream.of(topic), target.stream()).flatMap(access::topicsWithRecordsOf);
     return Stream.concat(target.stream(), derived)

@@ -26,6 +26,7 @@ import io.minikafka.security.TopicOrigins;
 import io.minikafka.text.Listing;
 import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.SavedCatalog;
+import io.minikafka.topic.ScheduleRules;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
@@ -129,6 +130,7 @@ final class TopicRestore {
     SavedCatalog catalog = SavedCatalog.decode(download.catalog(), download.schedulePauses());
     TopicEntry saved = catalog.topic(point.id());
     checkSegmentLimit(download);
+    checkReplacedSchedule(saved, live);
     losses.addAll(download.findLosses());
     unreadable.stream()
         .map(HistoryEntry::timeMs)
@@ -142,9 +144,15 @@ final class TopicRestore {
     addUncapturedLosses(uncaptured, point, points);
     List<String> notes = notes(point, points, live);
     decision.note().ifPresent(notes::addFirst);
+    // Jobs that were cancelled or delivered after the point would run.
+    boolean isLossless =
+        choice.deleted(points).contains(point)
+            && losses.isEmpty()
+            && live.filter(topic -> topic.endOffsets() > 0).isEmpty();
     // Only a resume ends the pause of the schedule that is replaced.
     boolean paused =
         saved.ownAs(request.target()).isPaused()
+            || (saved.ownAs(request.target()).deliversJobs() && !isLossless)
             || live.filter(topic -> topic.entry().own().isPaused()).isPresent();
     if (saved.own().scheduleTarget().isPresent()) {
       notes.add(scheduleNote(saved, paused));
@@ -225,8 +233,21 @@ final class TopicRestore {
     if (!saved.name().equals(request.target())) {
       return "the copy is a paused schedule; set schedule.target.topic to deliver its jobs";
     }
-    return "the topic is a schedule; the jobs that have fallen due since this point run again"
-        + (paused ? " after 'minikafka schedule resume %s'".formatted(saved.name()) : "");
+    return paused
+        ? "the schedule is paused, and has the jobs that waited at this point; "
+            + ScheduleRules.resumeAdvice(saved.name())
+        : "the topic is a schedule; the jobs that have fallen due since its deletion run now";
+  }
+
+  private void checkReplacedSchedule(TopicEntry saved, Optional<Topic> live)
+      throws RefusedException {
+    if (!saved.own().isSchedule()
+        && live.filter(topic -> topic.entry().own().isSchedule()).isPresent()) {
+      throw new RefusedException(
+          BrokerError.NOT_POSSIBLE,
+          "topic '%s' is a schedule, and the ordinary topic of this point would deliver no jobs; choose another name with --as"
+              .formatted(request.target()));
+    }
   }
 
   private void addUncapturedLosses(

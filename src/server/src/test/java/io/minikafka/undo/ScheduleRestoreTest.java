@@ -3,10 +3,12 @@ package io.minikafka.undo;
 import static io.minikafka.suite.Poll.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.caller.Caller;
+import io.minikafka.result.BrokerError;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
 import java.util.List;
@@ -56,7 +58,7 @@ class ScheduleRestoreTest extends UndoRig {
   }
 
   @Test
-  void aReplacedScheduleIsPausedAndLaterJobsRunAgain() throws Exception {
+  void aRestoreToAnEarlierPointPausesBothSchedules() throws Exception {
     var toThePoint = as("t", true);
     restore(UNDELETE);
     broker.moveClock(DELAY_MS);
@@ -65,7 +67,22 @@ class ScheduleRestoreTest extends UndoRig {
     Outcome outcome = restore(toThePoint);
 
     assertEquals("", status(outcome.replacedAs()).target());
+    assertTrue(status("t").paused());
+    assertTrue(outcome.notes().toString().contains("schedule resume t"), outcome::toString);
+
+    RefusedException.orThrow(broker.data().topics().setPaused("t", false, false, _ -> {}).get());
     awaitJobs("delivered", "waiting", "waiting");
+  }
+
+  @Test
+  void anOrdinaryTopicDoesNotReplaceASchedule() throws Exception {
+    broker.createTopic("t", 1);
+    schedule("stranded", nowMs);
+    delete("t");
+    broker.createTopic("t", 1, TARGET, "jobs");
+
+    assertRefused(UNDELETE, BrokerError.NOT_POSSIBLE, "is a schedule");
+    restore(as("copy", false));
   }
 
   private void schedule(String job, long dueMs) throws Exception {

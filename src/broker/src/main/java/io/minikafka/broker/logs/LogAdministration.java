@@ -107,7 +107,8 @@ public final class LogAdministration {
     this.worker = dependencies.worker;
     this.reader = topics.coldReader().orElse(worker);
     this.appends = new RecordAppends(dependencies.wallClock);
-    this.repairs = new LogRepairs(dependencies.parkedFetches, dependencies.coordinator, reader);
+    this.repairs =
+        new LogRepairs(topics, dependencies.parkedFetches, dependencies.coordinator, reader);
   }
 
   /**

@@ -10,6 +10,7 @@ import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,11 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Repairs of partitions, and what follows from them for those who read there. Any thread. */
 final class LogRepairs {
+  private final Topics topics;
   private final ParkedFetches parkedFetches;
   private final Coordinator coordinator;
   private final Executor executor;
 
-  LogRepairs(ParkedFetches parkedFetches, Coordinator coordinator, Executor executor) {
+  LogRepairs(
+      Topics topics, ParkedFetches parkedFetches, Coordinator coordinator, Executor executor) {
+    this.topics = topics;
     this.executor = executor;
     this.parkedFetches = parkedFetches;
     this.coordinator = coordinator;
@@ -37,13 +41,27 @@ final class LogRepairs {
           "Cannot truncate %s while the broker uses it; skip the corrupt range instead"
               .formatted(target.text()));
     }
-    if (validateOnly || !target.partition().transactionIndex().inUse()) {
+    if (validateOnly || !(target.partition().transactionIndex().inUse() || deliversJobs(target))) {
       return run(target, action, offset, validateOnly);
     }
-    // The dry run keeps a mistyped offset from aborting anything.
+    // The dry run keeps a mistyped offset from pausing or aborting anything.
     return run(target, action, offset, true)
+        .thenCompose(planned -> planned.compose(plan -> pauseSchedule(target, plan)))
         .thenCompose(planned -> planned.compose(plan -> abortTransactions(target, plan)))
         .thenCompose(aborted -> aborted.compose(_ -> run(target, action, offset, false)));
+  }
+
+  private static boolean deliversJobs(Target target) {
+    return target.topic().entry().own().deliversJobs();
+  }
+
+  /** The repair may remove a cancellation, and its job would then run at once. */
+  private CompletableFuture<Result<Repair>> pauseSchedule(Target target, Repair plan) {
+    return deliversJobs(target)
+        ? topics
+            .setPaused(target.topic().name(), true, false, _ -> {})
+            .thenApply(paused -> paused.map(_ -> plan))
+        : CompletableFuture.completedFuture(Result.done(plan));
   }
 
   /**
@@ -51,6 +69,9 @@ final class LogRepairs {
    * transactions lost records, so they could commit the rest.
    */
   private CompletableFuture<Result<Repair>> abortTransactions(Target target, Repair plan) {
+    if (!target.partition().transactionIndex().inUse()) {
+      return CompletableFuture.completedFuture(Result.done(plan));
+    }
     return coordinator
         .ask(ticket -> new GroupEvent.PrepareRepair(ticket, target.partition().id()))
         .thenApply(

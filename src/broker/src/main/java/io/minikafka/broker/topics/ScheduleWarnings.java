@@ -47,6 +47,18 @@ public final class ScheduleWarnings {
         .toList();
   }
 
+  /** Call it before the repair. */
+  public List<String> ofRepair(String name) {
+    return schedule(name)
+        .filter(one -> one.entry().own().deliversJobs())
+        .map(
+            _ ->
+                "a repair can remove cancellations, so it pauses the schedule; "
+                    + ScheduleRules.resumeAdvice(name))
+        .stream()
+        .toList();
+  }
+
   /**
    * @param topic as it is after its creation, or after a change of its configs
    */

@@ -6,6 +6,7 @@ import io.minikafka.bucket.provider.Buckets;
 import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.deployment.Deployment;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.directory.ResumeOffsets;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveSource;
@@ -14,6 +15,8 @@ import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore.IncompletePointException;
 import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import io.minikafka.text.LossAdvice;
+import io.minikafka.topic.SchedulePauses;
+import io.minikafka.topic.ScheduleRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -113,6 +116,8 @@ final class BackupRestoreCommand extends BaseCommand {
               + "The environment and the settings file also apply.")
   Map<String, String> settings = new LinkedHashMap<>();
 
+  private List<String> pausedSchedules = List.of();
+
   @Override
   public Integer call() throws IOException {
     if (file != null && bucketUrl != null) {
@@ -131,8 +136,9 @@ final class BackupRestoreCommand extends BaseCommand {
     }
     RestoreTarget target = target();
     try (InputStream in = ArchiveParameter.open(file)) {
-      return restore(
-          target, new ArchiveSource(in, Instant.now(), gap(), acceptLoss), file.toString());
+      var archive = new ArchiveSource(in, Instant.now(), gap(), acceptLoss);
+      archive.afterLoss(this::pauseSchedules);
+      return restore(target, archive, file.toString());
     }
   }
 
@@ -141,7 +147,9 @@ final class BackupRestoreCommand extends BaseCommand {
         ExecutorService downloads = Executors.newCachedThreadPool()) {
       BucketRestore restore = new BucketRestore(bucket, downloads, System::nanoTime);
       var options = new BucketRestore.Options(!noClaim, Optional.ofNullable(at), acceptLoss, gap());
-      return restore(target, restore.open(options), bucket.toString());
+      RestoreSource point = restore.open(options);
+      point.afterLoss(this::pauseSchedules);
+      return restore(target, point, bucket.toString());
     } catch (IOException e) {
       // A cluster's restore wraps the failure.
       if (e instanceof IncompletePointException
@@ -151,6 +159,11 @@ final class BackupRestoreCommand extends BaseCommand {
       }
       throw e;
     }
+  }
+
+  /** Jobs that were cancelled or delivered after the backup would run as the broker starts. */
+  private void pauseSchedules(MetaStore meta) throws IOException {
+    pausedSchedules = SchedulePauses.pauseAll(meta);
   }
 
   private Bucket openBucket(String url) {
@@ -170,6 +183,11 @@ final class BackupRestoreCommand extends BaseCommand {
       } else {
         report.onWarning(describeGap());
         report.onWarning(NEXT_STEPS + "\n  " + String.join("\n  ", LossAdvice.LINES));
+      }
+      for (String schedule : pausedSchedules) {
+        report.onWarning(
+            "Schedule '%s' is paused, because its jobs may have been cancelled or delivered since. Once the broker runs, %s."
+                .formatted(schedule, ScheduleRules.resumeAdvice(schedule)));
       }
       if (at != null) {
         report.onWarning("Retention is paused until you run 'minikafka broker resume-retention'.");

@@ -131,6 +131,7 @@ final class LogRepairCommand extends ChangeCommand {
         .getRewrittenFilesList()
         .forEach(name -> lines.add("  %s %s rewritten".formatted(name, was)));
     repair.getRemovedFilesList().forEach(name -> lines.add("  %s %s deleted".formatted(name, was)));
+    repair.getScheduleWarningsList().forEach(warning -> lines.add("  " + warning));
     return lines;
   }
 }

@@ -31,6 +31,7 @@ public final class ArchiveSource implements Restore.Source {
   private final int minEpoch;
 
   private boolean lacksRecords;
+  private Restore.LossStep afterLoss = Restore.LossStep.NONE;
 
   /** Accepts no loss. */
   public ArchiveSource(InputStream in, Instant now) throws IOException {
@@ -53,6 +54,11 @@ public final class ArchiveSource implements Restore.Source {
             Duration.between(ORIGIN, now).toSeconds() / SECONDS_PER_EPOCH,
             0,
             Integer.MAX_VALUE / 2);
+  }
+
+  /** An archive never knows what followed it, so the step always runs. */
+  public void afterLoss(Restore.LossStep step) {
+    afterLoss = step;
   }
 
   /** Reads to the end before it refuses, so that the operator sees every problem. */
@@ -87,6 +93,7 @@ public final class ArchiveSource implements Restore.Source {
     if (gap.isPresent()) {
       files.resumeOffsets().setRestoreGap(epoch, gap.getAsInt());
     }
+    afterLoss.run(files.meta());
     return true;
   }
 }

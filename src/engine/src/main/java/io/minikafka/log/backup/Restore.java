@@ -4,6 +4,7 @@ import static io.minikafka.log.backup.ExtractedFiles.STAGED_CHECKPOINT;
 
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.FormatVersion;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
@@ -66,6 +67,13 @@ public final class Restore {
         reader.finish();
       };
     }
+  }
+
+  /** Changes the metadata of a restore that may lack later writes, before a broker can start. */
+  public interface LossStep {
+    LossStep NONE = _ -> {};
+
+    void run(MetaStore meta) throws IOException;
   }
 
   public Restore(Disk disk, Path data) {

@@ -26,6 +26,8 @@ import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -111,26 +113,32 @@ public class LogGrpcService implements LogService {
   @Override
   public Uni<LogServiceRepairPartitionResponse> repairPartition(
       LogServiceRepairPartitionRequest request) {
-    return ask(
-        (logs, caller) ->
-            LogMessages.action(request.getAction())
-                .map(
-                    action ->
-                        logs.repair(
-                            caller,
-                            request.getTopic(),
-                            request.getPartition(),
-                            action,
-                            request.getOffset(),
-                            request.getValidateOnly()))
-                .orElseGet(
-                    () ->
-                        Result.refusedFuture(
-                            Refusal.invalid(
-                                "action",
-                                "action is %d, must be 1 (skip) or 2 (cut)"
-                                    .formatted(request.getActionValue())))),
-        LogMessages::repaired);
+    List<String> warnings = new ArrayList<>();
+    return calls.ask(
+        (controls, caller) -> {
+          warnings.addAll(controls.topics().scheduleWarnings(caller).ofRepair(request.getTopic()));
+          return LogMessages.action(request.getAction())
+              .map(
+                  action ->
+                      controls
+                          .logs()
+                          .repair(
+                              caller,
+                              request.getTopic(),
+                              request.getPartition(),
+                              action,
+                              request.getOffset(),
+                              request.getValidateOnly()))
+              .orElseGet(
+                  () ->
+                      Result.refusedFuture(
+                          Refusal.invalid(
+                              "action",
+                              "action is %d, must be 1 (skip) or 2 (cut)"
+                                  .formatted(request.getActionValue()))));
+        },
+        repair ->
+            LogMessages.repaired(repair).toBuilder().addAllScheduleWarnings(warnings).build());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.minikafka.it.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.CommandLineRig;
@@ -47,6 +48,75 @@ class ScheduleCommandsIT {
       assertFails("due time", rig.shell("echo x | MINIKAFKA produce later --key a --at +400d"));
       assertFails("no key", rig.shell("echo x | MINIKAFKA produce later --at +1d"));
     }
+  }
+
+  @Test
+  void produceAndTopicCommandsCatchMistakes() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "jobs");
+      rig.ok("topic", "create", "later");
+      String job = Files.writeString(dir.resolve("job"), "x\n").toString();
+      String empty = Files.writeString(dir.resolve("empty"), "\n").toString();
+      assertFails("not a schedule", rig.run("produce", "jobs", "--file", job, "--at", "+30d"));
+      assertEquals("", rig.ok("consume", "jobs"));
+      assertWarns(
+          "not a schedule",
+          rig.run("produce", "later", "--file", job, "--key", "a", "--at", "+50m"));
+      assertFalse(
+          rig.run("produce", "jobs", "--file", job, "--at", "now").err().contains("warning"));
+      rig.ok("produce", "jobs", "--file", empty, "--key", "a");
+
+      String topics =
+          "topics: [{name: jobs}, {name: later, config: {schedule.target.topic: jobs}}]";
+      String file = Files.writeString(dir.resolve("topics.yaml"), topics).toString();
+      assertFails("--allow-data-loss: it is an ordinary topic", rig.run("apply", "-f", file));
+      String[] alter = {"topic", "alter", "later", "--config", "schedule.target.topic=jobs"};
+      assertFails("add --yes to turn later into a schedule", rig.run(alter));
+      assertContains("up to 1 record will run as jobs", rig.typed("n", String.join(" ", alter)));
+      rig.ok("apply", "-f", file, "--allow-data-loss");
+
+      assertFails("schedule cancel", rig.run("produce", "later", "--file", empty, "--key", "a"));
+      rig.ok("produce", "later", "--file", empty, "--key", "b", "--at", "+1w");
+      rig.ok("produce", "later", "--file", empty, "--key", "c", "--null-value", "");
+      assertEquals(3, rig.ok("consume", "later", "--output", "json").lines().count());
+
+      assertWarns("schedule 'later' wait", rig.run("topic", "delete", "jobs", "--yes"));
+      assertContains("[schedules] Schedule 'later'", rig.run("doctor").out());
+      assertContains("Schedule &#39;later&#39;", rig.broker().body("/ui/"));
+      assertWarns("cancels", rig.run("topic", "delete", "later", "--dry-run"));
+      assertWarns(
+          "'jbos' does not exist",
+          rig.run("topic", "create", "other", "--config", "schedule.target.topic=jbos"));
+    }
+  }
+
+  @Test
+  void aRestoredArchiveHasItsSchedulesPaused() throws Exception {
+    String archive = dir.resolve("archive").toString();
+    try (var rig = new CommandLineRig(Files.createDirectory(dir.resolve("old")))) {
+      rig.ok("topic", "create", "later", "--config", "schedule.target.topic=jobs");
+      String job = Files.writeString(dir.resolve("job"), "x\n").toString();
+      rig.ok("produce", "later", "--file", job, "--key", "a");
+      rig.ok("backup", "create", archive);
+      var restored =
+          rig.run("backup", "restore", archive, "--data-dir", dir.resolve("data").toString());
+      assertWarns("minikafka schedule resume later", restored);
+    }
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "jobs");
+      Poll.await(() -> rig.run("doctor").out().contains("the schedule is paused"));
+      Poll.await(
+          () ->
+              rig.broker()
+                  .body("/q/metrics")
+                  .matches("(?s).*\\nminikafka_schedule_lateness_seconds [1-9].*"));
+      assertEquals("", rig.ok("consume", "jobs"));
+    }
+  }
+
+  private static void assertWarns(String warning, Launcher.Result result) {
+    assertEquals(0, result.exitCode(), result::err);
+    assertContains(warning, result.err());
   }
 
   private static void assertFails(String error, Launcher.Result result) {

@@ -50,6 +50,7 @@ public final class RestoreSource implements Restore.Source {
   private int downloads;
   private boolean lossless;
   private ClaimGuard guard = ClaimGuard.NONE;
+  private Restore.LossStep afterLoss = Restore.LossStep.NONE;
 
   private record ReadHead(OwnerKey key, Head head, long readNanos) {}
 
@@ -107,6 +108,11 @@ public final class RestoreSource implements Restore.Source {
   /** Replaces the guard. Call it before the restore runs. */
   public void guardWith(ClaimGuard next) {
     guard = next;
+  }
+
+  /** Sets what runs unless the restore {@link #wasLossless}. */
+  public void afterLoss(Restore.LossStep step) {
+    afterLoss = step;
   }
 
   private ReadHead currentHead() throws IOException {
@@ -178,6 +184,7 @@ public final class RestoreSource implements Restore.Source {
       files.resumeOffsets().setRestoreGap(epoch, options.gap().getAsInt());
     }
     if (!options.claim()) {
+      afterLoss.run(files.meta());
       return true;
     }
     Head head =
@@ -196,6 +203,8 @@ public final class RestoreSource implements Restore.Source {
     if (lossless) {
       // Only the first start knows that nothing was lost, and it may be interrupted.
       files.resumeOffsets().setRestoreGap(epoch, 0);
+    } else {
+      afterLoss.run(files.meta());
     }
     guard.afterClaim();
     return true;
