@@ -22,10 +22,10 @@ interface FetchPlan<R> {
     return 0;
   }
 
-  /**
-   * Whether a read may now block on the disk, or take too long for an event loop. It also selects
-   * what the next {@link #read} covers, so call it first, on the connection's thread.
-   */
+  /** Selects what the next {@link #read} covers. Call it first, on the connection's thread. */
+  default void beforeRead() {}
+
+  /** Whether the next {@link #read} may block on the disk, or take too long for an event loop. */
   boolean mayBlock();
 
   /**

@@ -170,6 +170,7 @@ final class FetchRun<R> {
     if (!doneWaiting) {
       visibleWhenRead = visible();
     }
+    plan.beforeRead();
     if (!plan.mayBlock()) {
       Optional<FetchPlan.Attempt<R>> attempt = tryRead(/* onWorker= */ false);
       if (attempt.isEmpty() || !plan.isForWorker()) {

@@ -4,7 +4,6 @@ import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Fetcher.PartitionData;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
@@ -195,7 +194,7 @@ public final class FetchSession {
   }
 
   /**
-   * Like {@link Fetcher#fetch}, but replies only with partitions that are new, or have records, an
+   * Like {@link Fetches#fetch}, but replies only with partitions that are new, or have records, an
    * error, or a changed high watermark or log start. The first reply is in request order.
    *
    * @param locate finds and authorizes a partition that is new or had an error
@@ -333,10 +332,10 @@ public final class FetchSession {
   private final class Plan implements FetchPlan<List<PartitionData>> {
     private final List<Entry> included = new ArrayList<>();
     private final List<Position> positions = new ArrayList<>();
-    private final Fetcher fetcher;
+    private final FetchPlan<List<PartitionData>> fetcher;
 
     Plan(Fetcher.Limits limits, FetchEncoder encoder) {
-      fetcher = new Fetcher(connection, positions, limits, encoder, 0, totalMaxBytes);
+      fetcher = Fetches.plan(connection, positions, limits, encoder, 0, totalMaxBytes);
     }
 
     void add(Entry entry, Result<Target> located) {
@@ -378,8 +377,13 @@ public final class FetchSession {
     }
 
     @Override
-    public boolean mayBlock() {
+    public void beforeRead() {
       addSignalled();
+      fetcher.beforeRead();
+    }
+
+    @Override
+    public boolean mayBlock() {
       return fetcher.mayBlock();
     }
 

@@ -5,7 +5,6 @@ import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.BufferSource;
-import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.PreparedFetch.Part;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;
@@ -35,7 +34,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +51,9 @@ import org.jspecify.annotations.Nullable;
  * not spin during an outage.
  *
  * <p>A Kafka fetch may begin with records that another instance has read for it; see {@link
- * ReadAhead}.
+ * AdoptingFetch}.
  */
-public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
+public final class Fetcher implements FetchPlan<List<PartitionData>> {
   /** A fetch of more partitions than this is read on a worker thread. */
   private static final int MANY_PARTITIONS = 256;
 
@@ -121,25 +119,14 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   }
 
   /**
-   * The result for one partition. The receiver must send or release the records. The meaning of
-   * {@code from} and {@code to} depends on the error:
+   * Records with which a response begins, as if their partitions were read first.
    *
-   * <ul>
-   *   <li>NONE: {@code to} is the next offset to read.
-   *   <li>DAMAGED_RANGE: they are the start and end of the corrupt offsets.
-   *   <li>LOG_TRUNCATED: {@code from} is a log epoch (a counter that rises at every broker start
-   *       and log truncation), and {@code to} is that epoch's end offset.
-   * </ul>
+   * @param parts by the index of their position, in ascending order
+   * @param full whether they leave no space for other partitions
    */
-  public record PartitionData(
-      BrokerError error,
-      long highWatermark,
-      long lastStableOffset,
-      long logStart,
-      int epoch,
-      long from,
-      long to,
-      Blob records) {}
+  record HeadStart(Map<Integer, Part> parts, boolean full) {
+    static final HeadStart NONE = new HeadStart(Map.of(), false);
+  }
 
   /**
    * How one partition's entries get into the response.
@@ -163,12 +150,6 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private final long minBytes;
   private boolean omitsRecords;
 
-  /** Whether this fetch has yet to ask for the records that were read ahead. */
-  private boolean mayAdopt;
-
-  /** The records with which the next read begins. */
-  private @Nullable PreparedFetch adopting;
-
   /** Set if this fetcher reads ahead, for a request that has not arrived. */
   private @Nullable PreparedFetch preparing;
 
@@ -182,48 +163,9 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private long bytes;
 
   /** The part of {@link #bytes} that was read ahead, and so costs this thread no time. */
-  private long adoptedBytes;
+  private long headStartBytes;
 
-  /** Reads, waits for {@code minBytes} if necessary, and replies in the order of the positions. */
-  public static void fetch(
-      Session session,
-      List<Position> positions,
-      Limits limits,
-      FetchEncoder encoder,
-      Consumer<Reply<List<PartitionData>>> done) {
-    run(session, positions, limits, encoder, done).start();
-  }
-
-  /** Like {@link #fetch}, but waits neither for new records nor for the bucket. */
-  static void fetchNow(
-      Session session,
-      List<Position> positions,
-      Limits limits,
-      FetchEncoder encoder,
-      Consumer<Reply<List<PartitionData>>> done) {
-    run(session, positions, limits, encoder, done).neverWaiting().start();
-  }
-
-  private static FetchRun<List<PartitionData>> run(
-      Session session,
-      List<Position> positions,
-      Limits limits,
-      FetchEncoder encoder,
-      Consumer<Reply<List<PartitionData>>> done) {
-    long totalMaxBytes = 0;
-    for (Position at : positions) {
-      totalMaxBytes += at.maxBytes;
-    }
-    Fetcher fetcher =
-        new Fetcher(session, positions, limits, encoder, session.nextRotation(), totalMaxBytes);
-    long waitNanos = positions.isEmpty() ? 0 : limits.waitNanos(session.data());
-    return new FetchRun<>(fetcher, session, waitNanos, done);
-  }
-
-  /**
-   * The caller may add positions between reads. {@code totalMaxBytes} is the sum of all positions'
-   * byte limits, including those added later.
-   */
+  /** See {@link Fetches#plan}. */
   Fetcher(
       Session session,
       List<Position> positions,
@@ -237,7 +179,6 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     this.encoder = encoder;
     this.converts = encoder.converts();
     this.firstEntryOfEach = limits.api == Api.NATIVE_V0;
-    this.mayAdopt = limits.api == Api.KAFKA_FETCH;
     this.limits = limits;
     this.rotation = rotation;
     long asked = Math.min(Integer.toUnsignedLong(limits.maxBytes), data.limits().maxFetchBytes());
@@ -265,17 +206,18 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   @Override
   public boolean mayBlock() {
-    if (mayAdopt && !omitsRecords) {
-      mayAdopt = false;
-      adopting = session.readAhead.onFetch(this).orElse(null);
-    }
+    return mayBlock(_ -> true);
+  }
+
+  /** Like {@link #mayBlock()}, for a read of only some positions. */
+  boolean mayBlock(Predicate<Position> isRead) {
     boolean slow = positions.size() > MANY_PARTITIONS;
     long copied = 0;
     for (int i = 0; i < positions.size() && !slow; i++) {
       Position at = positions.get(i);
       if (at.partition != null
           && at.offset < limits.isolation.end(at.partition)
-          && (adopting == null || !adopting.replacesRead(cursor(at, at.offset)))) {
+          && isRead.test(at)) {
         boolean tailing = limits.isolation.end(at.partition) - at.offset <= TAIL_OFFSETS;
         copied += converts && !tailing ? at.maxBytes(budget) : 0;
         slow =
@@ -339,17 +281,20 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   @Override
   public Attempt<List<PartitionData>> read(boolean onWorker) {
-    this.onWorker = onWorker;
-    return readUpTo(onWorker || converts ? room() : budget);
+    return read(onWorker, HeadStart.NONE);
   }
 
-  private Attempt<List<PartitionData>> readUpTo(int maxBytes) {
+  Attempt<List<PartitionData>> read(boolean onWorker, HeadStart start) {
+    this.onWorker = onWorker;
+    return readUpTo(onWorker || converts ? room() : budget, start);
+  }
+
+  private Attempt<List<PartitionData>> readUpTo(int maxBytes, HeadStart start) {
     left = maxBytes;
     needsWorker = false;
     complete = false;
     records = 0;
     bytes = 0;
-    adoptedBytes = 0;
     long first = limits.api.isKafka() && left >= limits.maxBytes ? 0 : rotation;
     full = omitsRecords;
     boolean awaitsBucket = false;
@@ -357,9 +302,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     Access access = session.access();
     PartitionData[] results = new PartitionData[positions.size()];
     try {
-      if (adopting != null) {
-        adopt(adopting, results);
-      }
+      begin(start, results);
       for (int i = 0; i < results.length; i++) {
         int index = (int) ((first + i) % results.length);
         Position at = positions.get(index);
@@ -373,8 +316,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       discard(Arrays.stream(results).filter(Objects::nonNull).toList());
       throw e;
     }
-    if (needsWorker && adoptedBytes > 0) {
-      // A worker would read the adopted records again. The next response begins with the rest.
+    if (needsWorker && headStartBytes > 0) {
+      // A worker would read the head start again. The next response begins with the rest.
       needsWorker = false;
       complete = true;
     }
@@ -384,39 +327,25 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   }
 
   private PartitionData count(Position at, PartitionData result) {
-    int length = result.records.length();
+    int length = result.records().length();
     at.availableBytes = length;
     bytes += length;
     left = Math.max(0, left - length);
-    complete |= result.error != BrokerError.NONE && !at.awaitsBucket;
+    complete |= result.error() != BrokerError.NONE && !at.awaitsBucket;
     return result;
   }
 
-  /** Puts the prepared records into the response, as if their partitions were read first. */
-  private void adopt(PreparedFetch prepared, PartitionData[] results) {
-    adopting = null;
-    Map<Cursor, Part> parts = prepared.take();
-    int served = parts.size();
-    for (int i = 0; i < results.length && !parts.isEmpty(); i++) {
-      Position at = positions.get(i);
-      Part part = at.partition == null ? null : parts.remove(cursor(at, at.offset));
-      if (at.partition != null && part != null) {
-        at.records = part.records();
-        results[i] = count(at, accept(at, at.partition, part.data().records, part.data().to));
-      }
+  private void begin(HeadStart start, PartitionData[] results) {
+    for (var entry : start.parts.entrySet()) {
+      Position at = positions.get(entry.getKey());
+      PartitionData read = entry.getValue().data();
+      at.records = entry.getValue().records();
+      Partition partition = Objects.requireNonNull(at.partition);
+      results[entry.getKey()] = count(at, accept(at, partition, read.records(), read.to()));
     }
-    if (served == 0 || !parts.isEmpty()) {
-      // The records were dropped, or a log has changed, after mayBlock() had relied on them.
-      PreparedFetch.release(parts.values());
-      needsWorker = !onWorker;
-      full |= needsWorker;
-      return;
-    }
-    adoptedBytes = bytes;
-    if (prepared.isFull(served)) {
-      full = true;
-      complete = true;
-    }
+    headStartBytes = bytes;
+    full |= start.full;
+    complete |= start.full;
   }
 
   /** Returns the error that the request gets for a partition at any offset, or null. */
@@ -543,7 +472,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     boolean verbatim = cold || (sparse && !converted);
     boolean copies = converted || verbatim;
     boolean spills = copies && preparing == null && !data.pool().hasSpaceFor(stored.length());
-    boolean slow = spills || (copies && bytes - adoptedBytes + stored.length() > MANY_BYTES);
+    boolean slow = spills || (copies && bytes - headStartBytes + stored.length() > MANY_BYTES);
     return new CopyPlan(verbatim, sparse, spills, slow && !onWorker);
   }
 
@@ -712,30 +641,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     for (int i = 0; i < response.size(); i++) {
       Position at = positions.get(i);
       PartitionData read = response.get(i);
-      if (at.partition != null && read.records.length() > 0) {
-        data.observer().onPartitionFetched(at.partition.id(), at.records, read.records.length());
+      if (at.partition != null && read.records().length() > 0) {
+        data.observer().onPartitionFetched(at.partition.id(), at.records, read.records().length());
       }
     }
-    if (limits.api == Api.KAFKA_FETCH) {
-      expectNext(response);
-    }
-  }
-
-  private void expectNext(List<PartitionData> response) {
-    List<Cursor> waiting = new ArrayList<>();
-    List<Cursor> served = new ArrayList<>();
-    for (int i = 0; i < response.size(); i++) {
-      Position at = positions.get(i);
-      PartitionData read = response.get(i);
-      if (read.error != BrokerError.NONE) {
-        session.readAhead.clear();
-        return;
-      }
-      if (read.to < at.seenEnd) {
-        (read.records.length() > 0 ? served : waiting).add(cursor(at, read.to));
-      }
-    }
-    session.readAhead.expect(this, waiting, served);
   }
 
   /** Returns where a read would now find records, in request order. */
@@ -754,7 +663,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     return backlog;
   }
 
-  private Cursor cursor(Position at, long offset) {
+  Cursor cursor(Position at, long offset) {
     Partition partition = Objects.requireNonNull(at.partition);
     return new Cursor(
         partition,
@@ -787,7 +696,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   List<Part> readAhead(PreparedFetch target, int maxBytes) {
     preparing = target;
     onWorker = true;
-    List<PartitionData> read = readUpTo(maxBytes).response();
+    List<PartitionData> read = readUpTo(maxBytes, HeadStart.NONE).response();
     return IntStream.range(0, read.size())
         .mapToObj(i -> new Part(read.get(i), positions.get(i).records))
         .toList();
@@ -795,6 +704,6 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   @Override
   public void discard(List<PartitionData> response) {
-    response.forEach(partition -> partition.records.release());
+    response.forEach(partition -> partition.records().release());
   }
 }

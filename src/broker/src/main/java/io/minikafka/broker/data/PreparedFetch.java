@@ -1,7 +1,6 @@
 package io.minikafka.broker.data;
 
 import io.minikafka.broker.api.BufferPool.Spare;
-import io.minikafka.broker.data.Fetcher.PartitionData;
 import io.minikafka.result.BrokerError;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * The records that {@link ReadAhead} has read for one expected fetch. They are in spare memory
@@ -44,13 +44,13 @@ final class PreparedFetch {
     this.cursors = cursors;
   }
 
-  /** Runs on a worker. {@code fetcher} has one position for each cursor. */
-  void read(Fetcher fetcher, Spare memory, int maxBytes) {
+  /** Runs on a worker. {@code reader} returns one part for each cursor. */
+  void read(Supplier<List<Part>> reader, Spare memory) {
     List<Part> results = List.of();
     boolean kept = false;
     try {
       if (state.compareAndSet(Phase.QUEUED, Phase.READING)) {
-        results = fetcher.readAhead(this, maxBytes);
+        results = reader.get();
         kept = keep(results, memory);
       }
     } catch (RuntimeException e) {

@@ -134,7 +134,7 @@ final class ReadAhead {
 
   private void read(PreparedFetch next, Fetcher fetcher, Spare memory, int bytes) {
     try {
-      next.read(fetcher, memory, bytes);
+      next.read(() -> fetcher.readAhead(next, bytes), memory);
     } finally {
       session.peer().execute(this::onReadEnded);
     }

@@ -331,7 +331,7 @@ public final class ShareFetch {
       positions.add(new Position(locate(id), read.first, 0, read.maxBytes()).upTo(read.end));
       overhead += RANGE_BYTES * (read.end - read.first);
     }
-    Fetcher.fetchNow(
+    Fetches.fetchNow(
         connection,
         positions,
         format.limits(request.maxBytes, overhead, isolation),
@@ -341,8 +341,7 @@ public final class ShareFetch {
                 .encode(entries, partition, fromOffset, aborted),
         reply -> {
           switch (reply) {
-            case Reply.Answer<List<Fetcher.PartitionData>>(var results) ->
-                onRead(positions, results);
+            case Reply.Answer<List<PartitionData>>(var results) -> onRead(positions, results);
             case Reply.Failure<?>(Refusal why) -> {
               Runnable fail = () -> fail(List.copyOf(reads.keySet()), why);
               ask(nothingSent(), _ -> fail.run(), _ -> fail.run());
@@ -361,7 +360,7 @@ public final class ShareFetch {
     return new ShareRequest.Adjust(session.worker, adjustments);
   }
 
-  private void onRead(List<Position> positions, List<Fetcher.PartitionData> results) {
+  private void onRead(List<Position> positions, List<PartitionData> results) {
     var position = positions.iterator();
     Map<PartitionId, Adjustment> adjustments = new HashMap<>();
     var result = results.iterator();
@@ -400,7 +399,7 @@ public final class ShareFetch {
     }
   }
 
-  private void take(PartitionId id, ShareRead read, Fetcher.PartitionData result) {
+  private void take(PartitionId id, ShareRead read, PartitionData result) {
     read.complete(result);
     List<DeliveredRange> delivered = read.delivered();
     if (delivered.isEmpty()) {

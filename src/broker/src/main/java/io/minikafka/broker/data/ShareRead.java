@@ -99,7 +99,7 @@ final class ShareRead {
   }
 
   /** Records the result. The fetcher may have dropped the batches that {@link #scan} saw. */
-  void complete(Fetcher.PartitionData read) {
+  void complete(PartitionData read) {
     if (read.records().length() == 0) {
       batches.clear();
       coveredEnd = read.error() == BrokerError.NONE ? read.to() : first;

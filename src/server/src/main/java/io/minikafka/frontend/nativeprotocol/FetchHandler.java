@@ -9,8 +9,9 @@ import io.minikafka.broker.data.FetchSession;
 import io.minikafka.broker.data.FetchSession.PartitionKey;
 import io.minikafka.broker.data.Fetcher;
 import io.minikafka.broker.data.Fetcher.Limits;
-import io.minikafka.broker.data.Fetcher.PartitionData;
+import io.minikafka.broker.data.Fetches;
 import io.minikafka.broker.data.Isolation;
+import io.minikafka.broker.data.PartitionData;
 import io.minikafka.broker.data.Position;
 import io.minikafka.broker.data.Session;
 import io.minikafka.directory.LeaderEpochs;
@@ -49,7 +50,7 @@ final class FetchHandler {
       positions.add(new Position(located, one.offset(), one.lastEpoch(), one.maxBytes()));
     }
     long overhead = HEADER_BYTES + (long) V1_PARTITION_BYTES * asked.size();
-    Fetcher.fetch(
+    Fetches.fetch(
         session,
         positions,
         limits(request, overhead),
@@ -150,7 +151,7 @@ final class FetchHandler {
       // UTF-8 takes at most three bytes per char.
       overhead += V0_PARTITION_BYTES + 3L * one.topic().length();
     }
-    Fetcher.fetch(
+    Fetches.fetch(
         session,
         positions,
         new Limits(

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.data.FetchSession.PartitionKey;
-import io.minikafka.broker.data.Fetcher.PartitionData;
 import io.minikafka.broker.data.ReplayingConsumer.Received;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.partition.Partition;

@@ -9,7 +9,6 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.FetchSession.Change;
 import io.minikafka.broker.data.FetchSession.PartitionKey;
 import io.minikafka.broker.data.FetchSession.Update;
-import io.minikafka.broker.data.Fetcher.PartitionData;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.caller.Caller;
 import io.minikafka.codec.Blob;
@@ -215,7 +214,7 @@ final class ReplayingConsumer implements AutoCloseable {
             .map(one -> new Position(locate(one.key()), one.offset(), 0, one.maxBytes()))
             .map(position -> position.inLeaderEpoch(leaderEpoch))
             .toList();
-    Fetcher.fetch(
+    Fetches.fetch(
         session,
         positions,
         limits,

@@ -11,8 +11,10 @@ import io.minikafka.broker.data.FetchSession.Change;
 import io.minikafka.broker.data.FetchSession.PartitionKey;
 import io.minikafka.broker.data.FetchSession.Update;
 import io.minikafka.broker.data.Fetcher;
+import io.minikafka.broker.data.Fetches;
 import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.data.PartitionData;
 import io.minikafka.broker.data.Position;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
@@ -185,14 +187,14 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
                 .inLeaderEpoch(one.currentLeaderEpoch()));
       }
     }
-    Fetcher.fetch(
+    Fetches.fetch(
         call.session(),
         positions,
         limits(request, overhead),
         encoder,
         reply -> {
           switch (reply) {
-            case Reply.Answer<List<Fetcher.PartitionData>>(var read) ->
+            case Reply.Answer<List<PartitionData>>(var read) ->
                 call.respond(response(request, call, changes(request, read.iterator()::next)));
             case Reply.Failure<?>(var why) -> fail(request, call, why.error());
             case Reply.Abandoned<?> _ -> call.abandon();
@@ -206,12 +208,11 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     call.respond(response(request, call, changes(request, () -> failed(error))));
   }
 
-  private static Fetcher.PartitionData failed(BrokerError error) {
-    return new Fetcher.PartitionData(error, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
+  private static PartitionData failed(BrokerError error) {
+    return new PartitionData(error, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
   }
 
-  private static List<Change> changes(
-      FetchRequestData request, Supplier<Fetcher.PartitionData> results) {
+  private static List<Change> changes(FetchRequestData request, Supplier<PartitionData> results) {
     List<Change> all = new ArrayList<>();
     for (FetchTopic topic : request.topics()) {
       UUID id = uuid(topic.topicId());
@@ -285,7 +286,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
   }
 
   private FetchResponseData.PartitionData partition(Change change) {
-    Fetcher.PartitionData read = change.data();
+    PartitionData read = change.data();
     var result =
         new FetchResponseData.PartitionData()
             .setPartitionIndex(change.key().partition())
