@@ -55,9 +55,9 @@ public final class CallMemory {
     return limitBytes / 2 / CALL_BYTES;
   }
 
-  /** How many calls may wait for a job. With the streaming calls, they leave a fifth free. */
+  /** How many calls may wait for a job: 97 in 256 MiB. They fit beside all streaming calls. */
   public long maxWaitingCalls() {
-    return limitBytes * 3 / 10 / WAITING_CALL_BYTES;
+    return limitBytes * 5 / 12 / WAITING_CALL_BYTES;
   }
 
   /** The value for HTTP/2's MAX_CONCURRENT_STREAMS. Clients queue any further calls. */
