@@ -183,7 +183,7 @@ class OffsetGapTest extends LossRig {
   }
 
   @ParameterizedTest
-  @CsvSource({"POWER_LOSS,io.minikafka.log.CrashLosses", "RESTORE,io.minikafka.app.Engine"})
+  @CsvSource({"POWER_LOSS,io.minikafka.log.CrashLosses", "RESTORE,io.minikafka.app.LossRecovery"})
   void onlyTheStartAfterALossLogsTheStepsForApplications(Event event, String logger)
       throws Exception {
     try (var log = new LogLines(logger)) {
