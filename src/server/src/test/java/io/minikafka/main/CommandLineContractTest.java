@@ -102,7 +102,6 @@ class CommandLineContractTest {
           "doctor",
           "upgrade status",
           "upgrade finalize",
-          "bucket resume-retention",
           "cluster status",
           "cluster decommission s4",
           "cluster delete staging --yes",

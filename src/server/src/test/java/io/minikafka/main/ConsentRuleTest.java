@@ -44,7 +44,6 @@ class ConsentRuleTest {
           new Row(Decision.NEEDS_YES, "broker resume-retention, upgrade finalize, cluster delete"),
           new Row(Decision.NEEDS_YES, "bucket erase-history, bucket accept-loss, bucket claim"),
           new Row(Decision.NEEDS_YES_FOR_A_LOSS, "topic alter, topic delete-records"),
-          new Row(Decision.NEEDS_YES_FOR_A_LOSS, "bucket resume-retention"),
           new Row(Decision.NEEDS_YES_FOR_A_LOSS, "acl create, user set-groups, user set-password"),
           // Its prune options and --allow-data-loss are its consent.
           new Row(Decision.ONLY_PROMPTS, "apply"),

@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
       BucketPointsCommand.class,
       BucketEraseHistoryCommand.class,
       BucketAcceptLossCommand.class,
-      BucketClaimCommand.class,
-      BucketResumeRetentionCommand.class
+      BucketClaimCommand.class
     })
 public final class BucketCommand {}

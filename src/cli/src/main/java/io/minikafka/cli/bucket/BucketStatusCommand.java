@@ -6,7 +6,6 @@ import io.minikafka.admin.v1.BucketRequests;
 import io.minikafka.admin.v1.BucketServiceDescribeRequest;
 import io.minikafka.admin.v1.BucketServiceDescribeResponse;
 import io.minikafka.cli.command.AdminCommand;
-import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
@@ -36,7 +35,7 @@ final class BucketStatusCommand extends AdminCommand {
   public Integer call() throws IOException {
     var request = BucketServiceDescribeRequest.newBuilder().setProbe(true).build();
     BucketServiceDescribeResponse status = admin.bucket(stub -> stub.describe(request));
-    String held = retentionWarning(admin);
+    String held = retentionWarning();
     if (output.isJson()) {
       json(status).putNonEmpty("retentionWarning", held).print();
     } else {
@@ -46,7 +45,7 @@ final class BucketStatusCommand extends AdminCommand {
   }
 
   /** What a hold or a pause will delete; empty if nothing. */
-  static String retentionWarning(AdminOption admin) throws IOException {
+  private String retentionWarning() throws IOException {
     return admin
         .broker(stub -> stub.describe(BrokerServiceDescribeRequest.getDefaultInstance()))
         .getRetentionHold()

@@ -16,8 +16,6 @@ import io.minikafka.admin.v1.BucketServiceEraseHistoryRequest;
 import io.minikafka.admin.v1.BucketServiceEraseHistoryResponse;
 import io.minikafka.admin.v1.BucketServiceListPointsRequest;
 import io.minikafka.admin.v1.BucketServiceListPointsResponse;
-import io.minikafka.admin.v1.BucketServiceResumeRetentionRequest;
-import io.minikafka.admin.v1.BucketServiceResumeRetentionResponse;
 import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.BucketStatus;
 import io.minikafka.bucket.RequestCounters.Operation;
@@ -73,17 +71,6 @@ public class BucketGrpcService implements BucketService {
     return withBucket(
         (bucket, caller) -> bucket.claim(caller, request.getValidateOnly()),
         BucketGrpcService::message);
-  }
-
-  @Override
-  public Uni<BucketServiceResumeRetentionResponse> resumeRetention(
-      BucketServiceResumeRetentionRequest request) {
-    return calls.ask(
-        (controls, caller) -> controls.broker().resumeRetention(caller, request.getValidateOnly()),
-        held ->
-            BucketServiceResumeRetentionResponse.newBuilder()
-                .setWasPaused(held.isPresent())
-                .build());
   }
 
   @Override

@@ -25,6 +25,9 @@ class ProtoBreakingTest {
   private static final String INTENDED_BREAKS =
       """
       Previously present field "1" with name "accept_groups" on message "AclServiceListRequest" was deleted.
+      Previously present message "BucketServiceResumeRetentionRequest" was deleted from file.
+      Previously present message "BucketServiceResumeRetentionResponse" was deleted from file.
+      Previously present RPC "ResumeRetention" on service "BucketService" was deleted.
       """;
 
   @TempDir Path temp;

@@ -140,7 +140,7 @@ class BucketRestoreIT {
       try (BrokerProcess leader = start("leader", flags)) {
         assertEquals(RECORDS, ask(leader, "consume t"));
         assertTrue(ask(leader, "bucket status").contains("has paused retention"));
-        assertEquals("resumed retention\n", ask(leader, "bucket resume-retention --yes"));
+        assertEquals("resumed retention\n", ask(leader, "broker resume-retention --yes"));
         Node.await("a healthy bucket", () -> status(leader).path("healthy").asBoolean());
       }
     }

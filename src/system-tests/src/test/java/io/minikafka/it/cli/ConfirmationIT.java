@@ -75,7 +75,7 @@ class ConfirmationIT {
     script("topic alter g --partitions 2");
     script("topic delete-records g 0 --before 0");
     script("topic delete-records g 1 --before -1");
-    script("bucket resume-retention");
+    script("broker resume-retention");
     assertEquals(100, records("g"));
 
     script("topic delete-records g 0 --before 10 --yes");

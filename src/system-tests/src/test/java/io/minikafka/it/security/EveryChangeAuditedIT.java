@@ -206,7 +206,6 @@ public class EveryChangeAuditedIT {
         "cluster.decommission 127.0.0.1 not-possible");
     refused("ClusterService Delete", "cluster_id:'old'", "cluster.delete old not-possible");
     grpc("BrokerService ResumeRetention", "", "broker.resume-retention ok");
-    grpc("BucketService ResumeRetention", "", "broker.resume-retention ok");
   }
 
   private void groups() throws Exception {

@@ -50,10 +50,11 @@ class LoweredDefaultIT {
       awaitDeletion(broker, "own");
       assertEquals(20, count(broker, "held"));
 
-      String refusal = run(broker, 2, "bucket resume-retention").err();
-      assertTrue(refusal.contains("add --yes") && refusal.contains(reason), refusal);
+      var refusal = run(broker, 2, "broker resume-retention");
+      assertTrue(refusal.err().contains("add --yes"), refusal::err);
+      assertTrue(refusal.out().contains(reason), refusal::out);
       assertEquals(20, count(broker, "held"));
-      run(broker, 0, "bucket resume-retention --yes");
+      run(broker, 0, "broker resume-retention --yes");
       awaitDeletion(broker, "held");
     }
   }

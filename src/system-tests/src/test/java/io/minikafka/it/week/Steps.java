@@ -259,7 +259,7 @@ final class Steps implements AutoCloseable {
     jobs.setProvisional(false);
     deployment.startBrokers();
     if (deployment.setup.hasBucket()) {
-      deployment.run("bucket resume-retention --yes");
+      deployment.run("broker resume-retention --yes");
     }
     awaitProgress();
     audit.check();
