@@ -44,7 +44,7 @@
 {{- with .Values.bucket }}
 {{- $provider := include "minikafka.provider" $ }}
 {{- $access := print $provider " " .credentials }}
-{{- $azure := .azure | default dict }}
+{{- $azure := .azure }}
 {{- $hasAzure := or $azure.account $azure.clientId $azure.tenantId }}
 {{- if and (not .url) (eq (include "minikafka.mode" $) "no-volume") }}
 {{- fail "persistence.enabled=false needs bucket.url, or each new pod would lose all data" }}
