@@ -15,7 +15,7 @@ import io.minikafka.client.ServerAddress;
 import java.time.Duration;
 import java.util.List;
 
-/** Like {@link KafkaEcho}. It uses only the API of 0.2.0, so it also runs with that jar. */
+/** Like {@link KafkaEcho}. It also runs with the last release's jar. */
 final class NativeEcho {
   private NativeEcho() {}
 
