@@ -33,6 +33,15 @@ public final class MemoryBudget {
   /** A bucket's HTTP client, the index of its cache, and the buffers of a recovery point. */
   private static final long BUCKET_BYTES = 5 << 20;
 
+  /**
+   * Half a schedule's window must last while its log is read. With this loan, that is 80 seconds at
+   * 300 jobs a second in 256 MiB, which is enough for ten million jobs at 30 MB/s.
+   */
+  private static final int SCHEDULES_LOAN_PERCENT = 10;
+
+  /** Recovery points borrow this much before the schedules get that loan. */
+  private static final int RECOVERY_POINTS_FIRST_PERCENT = 20;
+
   /** What the heap is used for. */
   public enum Share {
     /**
@@ -210,7 +219,7 @@ public final class MemoryBudget {
     long most = withLoan(Share.COMPACTION, Long.MAX_VALUE);
     long limit = atMost(most, "storage.compaction-memory-bytes", configured);
     return () -> {
-      long lent = hasSchedules.getAsBoolean() ? scheduleBytes() : 0;
+      long lent = hasSchedules.getAsBoolean() ? schedulesPartOfCompaction() : 0;
       return Math.min(limit, Math.max(compactionPoolBytes() - lent, bytes(Share.COMPACTION) / 2));
     };
   }
@@ -220,11 +229,24 @@ public final class MemoryBudget {
   }
 
   /**
-   * The heap for the next jobs of all schedules at present: compaction's share, and half of its
-   * loan. Compaction keeps at least half of its share, which the margin covers.
+   * The heap for the next jobs of all schedules at present. They return a loan at their next step,
+   * by evicting jobs.
    */
   public long scheduleBytes() {
+    return schedulesPartOfCompaction() + schedulesLoan();
+  }
+
+  /**
+   * Compaction's share, and half of its loan. Compaction keeps at least half of its share, which
+   * the margin covers.
+   */
+  private long schedulesPartOfCompaction() {
     return (bytes(Share.COMPACTION) + compactionPoolBytes()) / 2;
+  }
+
+  private long schedulesLoan() {
+    long spare = unlentBytes() - percent(RECOVERY_POINTS_FIRST_PERCENT);
+    return Math.clamp(spare, 0, percent(SCHEDULES_LOAN_PERCENT));
   }
 
   public void lendToSchedulesWhile(BooleanSupplier inUse) {
@@ -236,8 +258,13 @@ public final class MemoryBudget {
    * buffers and the margin cover, and what the other borrowers cannot take.
    */
   public long recoveryPointBytes() {
+    return heapBytes / 25 + unlentBytes() - (hasSchedules.getAsBoolean() ? schedulesLoan() : 0);
+  }
+
+  /** The unused memory that searches and compaction cannot take. */
+  private long unlentBytes() {
     long forOthers = percent(Share.SEARCHES.maxLoanPercent + Share.COMPACTION.maxLoanPercent);
-    return heapBytes / 25 + Math.max(0, unusedBytes() - forOthers);
+    return Math.max(0, unusedBytes() - forOthers);
   }
 
   private long withLoan(Share share, long availableBytes) {

@@ -65,13 +65,18 @@ class MemoryBudgetTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, 6, 4", "38, 10, 2, 1"})
-  void schedulesTakeTheirMemoryFromCompaction(
-      long topics, long groups, long schedules, long compaction) {
+  @CsvSource({"0, 0, 16, 4, 28", "13, 0, 11, 4, 20", "28, 0, 6, 4, 10", "38, 10, 2, 1, 0"})
+  void schedulesBorrowFromCompactionAndFromWhatRecoveryPointsCanSpare(
+      long topics, long groups, long schedules, long compaction, long recoveryPoints) {
     use(topics, groups);
+    long fixed = budget.heapBytes() / 25;
+    long withoutSchedules = Math.max(0, 38 - topics - groups);
+    assertEquals(fixed + withoutSchedules * PERCENT_BYTES, budget.recoveryPointBytes());
+
     budget.lendToSchedulesWhile(() -> true);
     assertEquals(schedules * PERCENT_BYTES, budget.scheduleBytes());
     assertEquals(compaction * PERCENT_BYTES, compactionBytes.getAsLong());
+    assertEquals(fixed + recoveryPoints * PERCENT_BYTES, budget.recoveryPointBytes());
   }
 
   @Test
