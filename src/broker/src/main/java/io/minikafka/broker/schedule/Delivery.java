@@ -54,13 +54,11 @@ final class Delivery {
 
   private static final int MAX_REPEATS = 1_000;
 
-  /** A refill reads for this long between two rounds. */
-  private static final long REFILL_TURN_MS = 250;
-
   private final Target schedule;
   private final Partition log;
   private final Dependencies dependencies;
   private final Window window = new Window();
+  private final RefillPace pace;
 
   /** The finished jobs that no mark covers, because an earlier job was refused. */
   private final NavigableSet<Position> unmarked = new TreeSet<>();
@@ -74,9 +72,6 @@ final class Delivery {
 
   /** The running refill has seen the records below this offset. */
   private long refillNext;
-
-  /** When the last round ended, unless the next one is to begin at once. */
-  private OptionalLong refillTurnFromMs = OptionalLong.empty();
 
   /** No job waits below this offset, so a refill starts here. */
   private long firstWaiting;
@@ -111,6 +106,7 @@ final class Delivery {
     this.schedule = schedule;
     this.log = schedule.partition();
     this.dependencies = dependencies;
+    this.pace = new RefillPace(dependencies.clock);
     this.marks = stored;
     this.filledFrom = log.snapshot();
     this.deliveredToMs = dependencies.clock.getAsLong();
@@ -145,7 +141,7 @@ final class Delivery {
           BrokerError.PARTITION_OFFLINE, "the schedule is offline: " + log.snapshot().offline());
     }
     if (round == null) {
-      if (isTurnOfRefill()) {
+      if (window.isRefilling() && pace.hasTurn()) {
         return completedFuture(refill());
       }
       round = beginRound();
@@ -159,7 +155,7 @@ final class Delivery {
   }
 
   private Round beginRound() {
-    refillTurnFromMs = OptionalLong.empty();
+    pace.endTurn();
     long timeMs = dependencies.clock.getAsLong();
     PartitionStore.Snapshot now = log.snapshot();
     if (marks.exceeds(log.resumeOffset())) {
@@ -222,17 +218,10 @@ final class Delivery {
     return offset + 1;
   }
 
-  private boolean isTurnOfRefill() {
-    if (!window.isRefilling() || refillTurnFromMs.isEmpty()) {
-      return false;
-    }
-    // The clock may have been set back.
-    return Math.abs(dependencies.clock.getAsLong() - refillTurnFromMs.getAsLong()) < REFILL_TURN_MS;
-  }
-
   private Result<Next> refill() {
     if (refillNext >= next) {
       window.endRefill();
+      pace.onRefillEnded();
       return Result.done(Next.READ_MORE);
     }
     return switch (RawRecord.scanCommitted(schedule, refillNext, next, READ_BYTES, this::reapply)) {
@@ -242,7 +231,7 @@ final class Delivery {
       }
       case Result.Refused<Long>(var why) -> {
         // The jobs in the window do not depend on this read, which the next turn retries.
-        refillTurnFromMs = OptionalLong.empty();
+        pace.endTurn();
         boolean jobsWait =
             window.needsRefill() && window.first().dueMs() <= dependencies.clock.getAsLong();
         yield jobsWait ? Result.refused(why) : Result.done(Next.PAUSE);
@@ -263,7 +252,7 @@ final class Delivery {
     noteProgress(due);
     List<Job> jobs = window.firstJobs(due, MAX_REPEATS - unmarked.size(), STEP_BYTES);
     if (jobs.isEmpty()) {
-      return endRound(current, due);
+      return endRound(current, due, target instanceof Result.Done<?>);
     }
     return target.compose(
         topic -> {
@@ -278,15 +267,16 @@ final class Delivery {
         });
   }
 
-  private CompletableFuture<Result<Next>> endRound(Round current, Position due) {
+  private CompletableFuture<Result<Next>> endRound(Round current, Position due, boolean hasTarget) {
     Position finishedTo = Position.min(window.first(), due);
     if (unmarked.lower(finishedTo) != null) {
       // The refused job was cancelled or replaced.
       return mark(current, finishedTo);
     }
     round = null;
-    refillTurnFromMs = OptionalLong.of(dependencies.clock.getAsLong());
-    if (window.tryBeginRefill()) {
+    pace.beginTurn();
+    if (pace.allowsRefill(hasTarget) && window.tryBeginRefill()) {
+      pace.onRefillBegan();
       refillNext = firstWaiting;
       if (window.needsRefill()) {
         // If cancellations have emptied the window, a restart would fill it with the same jobs.

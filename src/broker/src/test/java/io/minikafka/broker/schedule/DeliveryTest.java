@@ -47,6 +47,7 @@ class DeliveryTest {
   private final Map<PartitionId, Long> consumed = new HashMap<>();
   private final List<Copy> copies = new ArrayList<>();
   private SimulatedBroker broker;
+  private long readingMs;
   private long unpaidReadBytes;
   private final FaultyStores stores =
       new FaultyStores((_, _, _, entries) -> unpaidReadBytes += entries.blob().length());
@@ -170,6 +171,24 @@ class DeliveryTest {
     assertEquals("", problem());
   }
 
+  @Test
+  void aScheduleWithoutATargetSpendsLittleTimeOnRefills() throws IOException {
+    create(150, 1);
+    fill(false);
+    var change = List.of(set("schedule.target.topic", ""));
+    done(broker.await(broker.topics.alter("later", change, false)));
+    run(5_000);
+    numbers(500).forEach(key -> send("later", key, clock.millis(), null));
+    readingMs = 0;
+    run(100_000);
+    assertTrue(readingMs > 4_000 && readingMs < 20_000, readingMs + " ms");
+
+    change = List.of(set("schedule.target.topic", "jobs"));
+    done(broker.await(broker.topics.alter("later", change, false)));
+    run(30_000);
+    assertEquals("500", keys().getFirst());
+  }
+
   /** Sends ten jobs for each second, and returns the first due time. */
   private long fill(boolean shuffled) {
     long firstMs = clock.millis() + 10_000;
@@ -233,7 +252,9 @@ class DeliveryTest {
   /** Time passes while the broker is idle, and while it reads. */
   private void run(long ms) {
     for (long endMs = clock.millis() + ms; clock.millis() < endMs; ) {
-      clock.advance(broker.step() ? unpaidReadBytes / READ_BYTES_PER_MS : 10);
+      boolean isBusy = broker.step();
+      readingMs += unpaidReadBytes / READ_BYTES_PER_MS;
+      clock.advance(isBusy ? unpaidReadBytes / READ_BYTES_PER_MS : 10);
       topic("jobs").partitions().forEach(this::consume);
       unpaidReadBytes = 0;
     }
