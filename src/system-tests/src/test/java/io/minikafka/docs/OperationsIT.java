@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs the {@code console} blocks of each manual page against a new broker and compares the output.
  * The commands can run the programs that the page tells the reader to save. A page that calls
- * grpcurl is skipped if grpcurl is not on the path. Without kcat or Python's Kafka client, the
- * page's other commands are still checked.
+ * grpcurl is skipped if grpcurl is not on the path. Without kcat, Node or Python's Kafka client,
+ * the page's other commands are still checked.
  *
  * <p>{@code -Dtranscripts=write} replaces outdated output in the pages, and {@code -Dpage=backup}
  * runs one page.
@@ -91,7 +91,7 @@ class OperationsIT {
     List<String> answers = new ArrayList<>();
     List<String> different = new ArrayList<>();
     List<String> skipped = new ArrayList<>();
-    PagePrograms.save(Files.readString(page), temp, address());
+    PagePrograms.save(withHttpPort(Files.readString(page)), temp, address());
     for (Step step : transcript.steps()) {
       if (lacksClient(step.line())) {
         skipped.add(step.line());
@@ -117,6 +117,7 @@ class OperationsIT {
 
   private boolean lacksClient(String line) throws IOException, InterruptedException {
     return (line.contains("kcat ") && shell.run("command -v kcat").isEmpty())
+        || (line.startsWith("node ") && shell.run("command -v node").isEmpty())
         || (line.startsWith("python3 ")
             && !shell.run("python3 -c 'import confluent_kafka'").isEmpty());
   }
@@ -127,10 +128,11 @@ class OperationsIT {
 
   private String run(Step step) throws IOException, InterruptedException {
     String line =
-        likeness.typed(step.line()).replace("-b " + PagePrograms.ADDRESS, "-b " + address());
+        withHttpPort(likeness.typed(step.line()))
+            .replace("-b " + PagePrograms.ADDRESS, "-b " + address());
     long endNanos = System.nanoTime() + SECONDS.toNanos(PATIENCE_S);
     while (true) {
-      String answer = line.startsWith("grpcurl ") ? snakeCase(grpcurl(line)) : shell.run(line);
+      String answer = line.startsWith("grpcurl ") ? snakeCase(shell.run(line)) : shell.run(line);
       boolean known = !step.answer().isEmpty() && !step.answer().equals("?");
       boolean again = known && looksOnly(line) && System.nanoTime() < endNanos;
       if (!again || new Likeness().alike(step.answer(), answer)) {
@@ -152,7 +154,7 @@ class OperationsIT {
         "(?s)grpcurl .*/(Describe|List\\w*|WatchLag)|minikafka (\\w+ )?(describe|list|lag|info|offsets).*");
   }
 
-  private String grpcurl(String line) throws IOException, InterruptedException {
-    return shell.run(line.replace("localhost:8080", "127.0.0.1:" + broker.httpPort()));
+  private String withHttpPort(String text) {
+    return text.replace("localhost:8080", "127.0.0.1:" + broker.httpPort());
   }
 }

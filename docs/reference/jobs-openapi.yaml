@@ -1,0 +1,242 @@
+openapi: 3.1.0
+info:
+  title: minikafka jobs
+  version: "1"
+  description: >-
+    Sends records and works off jobs. Every error has a JSON body with a message.
+    A request with an Origin header is refused.
+servers:
+  - url: http://localhost:8080
+security:
+  - {}
+  - basic: []
+  - bearer: []
+  - certificate: []
+
+paths:
+  /v1/topics/{topic}/records:
+    post:
+      operationId: send
+      summary: Append the body as one record
+      description: >-
+        Needs write on the topic, and on a schedule's target. The record also keeps the HTTP headers
+        content-type, traceparent, webhook-*, x-github-*, x-hub-signature-256 and stripe-signature,
+        with lower-case names.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - name: key
+          in: query
+          description: Form-encoded bytes. Their murmur2 hash chooses the partition.
+          schema: {type: string}
+        - name: at
+          in: query
+          description: The due time, only in a schedule. A duration after now, or RFC 3339 with a zone.
+          schema: {type: string, examples: ["+1d", "2027-01-31T12:00:00Z"]}
+        - name: "null"
+          in: query
+          description: Sends a null value, which cancels a scheduled job. The body must be empty.
+          schema: {type: boolean, default: false}
+        - name: header
+          in: query
+          description: Further HTTP headers to keep. Credentials and cookies are never kept.
+          schema: {type: array, items: {type: string}}
+        - name: Minikafka-Headers
+          in: header
+          description: The record's headers, form-encoded. A null has no equals sign.
+          schema: {type: string, examples: ["a=1&b=%FF"]}
+      requestBody:
+        content:
+          "*/*":
+            schema: {type: string, format: binary, maxLength: 1048576}
+      responses:
+        "200":
+          description: The record is fsynced, whatever the topic's flush.policy is.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [partition, offset]
+                properties:
+                  partition: {type: integer}
+                  offset: {type: integer, format: int64}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/UnknownTopic"}
+        "408": {$ref: "#/components/responses/SlowBody"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/groups/{group}/topics/{topic}/next:
+    post:
+      operationId: next
+      summary: Lock the next job
+      description: Needs read on the group and the topic. Creates the share group.
+      parameters:
+        - {name: group, in: path, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/topic"
+        - name: wait
+          in: query
+          description: How long to wait for a job, at most 60s.
+          schema: {type: string, default: 20s}
+      responses:
+        "200":
+          description: The job's value.
+          headers:
+            Minikafka-Receipt:
+              description: Identifies this attempt in the routes for receipts.
+              schema: {type: string}
+            Minikafka-Attempt:
+              description: 1 for the first delivery.
+              schema: {type: integer}
+            Minikafka-Partition:
+              schema: {type: integer}
+            Minikafka-Offset:
+              schema: {type: integer, format: int64}
+            Minikafka-Timestamp:
+              description: Milliseconds since 1970.
+              schema: {type: integer, format: int64}
+            Minikafka-Lock-Ms:
+              description: The lock's duration.
+              schema: {type: integer}
+            Minikafka-Key:
+              description: The percent-encoded key, unless it is null.
+              schema: {type: string}
+            Minikafka-Headers:
+              description: The record's headers, form-encoded. A null has no equals sign.
+              schema: {type: string}
+            Minikafka-Null:
+              description: Present if the value is null.
+              schema: {type: boolean}
+            Minikafka-Truncated:
+              description: Present if the key or some headers did not fit into 8 KiB.
+              schema: {type: boolean}
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+        "204":
+          description: No job came in time.
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/UnknownTopic"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/receipts/{receipt}/accept:
+    post:
+      operationId: accept
+      summary: Finish the job
+      parameters:
+        - $ref: "#/components/parameters/receipt"
+      responses:
+        "204": {$ref: "#/components/responses/Changed"}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/receipts/{receipt}/release:
+    post:
+      operationId: release
+      summary: Return the job for another attempt
+      parameters:
+        - $ref: "#/components/parameters/receipt"
+      responses:
+        "204": {$ref: "#/components/responses/Changed"}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/receipts/{receipt}/reject:
+    post:
+      operationId: reject
+      summary: Fail the job without another attempt
+      parameters:
+        - $ref: "#/components/parameters/receipt"
+      responses:
+        "204": {$ref: "#/components/responses/Changed"}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/receipts/{receipt}/renew:
+    post:
+      operationId: renew
+      summary: Start the lock's duration again
+      parameters:
+        - $ref: "#/components/parameters/receipt"
+      responses:
+        "204": {$ref: "#/components/responses/Changed"}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+components:
+  securitySchemes:
+    basic: {type: http, scheme: basic}
+    bearer: {type: http, scheme: bearer}
+    certificate: {type: mutualTLS}
+  parameters:
+    topic: {name: topic, in: path, required: true, schema: {type: string}}
+    receipt:
+      name: receipt
+      in: path
+      required: true
+      description: A job's Minikafka-Receipt. Using it needs read on its group and topic.
+      schema: {type: string}
+  schemas:
+    Error:
+      type: object
+      required: [message]
+      properties:
+        message: {type: string}
+  responses:
+    Changed:
+      description: This request has changed this attempt.
+    Invalid:
+      description: A parameter or the receipt is invalid, or the topic refuses the record.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Unauthenticated:
+      description: The login is missing or wrong.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Forbidden:
+      description: An ACL or the host check refuses the request, or it has an Origin header.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    UnknownTopic:
+      description: The topic does not exist.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    SlowBody:
+      description: The body did not arrive in time. Nothing is stored.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Conflict:
+      description: The group is not a share group, or it has renewal disabled.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Gone:
+      description: The receipt's lock, group or topic is gone. A repeated accept gets this too.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    TooLarge:
+      description: The body exceeds 1 MiB or max.message.bytes, or the key and headers exceed 8 KiB.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    TooMany:
+      description: A quota is exceeded, or too many requests are in progress. Retry.
+      headers: {Retry-After: {description: Seconds., schema: {type: integer}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Unavailable:
+      description: A temporary fault. The request may have taken effect. Retry.
+      headers: {Retry-After: {description: Seconds., schema: {type: integer}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
