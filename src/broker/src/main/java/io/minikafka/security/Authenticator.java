@@ -59,7 +59,7 @@ public final class Authenticator {
   /**
    * Where an authentication attempt comes from.
    *
-   * @param protocol kafka, native, grpc or registry
+   * @param protocol kafka, native, grpc, registry or http
    * @param excludedUsers the users whose passwords are not valid on that listener
    */
   public record Source(String protocol, String host, Set<String> excludedUsers) {

@@ -115,6 +115,14 @@ public enum MeterNames {
       "",
       "Connections of the HTTP port that the broker closed.",
       "reason"),
+  JOB_REQUEST(
+      "http.job.request",
+      Kind.TIMER,
+      "",
+      "Time from a request for jobs to its response, including its wait.",
+      "route"),
+  JOB_RESPONSES(
+      "http.job.responses", Kind.COUNTER, "", "Responses to requests for jobs.", "route", "status"),
 
   TOPICS("topics", Kind.GAUGE, "", "Topics, internal ones included."),
   PARTITIONS("partitions", Kind.GAUGE, "", "Partitions of all topics."),

@@ -58,7 +58,7 @@ public class MetricsObserver implements EngineObserver {
   public MetricsObserver(MeterRegistry registry) {
     meters = new Meters(registry);
     // Registered at zero, so that rate() sees the first failure.
-    for (String protocol : List.of("kafka", "native", "grpc")) {
+    for (String protocol : List.of("kafka", "native", "grpc", "http")) {
       meters.counter(MeterNames.AUTHENTICATION_FAILURES, protocol);
     }
     producedRecords = meters.counter(MeterNames.PRODUCED_RECORDS);

@@ -29,6 +29,7 @@ final class OneOfEach {
     observer.onRequest("FETCH", 1, 2, 1000);
     observer.onConnectionRefused("idle");
     observer.onHttpConnectionRefused("idle", false);
+    new JobMeters(registry).onRequest("send").accept(200);
     Topic topic = StillTopics.of("t", 1);
     gauges().register(registry, () -> List.of(topic));
     new PartitionMeters(registry, 10).onCreated(topic);

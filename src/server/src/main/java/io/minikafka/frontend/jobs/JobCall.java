@@ -6,6 +6,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.frontend.grpc.BrokerAccess;
 import io.minikafka.frontend.grpc.ClientOrigin;
+import io.minikafka.frontend.grpc.http.CallAdmission;
 import io.minikafka.frontend.grpc.http.CallAuthentication;
 import io.minikafka.frontend.grpc.http.JobPaths;
 import io.minikafka.net.DataServer;
@@ -193,6 +194,7 @@ final class JobCall {
       continued = true;
       response().writeContinue();
     }
+    CallAdmission.onBodyResumed(routing);
     if (!request().isEnded()) {
       request().resume();
     }

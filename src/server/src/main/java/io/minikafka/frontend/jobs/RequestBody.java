@@ -25,7 +25,13 @@ final class RequestBody {
   static final int MAX_BYTES = 1 << 20;
 
   /** The HTTP server holds up to 128 KiB of a waiting body on the heap. */
-  private static final int MAX_WAITING = 24;
+  static final int MAX_WAITING = 24;
+
+  /**
+   * A waiting body keeps 64 KiB of its connection's window, which the bodies that have memory need
+   * too. A window is renewed only when half of it has been read, so those that wait must fit twice.
+   */
+  private static final int HTTP2_WINDOW_BYTES = 2 * (MAX_WAITING + 1) * (64 << 10);
 
   private static final String NO_MEMORY = "The broker has no free memory for the body; retry";
 
@@ -95,6 +101,8 @@ final class RequestBody {
       startReading();
     } else if (memory.waiting() > MAX_WAITING) {
       throw JobError.unavailable(NO_MEMORY);
+    } else if (call.request().version() == HttpVersion.HTTP_2) {
+      call.request().connection().setWindowSize(HTTP2_WINDOW_BYTES);
     }
   }
 

@@ -90,6 +90,9 @@ final class HttpConnection extends ChannelDuplexHandler {
   /** When the connection last had a request or a response. The idle timeout runs from then. */
   private long usedNanos;
 
+  /** The requests between {@link #requestStarted} and their end. */
+  private int servedRequests;
+
   /** The ID of the last HTTP/2 stream that the client has opened. */
   private int lastStreamId;
 
@@ -281,7 +284,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     stalled = unread && now - sentNanos >= MILLISECONDS.toNanos(MAX_CHECK_INTERVAL_MS);
     if (unread && now - sentNanos >= MILLISECONDS.toNanos(settings.sendTimeoutMs())) {
       close(HttpCloseReason.SEND_TIMEOUT);
-    } else if (state == State.BUSY) {
+    } else if (state == State.BUSY || (state == State.SERVING && !awaitingRequest)) {
       scheduleCheck(ctx);
     } else if (awaitingRequest
         && now - awaitingSinceNanos >= MILLISECONDS.toNanos(settings.requestTimeoutMs())) {
@@ -320,6 +323,11 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   /** Reports the connection's state and the memory of its calls, which traffic may have changed. */
   private void updateState(ChannelHandlerContext ctx) {
+    reportState(ctx);
+    calls.ifPresent(OpenCalls::report);
+  }
+
+  private void reportState(ChannelHandlerContext ctx) {
     Optional<Http2Connection> streams = http2(ctx);
     State now = streams.map(open -> http2State(ctx, open)).orElseGet(this::notBusy);
     if (now != state || wroteSinceUpdate) {
@@ -327,7 +335,6 @@ final class HttpConnection extends ChannelDuplexHandler {
       wroteSinceUpdate = false;
       connections.setState(now, this);
     }
-    calls.ifPresent(OpenCalls::report);
   }
 
   private State http2State(ChannelHandlerContext ctx, Http2Connection streams) {
@@ -361,6 +368,9 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private State notBusy() {
+    if (servedRequests > 0) {
+      return State.SERVING;
+    }
     return used ? State.USED : State.UNUSED;
   }
 
@@ -386,6 +396,27 @@ final class HttpConnection extends ChannelDuplexHandler {
       case OPEN -> stream.isHeadersSent();
       case IDLE, RESERVED_LOCAL, RESERVED_REMOTE, HALF_CLOSED_LOCAL, CLOSED -> false;
     };
+  }
+
+  /**
+   * Keeps the connection from being replaced during a request, if the limits allow it. Run the
+   * result when the request has ended.
+   */
+  Runnable requestStarted() {
+    if (servedRequests == 0 && !connections.hasRoomForRequest()) {
+      // As the newest of its group, the connection is at least the last to be replaced.
+      connections.setState(state, this);
+      return () -> {};
+    }
+    addServedRequests(1);
+    return () -> addServedRequests(-1);
+  }
+
+  private void addServedRequests(int change) {
+    servedRequests += change;
+    if (context != null) {
+      reportState(context);
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.minikafka.net.http;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
+import io.minikafka.broker.HttpUse;
 import io.minikafka.time.LogRateLimiter;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
@@ -12,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>If all connections are busy, one whose client has stopped reading is replaced.
  *   <li>If there is no such connection, the new one is closed.
  * </ol>
+ *
+ * <p>Any other request in progress, such as one over HTTP/1, makes its connection busy too, but
+ * only {@linkplain #hasRoomForRequest within limits}, so that slow requests cannot lock out a
+ * probe.
  *
  * <p>For example, with 200 unused, 50 used and 6 busy connections at a limit of 256, a new
  * connection replaces the oldest unused one.
@@ -56,6 +62,7 @@ public final class HttpConnections {
   private final SequencedSet<HttpConnection> unused = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> used = new LinkedHashSet<>();
   private final SequencedSet<HttpConnection> busy = new LinkedHashSet<>();
+  private final SequencedSet<HttpConnection> serving = new LinkedHashSet<>();
   private final Set<HttpConnection> uncounted = new HashSet<>();
   private final Set<Channel> pausedListeners = new HashSet<>();
 
@@ -65,11 +72,10 @@ public final class HttpConnections {
     UNUSED,
     /** The connection has served a request, and is not busy. */
     USED,
-    /**
-     * An open HTTP/2 stream has a complete request, or a response that has begun. An HTTP/1
-     * connection never has this state.
-     */
-    BUSY
+    /** An open HTTP/2 stream has a complete request, or a response that has begun. */
+    BUSY,
+    /** A request other than gRPC is in progress, over HTTP/1 or with an incomplete body. */
+    SERVING
   }
 
   public HttpConnections(HttpSettings settings, Timers timers, EngineObserver observer) {
@@ -79,12 +85,21 @@ public final class HttpConnections {
   }
 
   public synchronized int count() {
-    return unused.size() + used.size() + busy.size();
+    return unused.size() + used.size() + busyCount();
   }
 
-  /** The number of connections that are {@link State#BUSY}. */
+  /** The number of connections that are {@link State#BUSY} or {@link State#SERVING}. */
   public synchronized int busyCount() {
-    return busy.size();
+    return busy.size() + serving.size();
+  }
+
+  /**
+   * Whether another connection may be {@link State#SERVING}. They get half of the limit, and none
+   * of the connections that streams must leave to probes.
+   */
+  synchronized boolean hasRoomForRequest() {
+    return serving.size() < limit() / 2
+        && new HttpUse(count(), busyCount(), limit()).hasRoomForStream();
   }
 
   public int limit() {
@@ -133,7 +148,11 @@ public final class HttpConnections {
         replaced =
             larger.stream()
                 .findFirst()
-                .or(() -> busy.stream().filter(HttpConnection::isStalled).findFirst());
+                .or(
+                    () ->
+                        Stream.concat(busy.stream(), serving.stream())
+                            .filter(HttpConnection::isStalled)
+                            .findFirst());
         if (replaced.isEmpty()) {
           return false;
         }
@@ -166,6 +185,7 @@ public final class HttpConnections {
       case UNUSED -> unused.add(connection);
       case USED -> used.add(connection);
       case BUSY -> busy.add(connection);
+      case SERVING -> serving.add(connection);
     };
   }
 
@@ -206,6 +226,9 @@ public final class HttpConnections {
   }
 
   private boolean remove(HttpConnection connection) {
-    return unused.remove(connection) || used.remove(connection) || busy.remove(connection);
+    return unused.remove(connection)
+        || used.remove(connection)
+        || busy.remove(connection)
+        || serving.remove(connection);
   }
 }

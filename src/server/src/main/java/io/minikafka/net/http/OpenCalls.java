@@ -116,6 +116,11 @@ public final class OpenCalls {
     http1Body = bytes;
   }
 
+  /** Keeps a new connection from replacing this one. Run the result when the request has ended. */
+  public Runnable requestStarted() {
+    return connection.requestStarted();
+  }
+
   /**
    * Stops the request timeout when this request is complete. Over HTTP/1 it would otherwise run
    * until the response begins.

@@ -22,7 +22,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,6 +35,9 @@ final class JobServer implements BrokerAccess, AutoCloseable {
 
   volatile boolean holdsLease = true;
   volatile Optional<State.Unavailable> unavailable = Optional.empty();
+
+  /** What the metrics count, such as "send 200". */
+  final List<String> responses = Collections.synchronizedList(new ArrayList<>());
 
   private final EmbeddedBroker broker;
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
@@ -46,6 +52,8 @@ final class JobServer implements BrokerAccess, AutoCloseable {
   JobServer(EmbeddedBroker broker, HttpSettings settings) {
     this.broker = broker;
     Router router = Router.router(vertx);
+    new JobAdmission(this, settings, route -> status -> responses.add(route + " " + status))
+        .install(router);
     new JobRoutes(this, settings, new CallMemory(4 << 20), InstantSource.system()).install(router);
     port =
         vertx

@@ -184,6 +184,56 @@ class HttpConnectionTest {
   }
 
   @Test
+  void http1RequestIsNotEvictedUntilItHasEnded() {
+    EmbeddedChannel working = openAndAsk();
+    Runnable end = startRequest(working);
+
+    for (int i = 0; i < 2 * MOST; i++) {
+      openAndAsk();
+    }
+    assertEquals(1, open(List.of(working)));
+
+    end.run();
+    for (int i = 0; i < MOST; i++) {
+      openAndAsk();
+    }
+    assertEquals(0, open(List.of(working)));
+  }
+
+  @Test
+  void http1RequestsKeepOnlyHalfOfTheConnections() {
+    List<EmbeddedChannel> crowd = new ArrayList<>();
+    for (int i = 0; i < MOST; i++) {
+      crowd.add(open());
+      var _ = startRequest(crowd.getLast());
+    }
+
+    EmbeddedChannel probe = open();
+
+    assertEquals(MOST / 2, all.busyCount());
+    assertEquals(MOST / 2 + 1, open(List.of(crowd.get(0), crowd.get(1), probe)));
+  }
+
+  @Test
+  void http1RequestTimesOutOnlyWhileItsBodyIsIncomplete() {
+    EmbeddedChannel uploading = open();
+    var _ = startRequest(uploading);
+    EmbeddedChannel waiting = open();
+    var _ = startRequest(waiting);
+    waiting.pipeline().get(HttpConnection.class).requestReceived();
+
+    advanceMs(IDLE_TIMEOUT_MS + 1000);
+
+    assertEquals(List.of("request timeout"), closed);
+    assertTrue(waiting.isActive());
+  }
+
+  private static Runnable startRequest(EmbeddedChannel channel) {
+    send(channel, WHOLE);
+    return channel.pipeline().get(HttpConnection.class).requestStarted();
+  }
+
+  @Test
   void connectionThatSendsNothingTimesOut() {
     open();
     advanceMs(REQUEST_TIMEOUT_MS - 1);

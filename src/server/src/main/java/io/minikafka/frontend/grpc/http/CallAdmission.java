@@ -21,6 +21,8 @@ public class CallAdmission {
   /** A body is held as received and as parsed. */
   private static final int BODY_COPIES = 2;
 
+  private static final String BODY_IS_READ = "minikafka.body-is-read";
+
   void install(@Observes Filters filters) {
     filters.register(CallAdmission::admit, PRIORITY);
   }
@@ -36,12 +38,35 @@ public class CallAdmission {
           responseBytes.set(length == null ? 0 : Long.parseLong(length));
         });
     LongSupplier bytes =
-        () -> headerBytes + BODY_COPIES * request.bytesRead() + responseBytes.get();
+        JobPaths.contains(routing.normalizedPath())
+            ? () -> headerBytes + BODY_COPIES * unboundedJobBytes(routing)
+            : () -> headerBytes + BODY_COPIES * request.bytesRead() + responseBytes.get();
     OpenCalls.of(request).ifPresent(calls -> calls.watchForEnd(request));
+    if (!RequestSizeLimit.isCall(request)) {
+      OpenCalls.of(request)
+          .map(OpenCalls::requestStarted)
+          .ifPresent(onEnd -> routing.addEndHandler(_ -> onEnd.run()));
+    }
     if (OpenCalls.of(request)
         .map(calls -> calls.admit(routing.response().streamId(), bytes))
         .orElse(true)) {
       routing.next();
     }
+  }
+
+  /**
+   * Jobs pass through the heap in chunks, under flow control. Only the body of an {@code Upgrade:
+   * h2c} request has none, so it piles up until its route reads it.
+   */
+  private static long unboundedJobBytes(RoutingContext routing) {
+    HttpServerRequest request = routing.request();
+    return request.headers().contains(HttpHeaders.UPGRADE) && routing.get(BODY_IS_READ) == null
+        ? request.bytesRead()
+        : 0;
+  }
+
+  /** Records that a route for jobs now takes each chunk of the body as it arrives. */
+  public static void onBodyResumed(RoutingContext routing) {
+    routing.put(BODY_IS_READ, true);
   }
 }

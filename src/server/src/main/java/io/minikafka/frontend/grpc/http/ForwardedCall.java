@@ -52,6 +52,10 @@ final class ForwardedCall {
           if (ended.failed() || !request.isEnded()) {
             cancel(call);
           }
+          if (!request.isEnded()) {
+            // Discards the rest of a refused body, because most clients read only after sending.
+            request.handler(null).resume();
+          }
         });
     call.response()
         .onSuccess(result -> respond(exchange, result))
@@ -60,6 +64,13 @@ final class ForwardedCall {
       call.end();
     } else {
       call.setChunked(!call.headers().contains(HttpHeaders.CONTENT_LENGTH));
+      if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
+        exchange.response().writeContinue();
+      }
+      if (!RequestSizeLimit.isCall(request)) {
+        // Otherwise the leader could neither refuse nor time out a body that has not begun.
+        var _ = call.sendHead();
+      }
       // A truncated request must not look complete.
       var _ = request.pipe().endOnFailure(false).to(call);
     }
@@ -125,6 +136,8 @@ final class ForwardedCall {
           .putHeader("grpc-status", String.valueOf(Status.Code.UNAVAILABLE.value()))
           .putHeader("grpc-message", message)
           .end();
+    } else if (JobPaths.contains(exchange.normalizedPath())) {
+      JobPaths.refuse(exchange, 503, message);
     } else if (RestPaths.contains(exchange.normalizedPath())) {
       RestResponse error = RestResponse.error(RegistryError.UNAVAILABLE.exception(message));
       response

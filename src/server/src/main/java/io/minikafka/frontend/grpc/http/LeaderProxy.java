@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
- * Forwards gRPC, console and schema registry requests from a standby to the leader, with their
+ * Forwards gRPC, console, schema registry and job requests from a standby to the leader, with their
  * {@link ClientOrigin}. Health and metrics share the port and describe the standby itself, so the
  * bytes cannot be relayed as on the data port. Runs on event loops.
  */
@@ -89,7 +89,7 @@ public class LeaderProxy {
       return false;
     }
     if (!RequestSizeLimit.isCall(exchange.request())) {
-      return path.startsWith("/ui") || RestPaths.contains(path);
+      return path.startsWith("/ui") || RestPaths.contains(path) || JobPaths.contains(path);
     }
     // Only the leader can authenticate. Otherwise reflection and the status work without one.
     return broker.requiresAuthentication()
