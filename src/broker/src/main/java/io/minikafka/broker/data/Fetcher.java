@@ -514,7 +514,8 @@ public final class Fetcher implements FetchPlan<List<PartitionData>> {
     if (limits.api.isKafka()) {
       return FetchedRecords.inKafkaBatches(encoded, at.offset, at.wantedEnd);
     }
-    return sparse ? FetchedRecords.inEntries(encoded, at.offset) : next - at.offset;
+    long wanted = Math.max(0, Math.min(next, at.wantedEnd) - at.offset);
+    return sparse ? FetchedRecords.inEntries(encoded, at.offset) : wanted;
   }
 
   /** Counts a partition's records toward the current read. */

@@ -199,6 +199,7 @@ class WorkerTest {
     Poll.await(() -> partition.lastStableOffset() == 3 * 6 + 2 * 2);
     assertEquals(List.of("first#1", "second#1"), worker.drain());
     assertEquals(0, lag().lagRecords().orElseThrow());
+    assertEquals(2, broker.metrics().get("minikafka.fetched.records").counter().count());
   }
 
   @Test
