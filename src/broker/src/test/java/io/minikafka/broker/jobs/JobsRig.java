@@ -30,8 +30,6 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -153,17 +151,12 @@ final class JobsRig implements AutoCloseable {
   }
 
   private static Taken read(Job<?> job) {
-    try {
-      return new Taken(
-          Receipt.parse(job.receipt().text()).orElseThrow(),
-          job.attempt(),
-          new String(job.value().read(0, job.value().length()), UTF_8),
-          job.giveBack());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      job.value().release();
-    }
+    JobValue value = job.value();
+    return new Taken(
+        Receipt.parse(job.receipt().text()).orElseThrow(),
+        job.attempt(),
+        new String(Entries.take(value.entries()).array(), value.at(), value.length(), UTF_8),
+        job.giveBack());
   }
 
   BrokerError settle(Receipt receipt, Action action) {

@@ -8,7 +8,6 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.jobs.Job;
 import io.minikafka.broker.jobs.JobQueues;
 import io.minikafka.broker.jobs.JobRequest;
-import io.minikafka.broker.jobs.JobValue;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;
 import io.minikafka.net.http.OpenCalls;
@@ -18,8 +17,6 @@ import io.minikafka.result.Refusal;
 import io.minikafka.text.Units;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -33,9 +30,6 @@ import java.util.concurrent.Semaphore;
 final class NextHandler {
   private static final Duration DEFAULT_WAIT = Duration.ofSeconds(20);
   private static final Duration MAX_WAIT = Duration.ofSeconds(60);
-
-  /** A client that reads slowly keeps one part on the heap, which is less than a wait takes. */
-  private static final int PART_BYTES = 8 << 10;
 
   private final int maxWaiting;
   private final Semaphore waitingPlaces;
@@ -156,7 +150,9 @@ final class NextHandler {
   }
 
   private static void send(JobCall call, Job<MultiMap> job) {
-    Buffer first = part(job.value(), 0);
+    var writer = new ValueWriter(call, job.value());
+    // A failed read must not leave the job's headers in the error's response.
+    Buffer first = writer.read(0);
     call.response()
         .headers()
         .add("Content-Type", "application/octet-stream")
@@ -167,26 +163,6 @@ final class NextHandler {
         .add(JobHeaders.OFFSET, Long.toString(job.receipt().offset()))
         .add(JobHeaders.LOCK_MS, Integer.toString(job.lockMs()))
         .addAll(job.head());
-    write(call, job.value(), 0, first);
-  }
-
-  /** Reads the next part only when the connection has taken this one. */
-  private static void write(JobCall call, JobValue value, int from, Buffer part) {
-    int end = from + part.length();
-    if (end == value.length()) {
-      call.response().end(part);
-      return;
-    }
-    Runnable next = () -> write(call, value, end, part(value, end));
-    // A new task for each part keeps the stack flat, and lets other connections take turns.
-    call.response().write(part).onSuccess(_ -> call.loop().runOnContext(_ -> call.step(next)));
-  }
-
-  private static Buffer part(JobValue value, int from) {
-    try {
-      return Buffer.buffer(value.read(from, Math.min(PART_BYTES, value.length() - from)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    writer.write(0, first);
   }
 }
