@@ -90,7 +90,7 @@ final class CommitQueue {
   }
 
   /** Whether no commit is queued or in flight. */
-  synchronized boolean isQuiet() {
+  synchronized boolean isIdle() {
     return waiting.isEmpty() && sent.isEmpty();
   }
 
@@ -106,7 +106,7 @@ final class CommitQueue {
   /** Fails the commits whose partitions were lost or whose session has expired. */
   synchronized void refuseLost() {
     waiting.removeIf(commit -> commit.settled || refusedHere(commit));
-    if (!ownership.isLasting()) {
+    if (!ownership.hasLease()) {
       for (Commit commit : sent) {
         if (!commit.settled) {
           settle(commit, unanswered(commit));
@@ -127,14 +127,14 @@ final class CommitQueue {
   }
 
   CommitRefusedException notOwned(TopicPartition partition) {
-    boolean lasting = ownership.isLasting();
+    boolean leased = ownership.hasLease();
     return new CommitRefusedException(
-        lasting ? ErrorCode.NOT_OWNER : ErrorCode.UNKNOWN_MEMBER,
+        leased ? ErrorCode.NOT_OWNER : ErrorCode.UNKNOWN_MEMBER,
         "the commit of %s was not sent to group %s: %s"
             .formatted(
                 partition,
                 group,
-                lasting
+                leased
                     ? "this member does not own the partition"
                     : "this member's session has expired"));
   }

@@ -147,25 +147,25 @@ final class Commits {
   /**
    * Waits until all commits have completed, and runs their callbacks.
    *
-   * @param wakes whether a wake-up aborts the wait
+   * @param wakeable whether a wake-up aborts the wait
    */
-  void settle(boolean wakes) {
-    await(queue::isQuiet, wakes);
+  void awaitAll(boolean wakeable) {
+    await(queue::isIdle, wakeable);
     runCallbacks();
   }
 
-  boolean isQuiet() {
-    return queue.isQuiet();
+  boolean isIdle() {
+    return queue.isIdle();
   }
 
   /** Waits without a timeout, because all pending commits fail when the session expires. */
-  private void await(BooleanSupplier condition, boolean wakes) {
+  private void await(BooleanSupplier condition, boolean wakeable) {
     while (true) {
       queue.refuseLost();
       if (condition.getAsBoolean()) {
         return;
       }
-      if (wakes) {
+      if (wakeable) {
         pollSignal.throwIfWoken();
         pollSignal.await(Long.MAX_VALUE);
       } else {

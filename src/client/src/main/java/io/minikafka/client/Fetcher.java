@@ -90,7 +90,7 @@ final class Fetcher {
     long deadlineNanos = timers.nanoTime() + maxWaitNanos;
     while (true) {
       pollSignal.throwIfWoken();
-      if (gate.turn()) {
+      if (gate.update()) {
         drain(out);
         if (!out.isEmpty() && gate.isOpen()) {
           return;

@@ -9,7 +9,7 @@ interface Gate {
   Gate OPEN =
       new Gate() {
         @Override
-        public boolean turn() {
+        public boolean update() {
           return true;
         }
 
@@ -20,7 +20,7 @@ interface Gate {
       };
 
   /** Applies pending assignment changes, and returns whether records may be read. */
-  boolean turn();
+  boolean update();
 
   /** Whether the records just read may still be returned. If not, they must be discarded. */
   boolean isOpen();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Membership {
   /** The timeout for leaving the group. Leaving is skipped if the broker is unreachable. */
-  private static final int GOODBYE_MS = 2_000;
+  private static final int LEAVE_TIMEOUT_MS = 2_000;
 
   // Constant after construction.
   private final GroupSettings settings;
@@ -136,7 +136,7 @@ final class Membership {
   private void run() {
     try {
       while (!wait.isStopping()) {
-        turn();
+        update();
       }
     } catch (MemberWait.Stopped e) {
       // This is a normal stop.
@@ -144,7 +144,7 @@ final class Membership {
     leaveGroup();
   }
 
-  private void turn() {
+  private void update() {
     if (isEnded || !wanted) {
       wait.forWork();
       return;
@@ -304,7 +304,7 @@ final class Membership {
 
   private void leaveGroup() {
     try {
-      long deadlineNanos = timers.nanoTime() + GOODBYE_MS * 1_000_000L;
+      long deadlineNanos = timers.nanoTime() + LEAVE_TIMEOUT_MS * 1_000_000L;
       if (member.isEmpty()) {
         return;
       }

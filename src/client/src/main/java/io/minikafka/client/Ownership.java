@@ -68,8 +68,8 @@ final class Ownership {
   private boolean failureStays;
 
   /**
-   * @param user wakes the polling thread
-   * @param member wakes the heartbeat thread
+   * @param user wakeable the polling thread
+   * @param member wakeable the heartbeat thread
    */
   Ownership(Timers timers, int sessionMs, PollSignal user, PollSignal member) {
     this.timers = timers;
@@ -277,7 +277,7 @@ final class Ownership {
   }
 
   /** Releases lost or revoked partitions, and triggers a heartbeat that reports them. */
-  synchronized void letGo(List<PartitionClaim> claims) {
+  synchronized void release(List<PartitionClaim> claims) {
     settled = false;
     claims.forEach(claim -> held.remove(claim.partition(), claim));
     if (held.isEmpty()) {
@@ -287,7 +287,7 @@ final class Ownership {
     member.signal();
   }
 
-  synchronized void takeUp(List<PartitionClaim> claims) {
+  synchronized void acquire(List<PartitionClaim> claims) {
     settled = false;
     claims.forEach(claim -> held.put(claim.partition(), claim));
   }
@@ -302,10 +302,10 @@ final class Ownership {
   }
 
   synchronized boolean holds(PartitionClaim claim) {
-    return claim.equals(held.get(claim.partition())) && isLasting();
+    return claim.equals(held.get(claim.partition())) && hasLease();
   }
 
-  synchronized boolean isLasting() {
+  synchronized boolean hasLease() {
     return joined && !lost && !isOver();
   }
 

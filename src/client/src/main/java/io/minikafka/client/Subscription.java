@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Subscription implements Gate, CommittedSource {
   /** How long {@link #end} waits to leave the group. */
-  private static final int GOODBYE_MS = 3_000;
+  private static final int LEAVE_TIMEOUT_MS = 3_000;
 
   // Constant after construction.
   private final GroupSettings settings;
@@ -48,7 +48,7 @@ final class Subscription implements Gate, CommittedSource {
   // Used only by the polling thread.
   private RebalanceListener listener;
   private long autoCommittedNanos;
-  private boolean ending;
+  private boolean leaving;
   private @Nullable MinikafkaException autoCommitFailure;
 
   Subscription(
@@ -103,7 +103,7 @@ final class Subscription implements Gate, CommittedSource {
         membership.member(),
         settings.instance(),
         ownership.generation(),
-        ownership.isLasting());
+        ownership.hasLease());
   }
 
   @Override
@@ -120,6 +120,8 @@ final class Subscription implements Gate, CommittedSource {
   }
 
   /**
+   * Fetches the group's committed offsets.
+   *
    * @param partitions the topic id of each partition
    */
   CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
@@ -139,7 +141,7 @@ final class Subscription implements Gate, CommittedSource {
     membership.pollBegan();
     long sinceNanos = timers.nanoTime() - autoCommittedNanos;
     boolean due = sinceNanos >= settings.autoCommitIntervalMs() * 1_000_000L;
-    if (settings.autoCommit() && due && commits.isQuiet() && ownership.mayRead()) {
+    if (settings.autoCommit() && due && commits.isIdle() && ownership.mayRead()) {
       autoCommit(assignment.states());
     }
   }
@@ -156,7 +158,7 @@ final class Subscription implements Gate, CommittedSource {
     Map<TopicPartition, CommittedOffset> offsets = commits.uncommitted(states);
     autoCommittedNanos = timers.nanoTime();
     if (!offsets.isEmpty()) {
-      commits.async(offsets, new AutoCommitted());
+      commits.async(offsets, new AutoCommitCallback());
     }
   }
 
@@ -164,7 +166,7 @@ final class Subscription implements Gate, CommittedSource {
    * Saves an auto-commit failure for {@code poll} to throw. If the commit failed because the member
    * lost its partitions, the rebalance listener is notified instead.
    */
-  private final class AutoCommitted implements CommitCallback {
+  private final class AutoCommitCallback implements CommitCallback {
     @Override
     public void committed(Map<TopicPartition, CommittedOffset> offsets) {}
 
@@ -173,7 +175,7 @@ final class Subscription implements Gate, CommittedSource {
       boolean lost = why instanceof CommitRefusedException refusal && refusal.isLost();
       // A commit fails with a connection error only when the member's session ends. The rebalance
       // listener is notified of that too.
-      boolean rejoins = why instanceof ConnectionException && !ending;
+      boolean rejoins = why instanceof ConnectionException && !leaving;
       if (!lost && !rejoins) {
         autoCommitFailure = why;
       }
@@ -181,17 +183,17 @@ final class Subscription implements Gate, CommittedSource {
   }
 
   @Override
-  public boolean turn() {
+  public boolean update() {
     commits.runCallbacks();
     Ownership.Changes changes = ownership.changes();
     if (!changes.lost().isEmpty()) {
-      drop(changes.lost());
+      lose(changes.lost());
     }
     if (!changes.revoked().isEmpty()) {
-      revoke(changes.revoked(), true);
+      revoke(changes.revoked(), /* wakeable= */ true);
     }
     if (!changes.added().isEmpty()) {
-      takeUp(changes.added());
+      acquire(changes.added());
     }
     ownership.throwFailure();
     throwAutoCommitFailure();
@@ -203,33 +205,39 @@ final class Subscription implements Gate, CommittedSource {
     return ownership.mayRead();
   }
 
-  private void drop(List<PartitionClaim> claims) {
+  /** Releases partitions that the member no longer owns. It is too late to commit for them. */
+  private void lose(List<PartitionClaim> claims) {
     Set<TopicPartition> partitions = partitions(claims);
     assignment.remove(partitions);
-    ownership.letGo(claims);
+    ownership.release(claims);
     listener.onLost(partitions);
   }
 
-  private void revoke(List<PartitionClaim> claims, boolean wakes) {
+  /**
+   * Releases partitions in the order that the class comment lists.
+   *
+   * @param wakeable whether a wake-up aborts the wait for the auto-commit
+   */
+  private void revoke(List<PartitionClaim> claims, boolean wakeable) {
     Set<TopicPartition> partitions = partitions(claims);
     assignment.stop(partitions);
     if (settings.autoCommit()) {
       autoCommit(partitions.stream().map(assignment::state).toList());
     }
-    commits.settle(wakes);
+    commits.awaitAll(wakeable);
     try {
       listener.onRevoked(partitions);
     } finally {
-      commits.settle(false);
+      commits.awaitAll(/* wakeable= */ false);
       assignment.remove(partitions);
-      ownership.letGo(claims);
+      ownership.release(claims);
     }
   }
 
-  private void takeUp(List<PartitionClaim> claims) {
+  private void acquire(List<PartitionClaim> claims) {
     List<AssignedPartition> states = new ArrayList<>();
     claims.forEach(claim -> states.add(new AssignedPartition(claim, this)));
-    ownership.takeUp(claims);
+    ownership.acquire(claims);
     assignment.add(states);
     listener.onAssigned(partitions(claims));
   }
@@ -246,23 +254,23 @@ final class Subscription implements Gate, CommittedSource {
    * Auto-commits if enabled, releases all partitions, runs pending commit callbacks, and leaves the
    * group.
    *
-   * @param keepSeat whether a static member's partitions stay reserved for it
+   * @param keepAssignment whether a static member's partitions stay reserved for it
    */
-  void end(boolean keepSeat) {
+  void end(boolean keepAssignment) {
     try {
       List<PartitionClaim> claims = List.copyOf(ownership.held().values());
       if (!claims.isEmpty()) {
         if (ownership.mayRead()) {
-          ending = true;
-          revoke(claims, false);
+          leaving = true;
+          revoke(claims, /* wakeable= */ false);
         } else {
-          drop(claims);
+          lose(claims);
         }
       }
-      commits.settle(false);
+      commits.awaitAll(/* wakeable= */ false);
     } finally {
       assignment.remove(assignment.partitions());
-      membership.stop(keepSeat && settings.isStatic(), GOODBYE_MS);
+      membership.stop(keepAssignment && settings.isStatic(), LEAVE_TIMEOUT_MS);
     }
     throwAutoCommitFailure();
   }
