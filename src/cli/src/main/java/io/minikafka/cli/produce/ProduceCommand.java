@@ -394,8 +394,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
 
   private InputStream open() throws IOException {
     Path named = namedFile();
-    InputStream in = named == null ? System.in : TextInput.open(named);
-    return raw ? in : new GzipWarning(in, err());
+    return named == null ? System.in : TextInput.open(named);
   }
 
   private Header header(String text) {

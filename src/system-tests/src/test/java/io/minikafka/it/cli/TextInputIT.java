@@ -1,5 +1,6 @@
 package io.minikafka.it.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,7 +19,6 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,17 +93,6 @@ class TextInputIT {
   }
 
   @Test
-  void hintsAtGzipUnlessTheInputIsRaw() throws Exception {
-    Path file = dir.resolve("input.gz");
-    try (var out = new GZIPOutputStream(Files.newOutputStream(file))) {
-      out.write("a\n".getBytes(UTF_8));
-    }
-    assertContains("is a gzip file", failure(0, "produce TOPIC --file " + file));
-    assertContains("is a gzip file", failure(1, "produce TOPIC --input json --file " + file));
-    assertFalse(failure(0, "produce TOPIC --raw --file " + file).contains("gzip"));
-  }
-
-  @Test
   void hintsAtTheOptionForPlainJsonLines() throws Exception {
     assertContains(
         "leave out --input json",
@@ -157,10 +146,13 @@ class TextInputIT {
       })
   void resetReadsKafkaSpreadsheetAndPowerShellFiles(String text) throws Exception {
     rig.produce(topic, 0, 5);
-    for (Charset charset : List.of(UTF_8, UTF_16LE)) {
+    // UTF_16 writes a byte-order mark, as Windows does.
+    for (Charset charset : List.of(UTF_8, UTF_16)) {
       assertContains(
           "\"newOffset\":1,",
-          ok("group reset billing --dry-run --output json --from-file " + file(text, charset)));
+          ok(
+              "group reset billing --dry-run --output json --from-file "
+                  + file(charset.equals(UTF_8) ? text : text.replace("\uFEFF", ""), charset)));
     }
   }
 
