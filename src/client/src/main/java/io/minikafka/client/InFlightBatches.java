@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * same connection.
  */
 final class InFlightBatches {
+  /** The message for a batch that is failed to preserve order. Its argument is the partition. */
+  static final String NOT_SENT_BEHIND =
+      "%s: not sent, to keep the order: the outcome of an earlier batch is unknown";
+
   private final ArrayDeque<ProducerBatch> batches = new ArrayDeque<>();
   private int unanswered;
   private @Nullable Connection connection;
@@ -181,9 +185,7 @@ final class InFlightBatches {
     } else if (question.mayHaveBeenSent()) {
       batch.settleUnknown("was sent but got no response", why);
     } else if (batch.behind() instanceof UnknownOutcomeException earlier) {
-      batch.settle(
-          new NotSentException(
-              PartitionQueue.NOT_SENT_BEHIND.formatted(batch.partition()), earlier));
+      batch.settle(new NotSentException(NOT_SENT_BEHIND.formatted(batch.partition()), earlier));
     }
     return batch.unknownOutcome();
   }

@@ -77,10 +77,6 @@ final class PartitionQueue {
     boolean hasEnded();
   }
 
-  /** The message for a batch that is failed to preserve order. Its argument is the partition. */
-  static final String NOT_SENT_BEHIND =
-      "%s: not sent, to keep the order: the outcome of an earlier batch is unknown";
-
   // Constant after construction.
   private final Owner owner;
   private final TopicPartition partition;
@@ -448,7 +444,7 @@ final class PartitionQueue {
   private void resequence() {
     if (sealed.element().wasSplitAfterUnansweredAttempt()) {
       failUnsent(
-          NOT_SENT_BEHIND.formatted(partition),
+          InFlightBatches.NOT_SENT_BEHIND.formatted(partition),
           new UnknownOutcomeException("a split batch was rejected", null));
     } else {
       sequencer.restart();
@@ -473,7 +469,7 @@ final class PartitionQueue {
 
   private void failBehind(UnknownOutcomeException unknown) {
     inFlight.forbidRetries(unknown);
-    failUnsent(NOT_SENT_BEHIND.formatted(partition), unknown);
+    failUnsent(InFlightBatches.NOT_SENT_BEHIND.formatted(partition), unknown);
   }
 
   private void failUnsent(String message, MinikafkaException cause) {

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -89,5 +90,27 @@ enum Errno {
               "Cannot look up the message for " + this + "; set LC_MESSAGES=C",
               e);
     }
+  }
+
+  /** Returns the exception that names the cause of {@code e}, or else {@code e} itself. */
+  static IOException classify(Path path, IOException e) {
+    String message = String.valueOf(e.getMessage());
+    if (ENOSPC.caused(e) || EDQUOT.caused(e)) {
+      return new DiskFullException(path + ": " + message, e);
+    }
+    if (EMFILE.caused(e) || ENFILE.caused(e)) {
+      return new OpenFileLimitException(path + ": " + message, e);
+    }
+    if (e instanceof AccessDeniedException denied && denied.getReason() == null) {
+      // Its message would be only the path.
+      var explained =
+          new AccessDeniedException(
+              denied.getFile(),
+              denied.getOtherFile(),
+              "permission denied; check the owner (chown -R) and the mode");
+      explained.initCause(e);
+      return explained;
+    }
+    return e;
   }
 }

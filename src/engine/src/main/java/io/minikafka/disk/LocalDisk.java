@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -80,7 +79,7 @@ public final class LocalDisk implements Disk {
       return new LocalFile(
           file, FileChannel.open(file, options, PrivateFiles.forFile(file)), mode != Mode.READ);
     } catch (IOException e) {
-      throw classify(file, e);
+      throw Errno.classify(file, e);
     }
   }
 
@@ -106,7 +105,7 @@ public final class LocalDisk implements Disk {
     } catch (UncheckedIOException e) {
       throw new IOException("cannot list " + directory, e);
     } catch (IOException e) {
-      throw classify(directory, e);
+      throw Errno.classify(directory, e);
     }
   }
 
@@ -146,7 +145,7 @@ public final class LocalDisk implements Disk {
       if (parent != null && Files.isRegularFile(parent)) {
         return Optional.empty();
       }
-      throw classify(path, e);
+      throw Errno.classify(path, e);
     }
   }
 
@@ -168,7 +167,7 @@ public final class LocalDisk implements Disk {
             Files.createDirectory(at);
           }
         } catch (IOException e) {
-          throw classify(directory, e);
+          throw Errno.classify(directory, e);
         }
         Path parent = at.getParent();
         if (parent != null) {
@@ -187,7 +186,7 @@ public final class LocalDisk implements Disk {
         throw e;
       }
     } catch (IOException e) {
-      throw classify(directory, e);
+      throw Errno.classify(directory, e);
     }
   }
 
@@ -201,7 +200,7 @@ public final class LocalDisk implements Disk {
     try {
       Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      throw classify(from, e);
+      throw Errno.classify(from, e);
     }
   }
 
@@ -210,7 +209,7 @@ public final class LocalDisk implements Disk {
     try {
       Files.createLink(link, Files.isSymbolicLink(file) ? file.toRealPath() : file);
     } catch (IOException e) {
-      throw classify(file, e);
+      throw Errno.classify(file, e);
     }
   }
 
@@ -221,7 +220,7 @@ public final class LocalDisk implements Disk {
     } catch (DirectoryNotEmptyException e) {
       throw new IOException(path + " is not empty", e);
     } catch (IOException e) {
-      throw classify(path, e);
+      throw Errno.classify(path, e);
     }
   }
 
@@ -235,7 +234,7 @@ public final class LocalDisk implements Disk {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     } catch (IOException e) {
-      throw classify(directory, e);
+      throw Errno.classify(directory, e);
     }
   }
 
@@ -296,7 +295,7 @@ public final class LocalDisk implements Disk {
       };
     } catch (IOException e) {
       HELD.remove(key);
-      throw classify(file, e);
+      throw Errno.classify(file, e);
     }
   }
 
@@ -307,26 +306,5 @@ public final class LocalDisk implements Disk {
       KEPT_OPEN.add(channel);
       throw new AlreadyLockedException(file + " is locked by this process under another name");
     }
-  }
-
-  static IOException classify(Path path, IOException e) {
-    String message = String.valueOf(e.getMessage());
-    if (Errno.ENOSPC.caused(e) || Errno.EDQUOT.caused(e)) {
-      return new DiskFullException(path + ": " + message, e);
-    }
-    if (Errno.EMFILE.caused(e) || Errno.ENFILE.caused(e)) {
-      return new OpenFileLimitException(path + ": " + message, e);
-    }
-    if (e instanceof AccessDeniedException denied && denied.getReason() == null) {
-      // Its message would be only the path.
-      var explained =
-          new AccessDeniedException(
-              denied.getFile(),
-              denied.getOtherFile(),
-              "permission denied; check the owner (chown -R) and the mode");
-      explained.initCause(e);
-      return explained;
-    }
-    return e;
   }
 }

@@ -52,7 +52,7 @@ public final class LocalFile implements DiskFile {
         position += channel.write(source, position);
       }
     } catch (IOException e) {
-      throw LocalDisk.classify(path, e);
+      throw Errno.classify(path, e);
     }
   }
 
@@ -87,7 +87,7 @@ public final class LocalFile implements DiskFile {
     try {
       channel.force(false);
     } catch (IOException e) {
-      throw LocalDisk.classify(path, e);
+      throw Errno.classify(path, e);
     }
   }
 

@@ -96,10 +96,10 @@ class DiskLimitsTest {
   @Test
   void muslErrorsAreRecognizedAndFileNamesAreNot() {
     assertInstanceOf(
-        DiskFullException.class, LocalDisk.classify(folder, new IOException("Quota exceeded")));
+        DiskFullException.class, Errno.classify(folder, new IOException("Quota exceeded")));
     assertInstanceOf(
         OpenFileLimitException.class,
-        LocalDisk.classify(folder, new IOException("No file descriptors available")));
+        Errno.classify(folder, new IOException("No file descriptors available")));
     assertThrows(
         NoSuchFileException.class, () -> disk.open(folder.resolve("quota exceeded"), Mode.READ));
   }

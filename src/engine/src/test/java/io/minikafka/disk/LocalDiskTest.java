@@ -224,14 +224,13 @@ class LocalDiskTest {
   void errorsAreClassifiedByTheirSystemMessage() {
     Path path = Path.of("f");
     for (String text : List.of("No space left on device", "Disk quota exceeded")) {
-      assertEquals(
-          DiskFullException.class, LocalDisk.classify(path, new IOException(text)).getClass());
+      assertEquals(DiskFullException.class, Errno.classify(path, new IOException(text)).getClass());
     }
     assertEquals(
         OpenFileLimitException.class,
-        LocalDisk.classify(path, new IOException("f: Too many open files")).getClass());
+        Errno.classify(path, new IOException("f: Too many open files")).getClass());
     IOException other = new IOException("Input/output error");
-    assertEquals(other, LocalDisk.classify(path, other));
+    assertEquals(other, Errno.classify(path, other));
   }
 
   private static ByteBuffer text(String text) {

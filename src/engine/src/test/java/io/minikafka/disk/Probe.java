@@ -17,7 +17,7 @@ final class Probe {
       case "lock" -> lock(disk, file);
       case "open" -> open(disk, file);
       case "classify" ->
-          say(LocalDisk.classify(file, new IOException(args[2])).getClass().getSimpleName());
+          say(Errno.classify(file, new IOException(args[2])).getClass().getSimpleName());
       default -> throw new IllegalArgumentException(args[0]);
     }
   }

@@ -10,6 +10,7 @@ import io.minikafka.result.Echo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -124,7 +125,7 @@ final class RegistrationRules {
   private void requireMode(Mode needed, String consequence) {
     Mode mode = index.mode(subject);
     if (mode != needed) {
-      RegistryWrites.requireWritable(index, subject);
+      requireWritable(index, subject);
       throw RegistryError.NOT_PERMITTED.exception(
           "Subject '%s' is in %s mode, which %s".formatted(Echo.of(subject), mode, consequence));
     }
@@ -185,5 +186,31 @@ final class RegistrationRules {
     reads.visibility.shared.submit(subject, meaning.id(), true, granted).ifPresent(records::add);
     reads.store.commit(index, records);
     return new Registration(reads.stored(index.version(subject, number).orElseThrow()), true);
+  }
+
+  static void requireWritable(RegistryIndex index, String subject) {
+    Mode mode = index.mode(subject);
+    if (mode == Mode.READONLY || mode == Mode.READONLY_OVERRIDE) {
+      throw RegistryError.NOT_PERMITTED.exception(
+          "%s is in %s mode"
+              .formatted(
+                  subject.isEmpty() ? "The registry" : "Subject '" + Echo.of(subject) + "'", mode));
+    }
+  }
+
+  static void requireValid(String subject) {
+    if (subject.startsWith(":.") || subject.startsWith(":*:")) {
+      throw RegistryError.INVALID_SUBJECT.exception("Only the default context is supported");
+    }
+    // Confluent's registry reserves two of these names, and the others cannot be part of a URL.
+    if (Set.of("__GLOBAL", "__EMPTY", ".", "..").contains(subject)) {
+      throw RegistryError.INVALID_SUBJECT.exception(
+          "The subject name '%s' is reserved".formatted(subject));
+    }
+    if (!SchemaMatcher.isValidName(subject)) {
+      throw RegistryError.INVALID_SUBJECT.exception(
+          "A subject must have 1 to %d printable characters"
+              .formatted(SchemaMatcher.MAX_NAME_CHARS));
+    }
   }
 }

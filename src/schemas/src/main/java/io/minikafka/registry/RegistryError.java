@@ -58,4 +58,8 @@ public enum RegistryError {
   public RegistryException exception(String message) {
     return new RegistryException(this, message, List.of());
   }
+
+  static RegistryException schemaNotFound(Object id) {
+    return RegistryError.SCHEMA_NOT_FOUND.exception("Schema %s not found".formatted(id));
+  }
 }

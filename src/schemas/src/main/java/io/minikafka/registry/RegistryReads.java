@@ -87,7 +87,7 @@ public final class RegistryReads {
         .filter(use -> !visibility.sees(use))
         .findFirst()
         .ifPresent(use -> who.deny(Action.READ, use.subject()));
-    return schemaNotFound(id);
+    return RegistryError.schemaNotFound(id);
   }
 
   public List<Integer> idsOf(UUID guid) {
@@ -100,7 +100,7 @@ public final class RegistryReads {
 
   public List<SubjectVersion> usesOf(int id, Scope scope) {
     if (!visibility.hasId(id)) {
-      throw schemaNotFound(id);
+      throw RegistryError.schemaNotFound(id);
     }
     return visibility
         .uses(id)
@@ -202,9 +202,5 @@ public final class RegistryReads {
 
   static RegistryException versionNotFound(int version) {
     return RegistryError.VERSION_NOT_FOUND.exception("Version %d not found.".formatted(version));
-  }
-
-  static RegistryException schemaNotFound(Object id) {
-    return RegistryError.SCHEMA_NOT_FOUND.exception("Schema %s not found".formatted(id));
   }
 }

@@ -125,7 +125,7 @@ final class RegistryStore {
     }
     requireIntact();
     if (entry.isRetired()) {
-      throw RegistryReads.schemaNotFound(entry.id);
+      throw RegistryError.schemaNotFound(entry.id);
     }
     if (entry.hasText()) {
       // The log was found corrupt and repaired between two calls.

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -139,7 +138,7 @@ public final class RegistryWrites {
       // All subjects share the IDs, so choosing one takes a right on the whole registry.
       reads.require(Action.REGISTER, id == 0 ? subject : "");
     }
-    requireValid(subject);
+    RegistrationRules.requireValid(subject);
     if (id < 0 || version < 0) {
       throw SchemaMatcher.invalid("its ID and version must be positive");
     }
@@ -270,7 +269,7 @@ public final class RegistryWrites {
   }
 
   private List<Integer> remove(String subject, List<VersionEntry> versions, boolean permanent) {
-    requireWritable(index, subject);
+    RegistrationRules.requireWritable(index, subject);
     commit(
         permanent
             ? DeletionRules.permanent(index, subject, versions)
@@ -285,7 +284,7 @@ public final class RegistryWrites {
   /** Keeps the values that {@code config} leaves empty, and returns all that are now set. */
   public Config setConfig(String subject, Config config) {
     Settings old = settingsToChange(subject);
-    requireWritable(index, subject);
+    RegistrationRules.requireWritable(index, subject);
     Config merged = config.over(old.config());
     store(new Settings(subject, merged, old.mode()));
     return merged;
@@ -294,7 +293,7 @@ public final class RegistryWrites {
   /** Returns the config that was in force. */
   public Config deleteConfig(String subject) {
     Settings old = settingsToChange(subject);
-    requireWritable(index, subject);
+    RegistrationRules.requireWritable(index, subject);
     if (!subject.isEmpty() && old.config().equals(Config.EMPTY)) {
       throw RegistryError.SUBJECT_NOT_FOUND.exception(
           "Subject '%s' has no config of its own".formatted(Echo.of(subject)));
@@ -326,7 +325,7 @@ public final class RegistryWrites {
     if (!config.equals(old.config())
         && (mode.equals(old.mode())
             || (!subject.isEmpty() && index.mode("") == Mode.READONLY_OVERRIDE))) {
-      requireWritable(index, subject);
+      RegistrationRules.requireWritable(index, subject);
     }
     mode.ifPresent(wanted -> requireMayEnter(subject, wanted, force));
     store(new Settings(subject, config, mode));
@@ -357,7 +356,7 @@ public final class RegistryWrites {
   private Settings settingsToChange(String subject) {
     reads.require(Action.CONFIGURE, subject);
     if (!subject.isEmpty()) {
-      requireValid(subject);
+      RegistrationRules.requireValid(subject);
     }
     return index.settings(subject);
   }
@@ -397,31 +396,5 @@ public final class RegistryWrites {
     settings.config().validateNewSchemas().ifPresent(on -> values.put("validateNewSchemas", on));
     settings.mode().ifPresent(mode -> values.put("mode", mode));
     return values;
-  }
-
-  static void requireWritable(RegistryIndex index, String subject) {
-    Mode mode = index.mode(subject);
-    if (mode == Mode.READONLY || mode == Mode.READONLY_OVERRIDE) {
-      throw RegistryError.NOT_PERMITTED.exception(
-          "%s is in %s mode"
-              .formatted(
-                  subject.isEmpty() ? "The registry" : "Subject '" + Echo.of(subject) + "'", mode));
-    }
-  }
-
-  static void requireValid(String subject) {
-    if (subject.startsWith(":.") || subject.startsWith(":*:")) {
-      throw RegistryError.INVALID_SUBJECT.exception("Only the default context is supported");
-    }
-    // Confluent's registry reserves two of these names, and the others cannot be part of a URL.
-    if (Set.of("__GLOBAL", "__EMPTY", ".", "..").contains(subject)) {
-      throw RegistryError.INVALID_SUBJECT.exception(
-          "The subject name '%s' is reserved".formatted(subject));
-    }
-    if (!SchemaMatcher.isValidName(subject)) {
-      throw RegistryError.INVALID_SUBJECT.exception(
-          "A subject must have 1 to %d printable characters"
-              .formatted(SchemaMatcher.MAX_NAME_CHARS));
-    }
   }
 }

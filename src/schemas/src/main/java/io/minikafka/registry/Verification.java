@@ -39,7 +39,7 @@ public record Verification(
   Outcome run(SchemaMatcher matcher) {
     RegistryReads reads = matcher.reads();
     reads.require(Action.READ, subject);
-    RegistryWrites.requireValid(subject);
+    RegistrationRules.requireValid(subject);
     assumeAll(matcher);
     Candidate candidate = candidate(matcher, subject, schema);
     var rules = new RegistrationRules(matcher, subject, 0, true);

@@ -31,7 +31,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Resets the committed offsets of groups. A wrong reset skips or repeats records, so it takes two
@@ -290,7 +289,8 @@ public final class OffsetResets {
             trial ->
                 trial.flatMap(
                     reset ->
-                        checkRead(access, reset.partitions().stream().map(PartitionReset::topic))
+                        ResetPlanner.checkRead(
+                                access, reset.partitions().stream().map(PartitionReset::topic))
                             .map(Result::<UndoneReset>refused)
                             .orElse(trial)))
         .thenCompose(allowed -> allowed.compose(_ -> undo(caller, group, force, validateOnly)));
@@ -350,12 +350,8 @@ public final class OffsetResets {
             plan ->
                 access
                     .check(READ, GROUP, plan.group())
-                    .or(() -> checkRead(access, plan.topics().values().stream())))
+                    .or(() -> ResetPlanner.checkRead(access, plan.topics().values().stream())))
         .orElseGet(() -> Optional.of(unknownPlan()));
-  }
-
-  static Optional<Refusal> checkRead(Access access, Stream<String> topics) {
-    return topics.flatMap(name -> access.checkResolvedTopic(READ, name).stream()).findFirst();
   }
 
   private static Refusal unknownPlan() {

@@ -1,5 +1,7 @@
 package io.minikafka.broker.offsets;
 
+import static io.minikafka.security.Operation.READ;
+
 import io.minikafka.Counted;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.ColdLookups;
@@ -33,6 +35,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Computes what a reset would do, from the group's commits and the current state of the logs. For
@@ -97,7 +100,7 @@ final class ResetPlanner {
     return choose(request)
         .flatMap(
             chosen ->
-                OffsetResets.checkRead(access, chosen.stream().map(one -> one.topic().name()))
+                checkRead(access, chosen.stream().map(one -> one.topic().name()))
                     .map(Result::<ResetPlans.Draft>refused)
                     .orElseGet(() -> plan(request, chosen)));
   }
@@ -335,5 +338,9 @@ final class ResetPlanner {
       warnings.add("no offset changes");
     }
     return warnings;
+  }
+
+  static Optional<Refusal> checkRead(Access access, Stream<String> topics) {
+    return topics.flatMap(name -> access.checkResolvedTopic(READ, name).stream()).findFirst();
   }
 }

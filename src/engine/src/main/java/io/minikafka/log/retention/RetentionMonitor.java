@@ -322,7 +322,7 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
     if (upgradeMs.isEmpty()) {
       return true;
     }
-    long stopMs = upgradeMs.getAsLong() - jumpMs(now) - RetentionHolds.MAX_CLOCK_STEP_MS;
+    long stopMs = upgradeMs.getAsLong() - jumpMs(now) - RetentionTime.MAX_CLOCK_STEP_MS;
     try {
       for (RetainedLog log : logs) {
         if (DueRecords.wereDueAtStop(log.openLog(), stopMs, upgradeMs.getAsLong())) {
@@ -342,7 +342,7 @@ public final class RetentionMonitor implements RetentionControl, HistoryHold {
   private boolean policyLooksChanged(long wallMs) {
     boolean mayDelete = holds.earlier(Cause.DELETE_POLICY) > 0;
     boolean mayCompact = holds.earlier(Cause.COMPACT_POLICY) > 0;
-    long runMs = saved.map(HoldState::wallMs).orElse(wallMs) - RetentionHolds.MAX_CLOCK_STEP_MS;
+    long runMs = saved.map(HoldState::wallMs).orElse(wallMs) - RetentionTime.MAX_CLOCK_STEP_MS;
     try {
       for (RetainedLog log : logs) {
         // Retention in the bucket lags by design, and a compacted topic is not there by default.

@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * act on a jump before its hold exists. Any thread; never blocks.
  */
 public final class RetentionHolds {
-  /** A smaller step of the wall clock is not a jump. */
-  public static final long MAX_CLOCK_STEP_MS = 300_000;
 
   /**
    * The most that a hold counts down between two clock readings. A frozen process must not use up a
@@ -96,7 +94,9 @@ public final class RetentionHolds {
     if (!holds.isEmpty() && elapsedMs > 0) {
       countDown(Math.min(elapsedMs, MAX_COUNTED_MS));
     }
-    holds = afterClockStep(holds, wallMs - lastWallMs - elapsedMs, wallMs, MAX_CLOCK_STEP_MS);
+    holds =
+        afterClockStep(
+            holds, wallMs - lastWallMs - elapsedMs, wallMs, RetentionTime.MAX_CLOCK_STEP_MS);
     lastWallMs = wallMs;
     lastMonotonicMs += elapsedMs;
     return new Snapshot(wallMs, holds);
@@ -125,7 +125,7 @@ public final class RetentionHolds {
     if (stepMs > toleranceMs) {
       return with(before, Hold.begin(Cause.CLOCK, stepMs, wallMs));
     }
-    if (stepMs >= -MAX_CLOCK_STEP_MS) {
+    if (stepMs >= -RetentionTime.MAX_CLOCK_STEP_MS) {
       return before;
     }
     List<Hold> after = new ArrayList<>();

@@ -10,6 +10,9 @@ import java.util.List;
  * @param jumps the holds caused by clock jumps
  */
 public record RetentionTime(long wallMs, List<Hold> jumps) {
+  /** A smaller step of the wall clock is not a jump. */
+  public static final long MAX_CLOCK_STEP_MS = 300_000;
+
   /**
    * Returns the current time for computing the age of data written at {@code writtenMs}. Only later
    * jumps are subtracted, so data written after a jump ages as usual.
@@ -46,6 +49,6 @@ public record RetentionTime(long wallMs, List<Hold> jumps) {
    * ahead then.
    */
   public boolean isFuture(long writtenMs) {
-    return writtenMs > wallMs + RetentionHolds.MAX_CLOCK_STEP_MS;
+    return writtenMs > wallMs + MAX_CLOCK_STEP_MS;
   }
 }

@@ -17,6 +17,7 @@ import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.membership.node.ClockSample;
+import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -106,7 +107,7 @@ final class BucketConnection implements ClusterStorage {
         current.isEmpty()
             ? Optional.of(
                 "the cluster in %s was deleted, or a restore has replaced it".formatted(bucket))
-            : BucketJoin.otherCluster(current.get(), settings);
+            : otherCluster(current.get(), settings);
     if (error.isPresent()) {
       fatal.accept(error.get());
       throw new IOException(error.get());
@@ -245,5 +246,16 @@ final class BucketConnection implements ClusterStorage {
     var _ = withdrawn.completeOnTimeout(false, WITHDRAW_TIMEOUT_MS, MILLISECONDS).join();
     parts.close();
     bucket.close();
+  }
+
+  static Optional<String> otherCluster(ClusterMarker marker, BrokerSettings settings) {
+    return marker.clusterId().isEmpty() || marker.clusterId().equals(settings.clusterId())
+        ? Optional.empty()
+        : Optional.of(
+            "%s belongs to the cluster '%s', and minikafka.cluster-id is '%s'; correct that, or use another prefix"
+                .formatted(
+                    settings.cluster().peers().orElseThrow(),
+                    Printable.of(marker.clusterId()),
+                    settings.clusterId()));
   }
 }

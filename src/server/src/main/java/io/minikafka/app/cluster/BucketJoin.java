@@ -18,7 +18,6 @@ import io.minikafka.log.recoverypoint.restore.OwnerRunningException;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
 import io.minikafka.log.recoverypoint.store.Prefix;
-import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -58,7 +57,7 @@ final class BucketJoin {
         probed = true;
       }
       ClusterMarker marker = findOrCreate();
-      Optional<String> other = otherCluster(marker, settings);
+      Optional<String> other = BucketConnection.otherCluster(marker, settings);
       if (other.isPresent()) {
         throw new StartRefused(other.get());
       }
@@ -76,17 +75,6 @@ final class BucketJoin {
       }
       throw new StartRefused(DeploymentConfig.refusal(settings, e), e);
     }
-  }
-
-  static Optional<String> otherCluster(ClusterMarker marker, BrokerSettings settings) {
-    return marker.clusterId().isEmpty() || marker.clusterId().equals(settings.clusterId())
-        ? Optional.empty()
-        : Optional.of(
-            "%s belongs to the cluster '%s', and minikafka.cluster-id is '%s'; correct that, or use another prefix"
-                .formatted(
-                    settings.cluster().peers().orElseThrow(),
-                    Printable.of(marker.clusterId()),
-                    settings.clusterId()));
   }
 
   private ClusterMarker findOrCreate() throws IOException {

@@ -53,8 +53,6 @@ import java.util.logging.Logger;
  * cluster on a bucket uses {@link GenerationRestore} instead.
  */
 public final class ClusterRestore {
-  /** What standbys show in place of the leader's address. */
-  static final String LEADER_NAME = "backup-restore";
 
   private static final long POLL_MS = 100;
   private static final long CONNECT_RETRY_MS = 1_000;
@@ -152,7 +150,7 @@ public final class ClusterRestore {
     try (StorageClient storage = connect()) {
       var target = new RestoreReplica(settings, storage.ledgers(), storage.rootStore(), data);
       deleteCacheOnExit(data);
-      Leadership election = storage.leadership(LEADER_NAME);
+      Leadership election = storage.leadership(GenerationRestore.LEADER_NAME);
       try (target) {
         RestoreAccess.run(
             DeploymentConfig.of(settings),

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class GenerationRestore implements ClaimGuard {
+  /** What standbys show in place of the leader's address. */
+  static final String LEADER_NAME = "backup-restore";
+
   private static final System.Logger LOG = System.getLogger(GenerationRestore.class.getName());
 
   private final BrokerSettings settings;
@@ -139,9 +142,7 @@ final class GenerationRestore implements ClaimGuard {
   private void extract(int generation, Path cache, ArchiveReader.Listener progress)
       throws IOException {
     long timeoutMs = settings.cluster().sessionTimeoutMs();
-    try (var parts =
-            new BucketGeneration(
-                bucket, generation, 0, ClusterRestore.LEADER_NAME, timeoutMs, () -> {});
+    try (var parts = new BucketGeneration(bucket, generation, 0, LEADER_NAME, timeoutMs, () -> {});
         var renewals =
             Executors.newSingleThreadScheduledExecutor(
                 work -> NodeThreads.daemon("minikafka-lease", work))) {

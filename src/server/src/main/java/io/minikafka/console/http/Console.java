@@ -129,7 +129,7 @@ public final class Console {
       response = logins.logIn(exchange, url);
     } else if (url.path().equals(Logins.SSO_START.path())) {
       response = logins.startSingleSignOn(exchange, url);
-    } else if (url.path().equals(Logins.SSO_CALLBACK.path())) {
+    } else if (url.path().equals(SingleSignOn.CALLBACK.path())) {
       response = logins.completeSingleSignOn(exchange, url);
     } else if (url.path().equals(Logins.LOGOUT.path()) && exchange.isPost()) {
       response = logins.logOut(exchange);

@@ -21,9 +21,6 @@ final class Logins {
   static final Url LOGOUT = Url.of("logout");
   static final Url SSO_START = Url.of("login/sso");
 
-  /** Operators register this path at their provider. */
-  static final Url SSO_CALLBACK = Url.of("login/callback");
-
   private static final String COOKIE = "session";
 
   /** Enough for the longest name and password. Anyone may send this much. */

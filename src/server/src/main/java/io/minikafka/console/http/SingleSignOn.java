@@ -19,6 +19,9 @@ import java.util.function.Supplier;
 
 /** Sends a visitor to the identity provider, and receives the response. Thread-safe. */
 final class SingleSignOn {
+  /** Operators register this path at their provider. */
+  static final Url CALLBACK = Url.of("login/callback");
+
   private static final System.Logger LOG = System.getLogger(SingleSignOn.class.getName());
   private static final String COOKIE = "sso";
 
@@ -68,7 +71,7 @@ final class SingleSignOn {
     }
     var login =
         new PendingLogin(
-            URI.create(origin + Logins.SSO_CALLBACK.path()),
+            URI.create(origin + CALLBACK.path()),
             next.toString().length() <= MAX_NEXT_CHARS ? next.toString() : "");
     URI url = callProvider(host, () -> client.authorizationUrl(login));
     exchange.setCookie(COOKIE, pending.encrypt(login), PendingLogins.LIFETIME.toSeconds());

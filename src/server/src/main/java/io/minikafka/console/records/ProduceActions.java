@@ -70,16 +70,10 @@ final class ProduceActions {
       return Optional.empty();
     }
     FoundRecord record = RecordAddress.of(request).load(request);
-    if (!isEditable(record)) {
+    if (!RecordDetail.isEditable(record)) {
       throw Request.invalid("The form cannot hold this record. Resend it, or download it.");
     }
     return Optional.of(record);
-  }
-
-  /** Whether the form can hold the record without changing it. */
-  static boolean isEditable(FoundRecord record) {
-    // As a form, a byte takes up to four characters, and the form is limited to 256 KiB.
-    return !record.getTruncated() && record.getSerializedSize() < 48 << 10;
   }
 
   /** The topic that a dead-letter record came from. */

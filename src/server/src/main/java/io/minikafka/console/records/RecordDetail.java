@@ -117,7 +117,7 @@ final class RecordDetail {
     if (mayResend(request)) {
       actions.add(Link.action("Resend", address.url("/resend", request)));
     }
-    if (mayResend(request) && ProduceActions.isEditable(record)) {
+    if (mayResend(request) && isEditable(record)) {
       actions.add(Link.action("Edit and send", address.url("/produce", request)));
     }
     return actions;
@@ -195,5 +195,11 @@ final class RecordDetail {
       }
       throw e;
     }
+  }
+
+  /** Whether the form can hold the record without changing it. */
+  static boolean isEditable(FoundRecord record) {
+    // As a form, a byte takes up to four characters, and the form is limited to 256 KiB.
+    return !record.getTruncated() && record.getSerializedSize() < 48 << 10;
   }
 }

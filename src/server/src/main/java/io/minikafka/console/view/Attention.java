@@ -89,7 +89,7 @@ final class Attention {
               ? Link.to("Largest topics", Url.of("topics").with("sort", "-size"))
               : Link.to("Topic", Urls.topic(name, ""));
       case CORRUPTION ->
-          Link.to(VerifyViews.mayRepair(request) ? "Repair" : "Details", Url.of("verify"));
+          Link.to(TopicViews.mayRepair(request) ? "Repair" : "Details", Url.of("verify"));
       case PARTITIONS ->
           name.isEmpty() ? section("Topics") : Link.to("Partitions", Urls.topic(name, ""));
       case SCHEDULES ->

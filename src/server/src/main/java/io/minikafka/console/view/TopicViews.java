@@ -210,7 +210,7 @@ public final class TopicViews {
                     remote == 0 ? "" : Cell.bytes(remote).label() + " of it in the bucket")
                 .add("Retention", setting(topic, "retention.ms"))
                 .add("Cleanup", setting(topic, "cleanup.policy")))
-        .add(Region.stack("problems", problems(partitions, VerifyViews.mayRepair(request))))
+        .add(Region.stack("problems", problems(partitions, mayRepair(request))))
         .add(
             Region.stack(
                 "schedule", topic.hasSchedule() ? schedule(topic.getSchedule()) : List.of()))
@@ -389,5 +389,9 @@ public final class TopicViews {
 
   static boolean isOwn(Setting setting) {
     return setting.getSource() == SettingSource.SETTING_SOURCE_TOPIC;
+  }
+
+  static boolean mayRepair(Request request) {
+    return request.access().allowsCluster(ALTER);
   }
 }

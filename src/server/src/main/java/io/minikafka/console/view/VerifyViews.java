@@ -1,6 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.ALTER;
 import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 
@@ -54,10 +53,6 @@ public final class VerifyViews {
 
   private record Corruption(String topic, int partition, long offset, String text) {}
 
-  static boolean mayRepair(Request request) {
-    return request.access().allowsCluster(ALTER);
-  }
-
   public static Page show(Request request) {
     var page = new Page("Verify and repair").refreshing();
     var table =
@@ -67,10 +62,10 @@ public final class VerifyViews {
             .number("Partition", one -> Cell.id(one.partition))
             .text("Problem", one -> Cell.text(one.text))
             .ifEmpty("Reads, recovery and the background scrubber report what they find here.");
-    if (mayRepair(request)) {
+    if (TopicViews.mayRepair(request)) {
       table.actions(one -> Cell.actions(repair(one.topic, one.partition, one.offset)));
     }
-    if (mayRepair(request) || request.access().allowsAny(READ, TOPIC)) {
+    if (TopicViews.mayRepair(request) || request.access().allowsAny(READ, TOPIC)) {
       page.add(new Form(request.query("topic")));
     }
     return page.add(table.first(MAX_FINDINGS));
@@ -139,7 +134,7 @@ public final class VerifyViews {
       LogServiceVerifyResponse message = messages.next();
       List<Alert> findings =
           message.getFindingsList().stream()
-              .flatMap(one -> alert(message, one, mayRepair(request)).stream())
+              .flatMap(one -> alert(message, one, TopicViews.mayRepair(request)).stream())
               .toList();
       List<Alert> shown = findings.stream().limit(Math.max(0, MAX_FINDINGS - problems)).toList();
       problems += findings.size();
