@@ -175,7 +175,8 @@ final class HttpJobs implements Callable<Integer> {
         while (dueNanos - System.nanoTime() > 0) {
           LockSupport.parkNanos(dueNanos - System.nanoTime());
         }
-        sender.send(ByteBuffer.wrap(job).putLong(dueNanos).array());
+        ByteBuffer.wrap(job).putLong(dueNanos);
+        sender.send(job);
       }
       workers.join();
       return new LatencySeries("", micros);

@@ -155,7 +155,7 @@ final class JobsRig implements AutoCloseable {
     return new Taken(
         Receipt.parse(job.receipt().text()).orElseThrow(),
         job.attempt(),
-        new String(Entries.take(value.entries()).array(), value.at(), value.length(), UTF_8),
+        UTF_8.decode(Entries.take(value.entries()).slice(value.at(), value.length())).toString(),
         job.giveBack());
   }
 

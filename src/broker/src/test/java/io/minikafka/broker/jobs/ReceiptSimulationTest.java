@@ -24,6 +24,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -219,7 +220,7 @@ class ReceiptSimulationTest {
       if (row == null || !receipt.equals(current)) {
         assertEquals(BrokerError.NOT_OWNER, error, "stale receipt, " + ended.get(receipt));
         if (current != null) {
-          triedBesideALaterAttempt.add(ended.get(receipt));
+          triedBesideALaterAttempt.add(Objects.requireNonNull(ended.get(receipt)));
         }
         return;
       }

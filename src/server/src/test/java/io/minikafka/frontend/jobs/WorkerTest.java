@@ -272,7 +272,9 @@ class WorkerTest {
   @Test
   void quotaCountsOnlyTheRecordOfALargeBatch() throws Exception {
     try (var producer = broker.producer("linger.ms", "10000", "batch.size", "1000000")) {
-      IntStream.range(0, 500).forEach(_ -> producer.send(record("x".repeat(1_000))));
+      for (int i = 0; i < 500; i++) {
+        var _ = producer.send(record("x".repeat(1_000)));
+      }
     }
     limitFetchRate(20_000);
     for (int i = 0; i < 10; i++) {
@@ -360,7 +362,9 @@ class WorkerTest {
     List<String> jobs = IntStream.range(100, 400).mapToObj(i -> "job" + i).toList();
     jobs.subList(0, 100).forEach(this::send);
     try (var producer = broker.producer("compression.type", "lz4")) {
-      jobs.subList(100, 300).forEach(job -> producer.send(record(job)));
+      for (String job : jobs.subList(100, 300)) {
+        var _ = producer.send(record(job));
+      }
     }
     // The HTTP worker holds a job until the Java worker has had one.
     HttpResponse<String> held = worker.take();
