@@ -9,6 +9,7 @@ import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.schedule.admin.ScheduleAdministration;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.registry.BuiltInRegistry;
@@ -42,6 +43,7 @@ public record ControlPlane(
     DeadLetterQueues deadLetters,
     LogAdministration logs,
     RecordAccess records,
+    ScheduleAdministration schedules,
     Optional<SchemaRegistry> schemas,
     Optional<BuiltInRegistry> registry,
     BrokerAdministration broker,

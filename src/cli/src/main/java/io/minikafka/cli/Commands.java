@@ -16,6 +16,7 @@ import io.minikafka.cli.group.LagCommand;
 import io.minikafka.cli.importer.ImportCommand;
 import io.minikafka.cli.log.LogCommand;
 import io.minikafka.cli.produce.ProduceCommand;
+import io.minikafka.cli.schedule.ScheduleCommand;
 import io.minikafka.cli.schema.SchemaCommand;
 import io.minikafka.cli.security.AclCommand;
 import io.minikafka.cli.security.AuditCommand;
@@ -58,6 +59,7 @@ public final class Commands {
           new Entry(Group.MANAGE, "topic", TopicCommand.class),
           new Entry(Group.MANAGE, "group", GroupCommand.class),
           new Entry(Group.MANAGE, "lag", LagCommand.class),
+          new Entry(Group.MANAGE, "schedule", ScheduleCommand.class),
           new Entry(Group.MANAGE, "schema", SchemaCommand.class),
           new Entry(Group.MANAGE, "transaction", TransactionCommand.class),
           new Entry(Group.MANAGE, "connections", ConnectionsCommand.class),

@@ -18,6 +18,10 @@ public enum AuditAction {
   TOPIC_RESTORE(CHANGES),
   TOPIC_REPAIR(CHANGES),
   TOPIC_IMPORT(CHANGES),
+  SCHEDULE_CANCEL(APPLICATIONS),
+  SCHEDULE_RUN(APPLICATIONS),
+  SCHEDULE_PAUSE(CHANGES),
+  SCHEDULE_RESUME(CHANGES),
   GROUP_CONFIGURE(CHANGES),
   GROUP_RESET(APPLICATIONS),
   GROUP_UNDO_RESET(APPLICATIONS),
@@ -79,6 +83,8 @@ public enum AuditAction {
 
   /** Whether the event's resource is a topic. */
   boolean isOnTopic() {
-    return name().startsWith("TOPIC_") || name().startsWith("RECORDS_");
+    return name().startsWith("TOPIC_")
+        || name().startsWith("SCHEDULE_")
+        || name().startsWith("RECORDS_");
   }
 }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -118,6 +119,14 @@ final class AppendQueue {
   /** A task that runs between two batches. */
   private record Barrier(Runnable work, boolean mayBlock) implements Item {}
 
+  /**
+   * Makes later items wait without blocking a thread.
+   *
+   * @param begin runs when the earlier batches are written
+   * @param end completes with the task that runs before the later items
+   */
+  private record Hold(Runnable begin, CompletableFuture<Runnable> end) implements Item {}
+
   /** A final task, which may block. Later batches are refused. */
   private record End(Refused later, Runnable work) implements Item {}
 
@@ -175,6 +184,13 @@ final class AppendQueue {
 
   private void barrier(Barrier barrier) {
     if (enqueue(barrier)) {
+      drain();
+    }
+  }
+
+  /** See {@link Hold}. The future must not fail, or complete before {@code begin} has started. */
+  void hold(Runnable begin, CompletableFuture<Runnable> end) {
+    if (enqueue(new Hold(begin, end))) {
       drain();
     }
   }
@@ -246,7 +262,7 @@ final class AppendQueue {
   /**
    * Processes queued items, up to the given limits.
    *
-   * @return true if the queue is empty, so this thread is no longer its writer
+   * @return true if the queue is empty or held, so this thread is no longer its writer
    */
   private boolean work(boolean mustNotBlock, int batches, long bytes) {
     while (batches > 0 && bytes > 0) {
@@ -258,6 +274,16 @@ final class AppendQueue {
         case Barrier barrier -> {
           items.remove();
           Callbacks.run(id, barrier.work);
+        }
+        case Hold hold -> {
+          if (!hold.end.isDone()) {
+            // The item stays in the queue, so no other thread can become the writer.
+            Callbacks.run(id, hold.begin);
+            var _ = hold.end.thenRun(this::drainOnWorker);
+            return true;
+          }
+          items.remove();
+          Callbacks.run(id, hold.end.join());
         }
         case End end -> {
           items.remove();
@@ -290,6 +316,7 @@ final class AppendQueue {
   private boolean mayBlock() {
     return switch (items.element()) {
       case Barrier barrier -> barrier.mayBlock;
+      case Hold hold -> false;
       case End end -> true;
       case Batch next ->
           ended.isEmpty()
@@ -432,21 +459,37 @@ final class AppendQueue {
       acknowledgements.whenDurable(end, () -> durable.accept(unlessDurable(end)));
       store.flush(1);
     } else {
-      long now = dependencies.nanoTime().getAsLong();
-      for (CheckedBatch batch : batches.subList(0, batches.size() - 1)) {
-        combined.add(new Batch(batch, Durability.WRITTEN, _ -> {}, now, null));
-      }
-      Consumer<AppendResult> done =
-          result ->
-              durable.accept(result instanceof Refused why ? Optional.of(why) : Optional.empty());
-      combined.add(new Batch(batches.getLast(), Durability.FLUSHED, done, now, null));
-      appendCombined(
-          ProducerStates.ACCEPTED, batches.stream().mapToLong(CheckedBatch::bytes).sum(), false);
-      // This append may have been long. Shrink the lists, so that thousands of partitions do not
-      // each keep that memory.
-      combined.trimToSize();
-      stamped.trimToSize();
+      writeTogether(batches, durable);
     }
+  }
+
+  /** Only the writer calls this; see {@link Partition#appendExclusively}. */
+  void writeNow(List<CheckedBatch> batches, Consumer<Optional<Refused>> durable) {
+    if (batches.isEmpty()) {
+      durable.accept(Optional.empty());
+    } else if (pauses > 0) {
+      durable.accept(Optional.of(PAUSED));
+    } else {
+      prependGap(dependencies.nanoTime().getAsLong());
+      writeTogether(batches, durable);
+    }
+  }
+
+  private void writeTogether(List<CheckedBatch> batches, Consumer<Optional<Refused>> durable) {
+    long now = dependencies.nanoTime().getAsLong();
+    for (CheckedBatch batch : batches.subList(0, batches.size() - 1)) {
+      combined.add(new Batch(batch, Durability.WRITTEN, _ -> {}, now, null));
+    }
+    Consumer<AppendResult> done =
+        result ->
+            durable.accept(result instanceof Refused why ? Optional.of(why) : Optional.empty());
+    combined.add(new Batch(batches.getLast(), Durability.FLUSHED, done, now, null));
+    appendCombined(
+        ProducerStates.ACCEPTED, batches.stream().mapToLong(CheckedBatch::bytes).sum(), false);
+    // This append may have been long. Shrink the lists, so that thousands of partitions do not
+    // each keep that memory.
+    combined.trimToSize();
+    stamped.trimToSize();
   }
 
   private Optional<Refused> unlessDurable(long offset) {

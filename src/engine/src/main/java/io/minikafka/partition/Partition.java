@@ -1,5 +1,7 @@
 package io.minikafka.partition;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Pressure;
@@ -26,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -363,6 +366,40 @@ public final class Partition {
           }
         });
     return written;
+  }
+
+  /**
+   * Appends batches that depend on the records before them. It calls {@code prepare} when all
+   * earlier batches are durable and visible, and later batches wait until it has completed. The
+   * batches must have no producer id. The topic's limits are not checked.
+   *
+   * @param prepare must not block, and should complete soon
+   * @return completes when the batches are durable, or with the refusal
+   */
+  public CompletableFuture<Optional<Refused>> appendExclusively(
+      Supplier<CompletableFuture<List<CheckedBatch>>> prepare) {
+    var result = new CompletableFuture<Optional<Refused>>();
+    var flushed = new CompletableFuture<Boolean>();
+    Runnable refuse =
+        () -> result.complete(Optional.of(new Refused(storageFailure("the log is not durable"))));
+    CompletableFuture<Runnable> write =
+        flushed
+            .thenCompose(
+                _ ->
+                    highWatermark() < store.snapshot().end()
+                        ? completedFuture(refuse)
+                        : prepare
+                            .get()
+                            .<Runnable>thenApply(
+                                batches -> () -> queue.writeNow(batches, result::complete)))
+            .exceptionally(failure -> () -> result.completeExceptionally(failure));
+    queue.hold(
+        () -> {
+          acknowledgements.whenDurable(store.snapshot().end(), () -> flushed.complete(true));
+          store.flush(1);
+        },
+        write);
+    return result;
   }
 
   /**

@@ -115,6 +115,7 @@ final class Assembly {
       Topics topics,
       TopicAdministration administration,
       Coordinator coordinator,
+      Schedules schedules,
       Optional<BuiltInRegistry> registry) {}
 
   Assembly(Resources resources, Storage storage) {

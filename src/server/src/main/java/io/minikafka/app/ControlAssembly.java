@@ -26,6 +26,8 @@ import io.minikafka.broker.logs.Scrubber;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.schedule.Schedules;
+import io.minikafka.broker.schedule.admin.ScheduleAdministration;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
@@ -75,6 +77,7 @@ final class ControlAssembly {
   private final Topics topics;
   private final TopicAdministration administration;
   private final Coordinator coordinator;
+  private final Schedules schedules;
   private final Optional<BuiltInRegistry> registry;
   private final Optional<SchemaRegistry> schemas;
   private final StopSignal stopping;
@@ -91,6 +94,7 @@ final class ControlAssembly {
     this.topics = core.topics();
     this.administration = core.administration();
     this.coordinator = core.coordinator();
+    this.schedules = core.schedules();
     this.registry = core.registry();
     this.schemas =
         registry.isPresent()
@@ -105,6 +109,7 @@ final class ControlAssembly {
     watchRetention();
     BrokerAdministration broker = makeBrokerAdministration(server, port, recovery);
     Optional<BucketAdministration> bucketAdministration = startBucket();
+    RecordAccess records = makeRecordAccess();
     return new ControlPlane(
         administration,
         makeInspection(),
@@ -124,7 +129,13 @@ final class ControlAssembly {
                 resources.parkedFetches(),
                 coordinator,
                 security.audit())),
-        makeRecordAccess(),
+        records,
+        new ScheduleAdministration(
+            topics,
+            schedules,
+            records,
+            new ScheduleAdministration.Dependencies(
+                threads.search(), threads.timers(), security.audit())),
         schemas,
         registry,
         broker,

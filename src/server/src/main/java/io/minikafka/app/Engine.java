@@ -228,7 +228,13 @@ final class Engine {
         assembly,
         storage,
         new Assembly.Core(
-            openedLogs, security, madeTopics, administration, madeCoordinator, registry));
+            openedLogs,
+            security,
+            madeTopics,
+            administration,
+            madeCoordinator,
+            madeSchedules,
+            registry));
     madeSchedules.start();
     return enter(Phase.SERVING);
   }

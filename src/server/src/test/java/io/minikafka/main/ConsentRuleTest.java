@@ -45,6 +45,8 @@ class ConsentRuleTest {
           new Row(Decision.NEEDS_YES, "bucket erase-history, bucket accept-loss, bucket claim"),
           new Row(Decision.NEEDS_YES_FOR_A_LOSS, "topic alter, topic delete-records"),
           new Row(Decision.NEEDS_YES_FOR_A_LOSS, "acl create, user set-groups, user set-password"),
+          // They need it for conditions, but not for jobs that are named by their keys.
+          new Row(Decision.NEEDS_YES_FOR_A_LOSS, "schedule cancel, schedule run"),
           // Its prune options and --allow-data-loss are its consent.
           new Row(Decision.ONLY_PROMPTS, "apply"),
           // It lifts a limit.
@@ -53,7 +55,7 @@ class ConsentRuleTest {
           new Row(Decision.HARMLESS, "serve, storage"),
           new Row(Decision.HARMLESS, "produce, consume, log append, log flush, import"),
           new Row(Decision.HARMLESS, "topic create, group alter, schema register, schema alter"),
-          new Row(Decision.HARMLESS, "user create, quota set"),
+          new Row(Decision.HARMLESS, "user create, quota set, schedule pause, schedule resume"),
           // These never overwrite: a topic is renamed, and a file or directory is refused.
           new Row(Decision.HARMLESS, "topic restore, backup create, backup restore"),
           // It replaces the node's copies first.
@@ -74,7 +76,8 @@ class ConsentRuleTest {
           new Row(Decision.READ_ONLY, "schema check, log segments, log tail, log dump, log check"),
           new Row(Decision.READ_ONLY, "user list, acl list, acl explain, quota list"),
           new Row(Decision.READ_ONLY, "broker info, cluster status, upgrade status, bench report"),
-          new Row(Decision.READ_ONLY, "connections list, backup verify"),
+          new Row(
+              Decision.READ_ONLY, "connections list, backup verify, schedule list, schedule jobs"),
           new Row(Decision.READ_ONLY, "bucket status, bucket points"));
 
   private final CommandLine root =

@@ -85,6 +85,18 @@ class ScheduleRestoreTest extends UndoRig {
     restore(as("copy", false));
   }
 
+  @Test
+  void aRecoveryPointKeepsThePauseAndTheTarget() throws Exception {
+    restore(UNDELETE);
+    var schedules = broker.controls().schedules();
+    RefusedException.orThrow(schedules.setPaused(Caller.BROKER, "t", true, false).get());
+
+    delete("t");
+    restore(UNDELETE);
+    assertTrue(status("t").paused());
+    assertEquals("jobs", status("t").target());
+  }
+
   private void schedule(String job, long dueMs) throws Exception {
     byte[] bytes = job.getBytes(UTF_8);
     producer.send(new ProducerRecord<>("t", 0, dueMs, bytes, bytes)).get();

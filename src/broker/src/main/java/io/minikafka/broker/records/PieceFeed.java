@@ -41,7 +41,7 @@ final class PieceFeed extends SteppedFeed<List<Piece>> {
   }
 
   @Override
-  void step(CompletableFuture<Result<Optional<List<Piece>>>> response) {
+  protected void step(CompletableFuture<Result<Optional<List<Piece>>>> response) {
     Result<Optional<List<Piece>>> next;
     try {
       next =

@@ -7,6 +7,7 @@ import io.minikafka.broker.api.FairLimit;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.match.TimeLimit;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.Refusal;
@@ -20,8 +21,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Starts searches, reads and resends, within their share of memory. Any thread; never blocks. */
@@ -70,29 +73,60 @@ public final class RecordAccess {
         .flatMap(
             ranges -> {
               long bytes =
-                  (long) PARTITION_BYTES * ranges.size()
-                      + SearchResults.PAGE_BYTES
-                      + RecordPreview.maxHeapBytes(
-                          search.limits().payloadBytes(), search.columns().size())
-                      + search.expressionBytes();
+                  (long) PARTITION_BYTES * ranges.size() + SearchResults.PAGE_BYTES + bytes(search);
               ShownRecord shown = shown(caller, search.display(), search.topic());
-              return admit(
+              return this.<Feed<SearchPage>>admit(
                   search.follow() ? tails : searches,
                   caller,
                   bytes,
                   release -> new SearchFeed(search, ranges, shown, topics, dependencies, release));
             })
-        .map(
-            feed ->
-                feed.after(
-                    dependencies.audit.access(
-                        caller,
-                        search.follow() ? AuditAction.RECORDS_TAIL : AuditAction.RECORDS_SEARCH,
-                        search.topic(),
-                        event ->
-                            event
-                                .detail("conditions", search.conditions().kinds())
-                                .detail("export", search.isExport() ? "true" : ""))));
+        .map(feed -> feed.after(audit(caller, search)));
+  }
+
+  /**
+   * Starts another kind of scan with the conditions of a search. It is admitted and audited as one.
+   *
+   * @param bytes its heap besides the conditions and one preview
+   * @param start also receives the action that releases the memory
+   */
+  public <T> Result<Feed<T>> scan(
+      Caller caller,
+      Search search,
+      long bytes,
+      BiFunction<RecordMatcher, Runnable, Feed<T>> start) {
+    var matcher =
+        new RecordMatcher(
+            search,
+            shown(caller, search.display(), search.topic()),
+            new TimeLimit(dependencies.timers::nanoTime));
+    return admit(searches, caller, bytes + bytes(search), release -> start.apply(matcher, release))
+        .map(feed -> feed.after(audit(caller, search)));
+  }
+
+  /** Counts a call against the memory of searches until it completes, even if it is cancelled. */
+  public <T> CompletableFuture<Result<T>> withMemory(
+      Caller caller, long bytes, Supplier<CompletableFuture<Result<T>>> call) {
+    return admit(
+            searches, caller, bytes, release -> call.get().whenComplete((_, _) -> release.run()))
+        .compose(CompletableFuture::copy);
+  }
+
+  /** The heap for the expressions of a search, and for one result. */
+  private static long bytes(Search search) {
+    return search.expressionBytes()
+        + RecordPreview.maxHeapBytes(search.limits().payloadBytes(), search.columns().size());
+  }
+
+  private CompletableFuture<Void> audit(Caller caller, Search search) {
+    return dependencies.audit.access(
+        caller,
+        search.follow() ? AuditAction.RECORDS_TAIL : AuditAction.RECORDS_SEARCH,
+        search.topic(),
+        event ->
+            event
+                .detail("conditions", search.conditions().kinds())
+                .detail("export", search.isExport() ? "true" : ""));
   }
 
   private static Result<List<ScanRange>> ranges(Topic topic, Search search) {
@@ -120,7 +154,7 @@ public final class RecordAccess {
         .locate(at.topic, at.partition)
         .flatMap(
             target ->
-                admit(
+                this.<Feed<List<Piece>>>admit(
                     searches,
                     caller,
                     PieceFeed.RESPONSE_BYTES,
@@ -185,8 +219,8 @@ public final class RecordAccess {
   }
 
   /** Every call counts as at least its part of {@link #MAX_CALLS}. */
-  private <T> Result<Feed<T>> admit(
-      FairLimit limit, Caller caller, long bytes, Function<Runnable, Feed<T>> start) {
+  private <T> Result<T> admit(
+      FairLimit limit, Caller caller, long bytes, Function<Runnable, T> start) {
     return limit.admit(caller, Math.max(bytes, memoryBytes() / MAX_CALLS), start);
   }
 
@@ -200,7 +234,8 @@ public final class RecordAccess {
     return memoryBytes() - Math.min(tails.used(), memoryBytes() / 2);
   }
 
-  private long memoryBytes() {
+  /** The heap for all searches and reads at present. */
+  public long memoryBytes() {
     return dependencies.memoryBytes.getAsLong();
   }
 }

@@ -159,7 +159,7 @@ public record RecordPreview(
         });
   }
 
-  int heapBytes() {
+  public int heapBytes() {
     return OVERHEAD_BYTES
         + key.map(Field::heapBytes).orElse(0)
         + value.map(Field::heapBytes).orElse(0)

@@ -89,7 +89,7 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
   }
 
   @Override
-  void step(CompletableFuture<Result<Optional<SearchPage>>> response) {
+  protected void step(CompletableFuture<Result<Optional<SearchPage>>> response) {
     if (ended) {
       response.complete(Result.done(Optional.empty()));
       return;

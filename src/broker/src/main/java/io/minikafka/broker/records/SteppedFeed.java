@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A feed whose work runs in short steps on an executor, and only while its reader waits. */
-abstract class SteppedFeed<T> implements Feed<T> {
+public abstract class SteppedFeed<T> implements Feed<T> {
   private final Executor executor;
   private final Runnable onClose;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -17,7 +17,7 @@ abstract class SteppedFeed<T> implements Feed<T> {
   /**
    * @param onClose runs once
    */
-  SteppedFeed(Executor executor, Runnable onClose) {
+  protected SteppedFeed(Executor executor, Runnable onClose) {
     this.executor = executor;
     this.onClose = onClose;
   }
@@ -26,7 +26,7 @@ abstract class SteppedFeed<T> implements Feed<T> {
    * Completes the response, or arranges for {@link #resume}. It is repeated after it has thrown
    * {@link SchemaPendingException}.
    */
-  abstract void step(CompletableFuture<Result<Optional<T>>> response);
+  protected abstract void step(CompletableFuture<Result<Optional<T>>> response);
 
   @Override
   public CompletableFuture<Result<Optional<T>>> next() {
@@ -35,7 +35,7 @@ abstract class SteppedFeed<T> implements Feed<T> {
     return response;
   }
 
-  final void resume(CompletableFuture<Result<Optional<T>>> response) {
+  protected final void resume(CompletableFuture<Result<Optional<T>>> response) {
     executor.execute(
         () -> {
           try {

@@ -13,6 +13,7 @@ import io.minikafka.topic.Topic;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -115,6 +116,13 @@ final class Delivery {
 
   void setWindowCapacity(int jobs) {
     window.setCapacity(jobs);
+  }
+
+  FinishedJobs finishedJobs() {
+    Marks marked = marks;
+    Set<Position> others = Set.copyOf(unmarked);
+    return (offset, dueMs) ->
+        marked.isFinished(offset, dueMs) || others.contains(new Position(dueMs, offset));
   }
 
   /** The jobs that were due and in the log before this time are finished. */

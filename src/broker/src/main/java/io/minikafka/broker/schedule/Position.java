@@ -1,9 +1,12 @@
 package io.minikafka.broker.schedule;
 
 /** A place in the order of delivery: by due time, and then by offset in the schedule. */
-record Position(long dueMs, long offset) implements Comparable<Position> {
+public record Position(long dueMs, long offset) implements Comparable<Position> {
+  /** Before every job. */
+  public static final Position START = new Position(Long.MIN_VALUE, 0);
+
   /** After every job. */
-  static final Position END = endOf(Long.MAX_VALUE);
+  public static final Position END = endOf(Long.MAX_VALUE);
 
   /** After the jobs that are due at this time, and before all later ones. */
   static Position endOf(long timeMs) {
@@ -14,7 +17,12 @@ record Position(long dueMs, long offset) implements Comparable<Position> {
     return one.isBefore(other) ? one : other;
   }
 
-  boolean isBefore(Position other) {
+  /** Directly after the job at this position. */
+  public Position next() {
+    return new Position(dueMs, offset + 1);
+  }
+
+  public boolean isBefore(Position other) {
     return compareTo(other) < 0;
   }
 

@@ -20,7 +20,9 @@ import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,9 @@ final class ScheduleRunner {
 
   /** Guarded by this. Completes at the next pause. */
   private CompletableFuture<Void> paused = completedFuture(null);
+
+  /** Guarded by this. Completes when the last step or change has ended. */
+  private CompletableFuture<?> lastTurn = completedFuture(true);
 
   private volatile OptionalLong nextDueMs = OptionalLong.empty();
   private volatile long deliveredToMs;
@@ -103,10 +108,13 @@ final class ScheduleRunner {
   /** Each step is a task of its own, so that a long scan does not delay other schedules. */
   private void continueUntil(CompletableFuture<Void> pause) {
     var _ =
-        completedFuture(true)
-            .thenComposeAsync(_ -> step(), shared.executor())
-            .exceptionally(e -> Result.refused(BrokerError.INTERNAL_ERROR, "" + Futures.cause(e)))
-            .thenApplyAsync(this::afterStep, shared.executor())
+        inTurn(
+                () ->
+                    completedFuture(true)
+                        .thenCompose(_ -> step())
+                        .exceptionally(
+                            e -> Result.refused(BrokerError.INTERNAL_ERROR, "" + Futures.cause(e)))
+                        .thenApplyAsync(this::afterStep, shared.executor()))
             .whenComplete(
                 (continues, _) -> {
                   if (Boolean.TRUE.equals(continues)) {
@@ -117,24 +125,60 @@ final class ScheduleRunner {
                 });
   }
 
+  /** Starts work on the thread of the schedules, once the earlier work has completed. */
+  private synchronized <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> work) {
+    CompletableFuture<T> result = lastTurn.thenComposeAsync(_ -> work.get(), shared.executor());
+    lastTurn = result.handle((_, _) -> true);
+    // A caller that cancels must not end the turn early.
+    return result.copy();
+  }
+
+  /** See {@link Schedules#finishedJobs}. */
+  CompletableFuture<Result<FinishedJobs>> finishedJobs() {
+    return inTurn(() -> completedFuture(load().map(Delivery::finishedJobs)));
+  }
+
+  /** See {@link Schedules#betweenSteps}. */
+  <T> CompletableFuture<Result<T>> betweenSteps(
+      Function<FinishedJobs, CompletableFuture<Result<T>>> change) {
+    return inTurn(
+        () ->
+            load()
+                .compose(
+                    loaded -> {
+                      // The next round reads what the change appends.
+                      loaded.abandonRound();
+                      return change.apply(loaded.finishedJobs());
+                    }));
+  }
+
+  private Result<Delivery> load() {
+    try {
+      if (delivery == null) {
+        delivery = new Delivery(schedule, shared.markLog().load(schedule.topic().id()), shared);
+      }
+      return Result.done(delivery);
+    } catch (IOException e) {
+      return Result.refused(BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
+    }
+  }
+
   private CompletableFuture<Result<Next>> step() {
     TopicSettings own = settings().orElse(null);
     if (task.isStopped() || own == null) {
       return completedFuture(Result.done(Next.PAUSE));
     }
-    try {
-      if (delivery == null) {
-        delivery = new Delivery(schedule, shared.markLog().load(schedule.topic().id()), shared);
-      }
-    } catch (IOException e) {
-      return Result.refusedFuture(BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
-    }
     // A paused schedule is still read, so that its status shows the jobs that are overdue.
-    delivery.setWindowCapacity(
-        own.scheduleTarget().isPresent() ? windowCapacity.getAsInt() : JOBS_WITHOUT_TARGET);
+    int capacity =
+        own.scheduleTarget().isPresent() ? windowCapacity.getAsInt() : JOBS_WITHOUT_TARGET;
     Result<Topic> target = target(own);
     lacksTarget = target instanceof Result.Refused<?>;
-    return delivery.step(target);
+    return load()
+        .compose(
+            loaded -> {
+              loaded.setWindowCapacity(capacity);
+              return loaded.step(target);
+            });
   }
 
   /** Returns whether the next step follows at once. */

@@ -1,6 +1,9 @@
 package io.minikafka.broker.schedule;
 
 import io.minikafka.Timers;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
@@ -13,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -116,6 +120,41 @@ public final class Schedules {
   /** Empty unless the topic is a schedule. */
   public Optional<ScheduleStatus> status(UUID topic) {
     return Optional.ofNullable(runners.get(topic)).map(ScheduleRunner::status);
+  }
+
+  public Result<ScheduleStatus> statusOrError(Topic schedule) {
+    return runner(schedule).map(ScheduleRunner::status);
+  }
+
+  /** The time by which jobs are due. */
+  public long dueTimeMs() {
+    return dependencies.dueClock.getAsLong();
+  }
+
+  /** The result waits for the running step, so it includes the copies that were in flight. */
+  public CompletableFuture<Result<FinishedJobs>> finishedJobs(Topic schedule) {
+    return runner(schedule).compose(ScheduleRunner::finishedJobs);
+  }
+
+  /**
+   * Stops a schedule's delivery until {@code change} has completed. The delivery then reads the
+   * records that are in the log before it copies another job.
+   *
+   * @param change starts on the thread of the schedules, and must not block
+   */
+  public <T> CompletableFuture<Result<T>> betweenSteps(
+      Topic schedule, Function<FinishedJobs, CompletableFuture<Result<T>>> change) {
+    return runner(schedule).compose(runner -> runner.betweenSteps(change));
+  }
+
+  private Result<ScheduleRunner> runner(Topic schedule) {
+    ScheduleRunner runner = runners.get(schedule.id());
+    if (runner != null) {
+      return Result.done(runner);
+    }
+    return topics.topic(schedule.id()).isEmpty()
+        ? Result.refused(Refusal.unknownTopic(schedule.name()))
+        : Result.refused(BrokerError.SHUTTING_DOWN, "the broker is starting or stopping");
   }
 
   /** Sorted by name. */

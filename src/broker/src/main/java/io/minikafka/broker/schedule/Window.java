@@ -1,9 +1,8 @@
 package io.minikafka.broker.schedule;
 
 import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.schedule.KeyHasher.Key;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,12 +22,12 @@ import java.util.TreeMap;
  * <em>candidates</em> until the refill ends, because a record that it has not reached may cancel
  * them. A refill leaves the jobs before the horizon alone, so they can be delivered meanwhile.
  */
-final class Window {
+public final class Window {
   /** The heap for one job: its three objects, and its entries in the two maps. */
-  static final int JOB_BYTES = 160;
+  public static final int JOB_BYTES = 160;
 
   private final NavigableMap<Position, Job> byPosition = new TreeMap<>();
-  private final MessageDigest sha256;
+  private final KeyHasher hasher = new KeyHasher();
   private Map<Key, Job> byKey = new HashMap<>();
   private Position horizon = Position.END;
 
@@ -40,20 +39,9 @@ final class Window {
   /**
    * @param bytes the size of the job's copy
    */
-  record Job(Position position, Key key, int bytes) {}
+  public record Job(Position position, Key key, int bytes) {}
 
-  /** The first 128 bits of a key's SHA-256, which compaction also treats as the key. */
-  record Key(long high, long low) {}
-
-  Window() {
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
-    }
-  }
-
-  void setCapacity(int jobs) {
+  public void setCapacity(int jobs) {
     boolean shrinks = jobs < capacity;
     capacity = jobs;
     evict();
@@ -68,9 +56,18 @@ final class Window {
    *
    * @param waits whether the record is a job that is not finished
    */
-  void apply(long offset, RawRecord record, boolean waits) {
+  public void apply(long offset, RawRecord record, boolean waits) {
     var position = new Position(record.timestamp(), offset);
     update(position, record, waits && position.isBefore(horizon));
+  }
+
+  /** Whether {@link #apply} would add a waiting job at this position. */
+  public boolean admits(Position position) {
+    return position.isBefore(horizon);
+  }
+
+  public boolean isEmpty() {
+    return byPosition.isEmpty();
   }
 
   /** Like {@link #apply}, for the next record of a refill. */
@@ -86,9 +83,7 @@ final class Window {
       // Only an import can append such a record.
       return;
     }
-    sha256.update(keyBytes.duplicate());
-    ByteBuffer digest = ByteBuffer.wrap(sha256.digest());
-    var key = new Key(digest.getLong(), digest.getLong());
+    Key key = hasher.hash(keyBytes);
     Job other = byKey.get(key);
     if (other != null) {
       if (other.position.offset() >= position.offset()) {
@@ -114,13 +109,13 @@ final class Window {
     }
   }
 
-  void remove(Job job) {
+  public void remove(Job job) {
     byPosition.remove(job.position);
     byKey.remove(job.key, job);
   }
 
   /** The first jobs before a position, within the limits. The first job may have any size. */
-  List<Job> firstJobs(Position before, int maxJobs, int maxBytes) {
+  public List<Job> firstJobs(Position before, int maxJobs, int maxBytes) {
     List<Job> jobs = new ArrayList<>();
     long bytes = 0;
     for (Job job : byPosition.headMap(Position.min(before, horizon)).values()) {
@@ -134,12 +129,12 @@ final class Window {
   }
 
   /** No job waits before this position, which is {@link Position#END} if none waits at all. */
-  Position first() {
+  public Position first() {
     return byPosition.isEmpty() ? horizon : Position.min(horizon, byPosition.firstKey());
   }
 
   /** Whether the window has no job before its horizon, although jobs may wait in the log. */
-  boolean needsRefill() {
+  public boolean needsRefill() {
     return first().equals(horizon) && horizon.isBefore(Position.END);
   }
 
@@ -165,7 +160,7 @@ final class Window {
     horizon = refillHorizon;
   }
 
-  void clear() {
+  public void clear() {
     byPosition.clear();
     byKey.clear();
     horizon = Position.END;

@@ -33,6 +33,9 @@ class ScheduleSimulationTest {
             Coverage::delivered, Coverage::cancelled, Coverage::aborted, Coverage::compacted)) {
       assertTrue(runs.stream().mapToLong(count).sum() > 10L * runs.size(), runs::toString);
     }
+    assertTrue(
+        runs.stream().mapToLong(Coverage::changedByOperator).sum() > 10L * runs.size(),
+        runs::toString);
     for (ToLongFunction<RefillCoverage> count :
         List.<ToLongFunction<RefillCoverage>>of(
             during -> during.cancellations,
@@ -87,6 +90,16 @@ class ScheduleSimulationTest {
   void findsCancelledJobsIfCommittedCancellationsAreSkipped() {
     Predicate<BatchMarker> all = _ -> true;
     assertFinds("cancelled", changeStores(store -> withIndex(store, "aborted", all)));
+  }
+
+  @Test
+  void findsDeliveredJobsInAListThatIgnoresTheDelivery() {
+    assertFinds("listed", world -> world.operatorSeesDelivery = false);
+  }
+
+  @Test
+  void findsOverwrittenJobsIfAChangeSkipsNewerRecords() {
+    assertFinds("lost", world -> world.operator.skipsNewerRecords = true);
   }
 
   private static void assertFinds(String guarantee, Consumer<ScheduleWorld> fault) {

@@ -25,37 +25,44 @@ import io.minikafka.record.Partitioner;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * Producers of one schedule and a consumer of its target, checked against a {@link JobTable}. The
- * seed decides the records, the transactions, the steps of the clock and the order of all tasks.
- * Partitions of the target go offline or refuse writes. With an odd seed, there are also kills,
- * power failures and a full disk.
+ * Producers of one schedule, its operator and a consumer of its target, checked against a {@link
+ * JobTable}. The seed decides the records, the transactions, the steps of the clock and the order
+ * of all tasks. Partitions of the target go offline or refuse writes. With an odd seed, there are
+ * also kills, power failures and a full disk. With every third seed, the schedule starts as an
+ * ordinary topic.
  */
 final class ScheduleWorld {
   private static final int TARGET_PARTITIONS = 3;
   private static final int LATEST_DUE_MS = 20_000;
+  private static final SettingChange TO_SCHEDULE = set("schedule.target.topic", "jobs");
 
   // A negative control changes one of these.
   UnaryOperator<PartitionStores> stores = UnaryOperator.identity();
   long clockErrorMs;
   boolean awaitsLastStep = true;
+  boolean operatorSeesDelivery = true;
+  final SimulatedOperator operator;
 
   private final Random random;
   private final SimDisk disk;
   private final boolean hasFailures;
+  private final boolean converts;
   private final int windowJobs;
   private final SimClock clock = new SimClock();
-  private final JobTable table = new JobTable();
+  private final JobTable table;
   private final List<Transaction> transactions = new ArrayList<>();
   private final long[] consumed = new long[TARGET_PARTITIONS];
   private final RefillCoverage refills = new RefillCoverage();
@@ -69,7 +76,12 @@ final class ScheduleWorld {
 
   /** How much a run exercised. */
   record Coverage(
-      long delivered, long cancelled, long aborted, long compacted, RefillCoverage refills) {}
+      long delivered,
+      long cancelled,
+      long aborted,
+      long compacted,
+      RefillCoverage refills,
+      long changedByOperator) {}
 
   private final class Transaction {
     final long producerId = ++producerIds;
@@ -86,7 +98,10 @@ final class ScheduleWorld {
     hasFailures = seed % 2 == 1;
     windowJobs = 1 + random.nextInt(6);
     faulty.maxReadBytes = 200 << random.nextInt(4);
+    converts = seed % 3 == 0;
+    table = new JobTable(hasFailures);
     table.onClock(clock.millis());
+    operator = new SimulatedOperator(random, table, this::observe);
   }
 
   Coverage run() {
@@ -98,10 +113,16 @@ final class ScheduleWorld {
         start();
         catchUp(0);
       }
+      operator.setPaused(false);
       catchUp(5 * LATEST_DUE_MS);
       table.checkDeliveredBy(Long.MAX_VALUE);
       return new Coverage(
-          table.delivered(), table.cancelled(), table.aborted(), compacted(), refills);
+          table.delivered(),
+          table.cancelled(),
+          table.aborted(),
+          compacted(),
+          refills,
+          table.changedByOperator());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -119,6 +140,7 @@ final class ScheduleWorld {
             real -> stores.apply(faulty.wrap(real)));
     broker.topics.topic("later").ifPresent(topic -> schedule = topic.partitions().getFirst());
     broker.schedules.start();
+    connectOperator();
     List.copyOf(transactions).forEach(open -> end(open, false));
   }
 
@@ -127,13 +149,48 @@ final class ScheduleWorld {
     done(broker.await(broker.topics.create("jobs", TARGET_PARTITIONS, target, false)));
     var configs =
         List.of(
-            set("schedule.target.topic", "jobs"),
+            converts ? set("retention.ms", "-1") : TO_SCHEDULE,
+            set("retention.bytes", "-1"),
             set("min.cleanable.dirty.ratio", "0"),
             set("delete.retention.ms", "0"));
     done(broker.await(broker.topics.create("later", 1, configs, false)));
     Topic created = broker.topics.topic("later").orElseThrow();
     schedule = created.partitions().getFirst();
-    broker.schedules.onChanged(created);
+    if (converts) {
+      convert(created);
+    }
+    broker.schedules.onChanged(broker.topics.topic("later").orElseThrow());
+    connectOperator();
+  }
+
+  private void connectOperator() {
+    operator.connect(broker);
+    if (!operatorSeesDelivery) {
+      broker.administerAnotherDelivery();
+    }
+  }
+
+  /** Producers write before and during the conversion, and ask for no fsync. */
+  private void convert(Topic ordinary) {
+    for (int i = 0; i < 200; i++) {
+      writeOrStep();
+    }
+    var converted =
+        broker.topics.alter(
+            "later", List.of(TO_SCHEDULE), Optional.of(ordinary.id()), false, _ -> {});
+    for (int i = 0; i < 20; i++) {
+      writeOrStep();
+    }
+    done(broker.await(converted));
+  }
+
+  private void writeOrStep() {
+    switch (random.nextInt(10)) {
+      case 0 -> produce();
+      case 1 -> transact();
+      case 2 -> advance(random.nextInt(200));
+      default -> broker.step();
+    }
   }
 
   private void live() throws IOException {
@@ -183,6 +240,12 @@ final class ScheduleWorld {
       catchUp(0);
     } else if (choice >= 158 && choice < 162) {
       changeTargetFault();
+    } else if (choice < 165) {
+      operator.look();
+    } else if (choice < 185) {
+      operator.cancelOrRun();
+    } else if (choice < 190) {
+      operator.setPaused(random.nextInt(3) == 0);
     } else if (choice < 250) {
       consume();
     } else {
@@ -297,7 +360,19 @@ final class ScheduleWorld {
     }
     broker.settle();
     consume();
-    table.checkDeliveredBy(timeMs);
+    if (!operator.isPaused()) {
+      table.checkDeliveredBy(timeMs);
+    }
+    if (transactions.isEmpty()) {
+      operator.checkJobs();
+    }
+  }
+
+  private boolean observe() {
+    if (!disk.isOff()) {
+      consume();
+    }
+    return !disk.isOff();
   }
 
   private void consume() {
@@ -318,7 +393,7 @@ final class ScheduleWorld {
                       Partitioner.MURMUR2.partition(key.getBytes(UTF_8), TARGET_PARTITIONS),
                       number);
                   int id = Integer.parseInt(UTF_8.decode(copy.value()).toString());
-                  table.onDelivered(id, key, copy.timestamp(), hasFailures);
+                  table.onDelivered(id, key, copy.timestamp());
                   refills.onDelivery();
                   return true;
                 },

@@ -1,6 +1,9 @@
 package io.minikafka.broker.schedule;
 
 import io.minikafka.EngineObserver;
+import io.minikafka.audit.Audit;
+import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.schedule.admin.ScheduleAdministration;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FlushPolicy;
@@ -15,10 +18,14 @@ import io.minikafka.topic.TopicListener;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -31,11 +38,17 @@ final class SimulatedBroker {
 
   final Topics topics;
   final Schedules schedules;
+  ScheduleAdministration admin;
 
   private final Random random;
   private final SimClock clock;
   private final LogDirectory logs;
   private final List<SimExecutor> executors;
+  private final SimExecutor searches;
+  private final int windowJobs;
+
+  /** They run outside of futures, which would swallow a failed check. */
+  private final Queue<Runnable> callbacks = new ArrayDeque<>();
 
   SimulatedBroker(
       Random random,
@@ -50,7 +63,9 @@ final class SimulatedBroker {
     var worker = new SimExecutor(random.nextLong());
     var forcer = new SimExecutor(random.nextLong());
     var thread = new SimExecutor(random.nextLong());
-    executors = List.of(worker, forcer, thread);
+    searches = new SimExecutor(random.nextLong());
+    this.windowJobs = windowJobs;
+    executors = List.of(worker, forcer, thread, searches);
     logs =
         LogDirectory.open(
             Path.of("/data"),
@@ -81,10 +96,44 @@ final class SimulatedBroker {
             topics,
             () -> (windowJobs + (random.nextInt(20) == 0 ? 0L : 2L)) * Window.JOB_BYTES,
             new Schedules.Dependencies(clock, dueClock, clock, thread));
+    administer(schedules);
+  }
+
+  /** For a negative control: the operator's calls no longer see or wait for the real delivery. */
+  void administerAnotherDelivery() {
+    var idle = new Schedules.Dependencies(clock, clock::millis, new SimClock(), searches);
+    var other = new Schedules(topics, () -> 0, idle);
+    other.start();
+    administer(other);
+  }
+
+  /** A listing's window is about as small as that of the delivery. */
+  private void administer(Schedules delivery) {
+    LongSupplier memory = () -> 4L * (1 + windowJobs) * Window.JOB_BYTES;
+    var records =
+        new RecordAccess(
+            topics,
+            new RecordAccess.Dependencies(
+                searches, clock, clock, memory, Optional.empty(), Audit.OFF));
+    admin =
+        new ScheduleAdministration(
+            topics,
+            delivery,
+            records,
+            new ScheduleAdministration.Dependencies(searches, clock, Audit.OFF));
+  }
+
+  /** The callback runs directly after the task that completes the call. */
+  <T> void whenDone(CompletableFuture<T> call, Consumer<T> callback) {
+    var _ = call.thenAccept(result -> callbacks.add(() -> callback.accept(result)));
   }
 
   /** Runs one task; false if there is none. */
   boolean step() {
+    if (!callbacks.isEmpty()) {
+      callbacks.remove().run();
+      return true;
+    }
     int first = random.nextInt(executors.size());
     for (int i = 0; i < executors.size(); i++) {
       if (executors.get((first + i) % executors.size()).runOne()) {

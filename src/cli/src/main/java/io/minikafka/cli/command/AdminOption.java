@@ -20,6 +20,7 @@ import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.QuotaServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceGrpc;
+import io.minikafka.admin.v1.ScheduleServiceGrpc;
 import io.minikafka.admin.v1.SchemaServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
@@ -169,6 +170,11 @@ public final class AdminOption {
   public <T> T records(Function<RecordServiceGrpc.RecordServiceBlockingStub, T> request)
       throws IOException {
     return call(RecordServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T schedules(Function<ScheduleServiceGrpc.ScheduleServiceBlockingStub, T> request)
+      throws IOException {
+    return call(ScheduleServiceGrpc::newBlockingStub, request);
   }
 
   public <T> T schemas(Function<SchemaServiceGrpc.SchemaServiceBlockingStub, T> request)

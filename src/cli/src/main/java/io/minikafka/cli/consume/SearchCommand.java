@@ -9,7 +9,9 @@ import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.admin.v1.SearchOrder;
 import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.option.DurationConverter;
+import io.minikafka.cli.option.SearchConditions;
 import io.minikafka.cli.option.StartPoint;
+import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.cli.output.EscapingOutput;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.StandardOutput;
@@ -73,6 +75,13 @@ public final class SearchCommand extends AdminCommand {
   @Nullable String text;
 
   @Mixin SearchConditions conditions;
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description = "Only records before this time, written as for --from.")
+  @Nullable Instant until;
 
   @Mixin SelectionOptions selection;
 
@@ -170,6 +179,7 @@ public final class SearchCommand extends AdminCommand {
             .setMaxPayloadBytes(PAYLOAD_BYTES);
     Optional.ofNullable(maxTime).map(Formats::toProto).ifPresent(request::setMaxDuration);
     conditions.addTo(request, text, spec);
+    Optional.ofNullable(until).map(Formats::toProto).ifPresent(request::setToTime);
     switch (selection.from) {
       case StartPoint.Beginning() -> {}
       case StartPoint.End() -> request.setLastOffsets(0);

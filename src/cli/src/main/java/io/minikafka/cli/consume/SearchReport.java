@@ -8,25 +8,17 @@ import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.admin.v1.SearchProgress;
 import io.minikafka.admin.v1.SkipReason;
 import io.minikafka.admin.v1.SkippedRange;
-import io.minikafka.admin.v1.UnevaluatedReason;
-import io.minikafka.admin.v1.UnevaluatedRecords;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.StandardOutput;
+import io.minikafka.cli.recordjson.FoundRecords;
 import io.minikafka.cli.recordjson.RangeList;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /** Tells on standard error how far a search is and what it left out. One thread. */
 final class SearchReport {
-  /** For the other reasons, the content of the record explains why it does not match. */
-  private static final Set<UnevaluatedReason> MAY_MATCH =
-      Set.of(
-          UnevaluatedReason.UNEVALUATED_REASON_UNDECODED,
-          UnevaluatedReason.UNEVALUATED_REASON_TOO_COSTLY);
-
   private final PrintWriter err;
   private final boolean terminal = StandardOutput.isTerminal();
   private final long startNanos = System.nanoTime();
@@ -131,16 +123,7 @@ final class SearchReport {
           "the results may be incomplete: %s could not be read"
               .formatted(Counted.of(unreadable, "range")));
     }
-    long untested =
-        progress.getUnevaluatedList().stream()
-            .filter(records -> MAY_MATCH.contains(records.getReason()))
-            .mapToLong(UnevaluatedRecords::getCount)
-            .sum();
-    if (untested > 0) {
-      throw new IOException(
-          "the results may be incomplete: %s could not be tested"
-              .formatted(Counted.grouped(untested, "record")));
-    }
+    FoundRecords.requireTested(progress.getUnevaluatedList());
   }
 
   private String totals() {

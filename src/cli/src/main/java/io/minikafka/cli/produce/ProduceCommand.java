@@ -5,6 +5,7 @@ import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.cli.command.Change;
 import io.minikafka.cli.command.Failures;
 import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.option.DueTimeConverter;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.OutputOption;
 import io.minikafka.cli.option.PartitionerOption;

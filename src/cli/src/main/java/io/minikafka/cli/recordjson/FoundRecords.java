@@ -3,6 +3,7 @@ package io.minikafka.cli.recordjson;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.minikafka.Counted;
 import io.minikafka.admin.v1.FieldFormat;
 import io.minikafka.admin.v1.FoundHeader;
 import io.minikafka.admin.v1.FoundRecord;
@@ -10,16 +11,43 @@ import io.minikafka.admin.v1.RecordField;
 import io.minikafka.admin.v1.RecordServiceReadRequest;
 import io.minikafka.admin.v1.RecordServiceReadResponse;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
+import io.minikafka.admin.v1.UnevaluatedReason;
+import io.minikafka.admin.v1.UnevaluatedRecords;
 import io.minikafka.codec.Bytes;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
-/** Completes search results that were truncated. */
+/** Completes search results that were truncated, and checks that none is missing. */
 public final class FoundRecords {
+  /** For the other reasons, the content of the record explains why it does not match. */
+  private static final Set<UnevaluatedReason> MAY_MATCH =
+      Set.of(
+          UnevaluatedReason.UNEVALUATED_REASON_UNDECODED,
+          UnevaluatedReason.UNEVALUATED_REASON_TOO_COSTLY);
+
   private FoundRecords() {}
+
+  /**
+   * @throws IOException if a search has left out records that may match
+   */
+  public static void requireTested(List<UnevaluatedRecords> leftOut) throws IOException {
+    long untested =
+        leftOut.stream()
+            .filter(records -> MAY_MATCH.contains(records.getReason()))
+            .mapToLong(UnevaluatedRecords::getCount)
+            .sum();
+    if (untested > 0) {
+      throw new IOException(
+          "the results may be incomplete: %s could not be tested"
+              .formatted(Counted.grouped(untested, "record")));
+    }
+  }
 
   /**
    * @param request the search that found the record

@@ -8,6 +8,7 @@ import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.Table;
+import io.minikafka.cli.schedule.ScheduleOutput;
 import io.minikafka.text.Units;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,7 +38,7 @@ final class TopicDescribeCommand extends AdminCommand {
       TopicJson.topic(answer.getTopic())
           .put("settings", TopicJson.settings(answer.getSettingsList()))
           .put("partitions", answer.getPartitionsList(), TopicJson::partition)
-          .putIf(answer.hasSchedule(), "schedule", TopicJson.schedule(answer.getSchedule()))
+          .putIf(answer.hasSchedule(), "schedule", ScheduleOutput.stateJson(answer.getSchedule()))
           .print();
     } else {
       printPartitions(answer, out());

@@ -1,7 +1,6 @@
 package io.minikafka.cli.topic;
 
 import io.minikafka.admin.v1.Partition;
-import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
 import io.minikafka.admin.v1.Topic;
@@ -33,18 +32,6 @@ final class TopicJson {
           new JsonObject().put("value", setting.getValue()).put("source", source(setting)));
     }
     return byKey;
-  }
-
-  static JsonObject schedule(Schedule schedule) {
-    return new JsonObject()
-        .put("targetTopic", schedule.getTargetTopic())
-        .put("paused", schedule.getPaused())
-        .putIf(
-            schedule.hasNextDueTime(),
-            "nextDueTime",
-            Formats.instant(schedule.getNextDueTime()).toString())
-        .put("latenessSeconds", schedule.getLateness().getSeconds())
-        .putNonEmpty("blockedReason", schedule.getBlockedReason());
   }
 
   static String source(Setting setting) {

@@ -51,6 +51,13 @@ import io.minikafka.admin.v1.RecordServiceProduceRequest;
 import io.minikafka.admin.v1.RecordServiceReadRequest;
 import io.minikafka.admin.v1.RecordServiceResendRequest;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
+import io.minikafka.admin.v1.ScheduleServiceCancelJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceDescribeJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceListRequest;
+import io.minikafka.admin.v1.ScheduleServicePauseRequest;
+import io.minikafka.admin.v1.ScheduleServiceResumeRequest;
+import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
 import io.minikafka.admin.v1.SchemaSelector;
 import io.minikafka.admin.v1.SchemaServiceDeleteRequest;
 import io.minikafka.admin.v1.SchemaServiceDescribeConfigRequest;
@@ -106,6 +113,7 @@ record GrpcRules(Access access, ControlPlane controls) {
           BrokerServiceDescribeHealthRequest _,
           GroupServiceListRequest _,
           TransactionServiceListRequest _,
+          ScheduleServiceListRequest _,
           SchemaServiceListRequest _,
           SchemaServiceListVersionsRequest _ ->
           FILTERED;
@@ -135,6 +143,12 @@ record GrpcRules(Access access, ControlPlane controls) {
           access
               .check(WRITE, TOPIC, r.getTopic())
               .or(() -> access.check(READ, TOPIC, r.getSearch().getTopic()));
+      case ScheduleServiceListJobsRequest r -> access.check(READ, TOPIC, r.getTopic());
+      case ScheduleServiceDescribeJobsRequest r -> access.check(READ, TOPIC, r.getTopic());
+      case ScheduleServiceCancelJobsRequest r -> access.check(WRITE, TOPIC, r.getTopic());
+      case ScheduleServiceRunJobsRequest r -> access.check(WRITE, TOPIC, r.getTopic());
+      case ScheduleServicePauseRequest r -> access.check(ALTER_CONFIGS, TOPIC, r.getTopic());
+      case ScheduleServiceResumeRequest r -> access.check(ALTER_CONFIGS, TOPIC, r.getTopic());
       case SchemaServiceDescribeRequest r -> subject(r.getSubject());
       case SchemaServiceVerifyRequest r -> subject(r.getSubject());
       case SchemaServiceDescribeConfigRequest r ->

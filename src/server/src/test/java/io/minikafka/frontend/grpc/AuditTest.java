@@ -70,6 +70,7 @@ class AuditTest extends GroupChangesBench {
           "BucketService",
           "ClusterService",
           "QuotaService",
+          "ScheduleService",
           "TransactionService",
           "UserService");
 

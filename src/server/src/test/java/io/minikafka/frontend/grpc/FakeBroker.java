@@ -24,6 +24,8 @@ import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.schedule.Schedules;
+import io.minikafka.broker.schedule.admin.ScheduleAdministration;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupReply;
@@ -219,6 +221,11 @@ public class FakeBroker implements BrokerAccess {
             worker,
             20_000_000,
             1_000_000);
+    var records =
+        new RecordAccess(
+            topics,
+            new RecordAccess.Dependencies(
+                worker, timers, logClock, () -> 1 << 20, Optional.empty(), Audit.OFF));
     stopping = new StopSignal();
     state =
         new State.Serving(
@@ -257,10 +264,15 @@ public class FakeBroker implements BrokerAccess {
                         new ParkedFetches(10, 0, () -> 0),
                         coordinator,
                         Audit.OFF)),
-                new RecordAccess(
+                records,
+                new ScheduleAdministration(
                     topics,
-                    new RecordAccess.Dependencies(
-                        worker, timers, logClock, () -> 1 << 20, Optional.empty(), Audit.OFF)),
+                    new Schedules(
+                        topics,
+                        () -> 1 << 20,
+                        new Schedules.Dependencies(logClock, logClock::millis, timers, worker)),
+                    records,
+                    new ScheduleAdministration.Dependencies(worker, timers, Audit.OFF)),
                 Optional.empty(),
                 Optional.empty(),
                 new BrokerAdministration(

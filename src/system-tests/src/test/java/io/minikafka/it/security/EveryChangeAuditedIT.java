@@ -130,6 +130,7 @@ public class EveryChangeAuditedIT {
             dir, "-Dminikafka.audit.enabled=true", "-Dminikafka.kafka.auto-create-topics=true")) {
       broker = started;
       topicsAndRecords();
+      schedules();
       groups();
       security();
       schemas();
@@ -150,6 +151,22 @@ public class EveryChangeAuditedIT {
           List.of("topic.create", "audit.gap", "audit.start"),
           found.reversed().stream().map(AuditEvent::getAction).toList());
     }
+  }
+
+  private void schedules() throws Exception {
+    send(
+        "TopicService Create",
+        "name:'later' partition_count:1 settings{key:'schedule.target.topic' value:'t'}");
+    grpc("ScheduleService Pause", "topic:'later'", "schedule.pause later ok");
+    long tomorrow = System.currentTimeMillis() / 1000 + 86_400;
+    send(
+        "RecordService Produce",
+        "topic:'later' record{key:'%1$s' value:'%1$s' timestamp{seconds:%2$d}}"
+            .formatted(CONTENT, tomorrow));
+    String job = "topic:'later' selection{keys:'%s'}".formatted(CONTENT);
+    grpc("ScheduleService RunJobs", job, "schedule.run later ok jobs: 1");
+    grpc("ScheduleService CancelJobs", job, "schedule.cancel later ok jobs: 1");
+    grpc("ScheduleService Resume", "topic:'later'", "schedule.resume later ok");
   }
 
   private void topicsAndRecords() throws Exception {

@@ -56,7 +56,7 @@ public final class RecordMessages {
     return message.build();
   }
 
-  private static UnevaluatedRecords unevaluated(Unevaluated records) {
+  static UnevaluatedRecords unevaluated(Unevaluated records) {
     return UnevaluatedRecords.newBuilder()
         .setReason(UnevaluatedReason.valueOf("UNEVALUATED_REASON_" + records.reason()))
         .setCount(records.count())
@@ -83,7 +83,7 @@ public final class RecordMessages {
         .build();
   }
 
-  private static FoundRecord record(RecordPreview record) {
+  static FoundRecord record(RecordPreview record) {
     FoundRecord.Builder message =
         FoundRecord.newBuilder()
             .setPartition(record.partition())

@@ -1,12 +1,12 @@
-package io.minikafka.cli.produce;
+package io.minikafka.cli.option;
 
 import io.minikafka.text.Times;
 import java.time.Instant;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts {@code --at} to a timestamp. */
-final class DueTimeConverter implements ITypeConverter<Long> {
+/** Converts a due time, such as that of {@code --at}, to a timestamp. */
+public final class DueTimeConverter implements ITypeConverter<Long> {
   @Override
   public Long convert(String text) {
     try {

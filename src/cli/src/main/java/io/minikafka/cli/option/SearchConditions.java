@@ -1,12 +1,9 @@
-package io.minikafka.cli.consume;
+package io.minikafka.cli.option;
 
 import com.google.protobuf.ByteString;
 import io.minikafka.admin.v1.HeaderMatch;
 import io.minikafka.admin.v1.Match;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
-import io.minikafka.cli.option.TimeConverter;
-import io.minikafka.cli.output.Formats;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,8 +13,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options of {@code search} that say which records match. */
-final class SearchConditions {
+/** The options that say which keys, values and headers match a search. */
+public final class SearchConditions {
   @Option(names = "--key", paramLabel = "TEXT", description = "The key must contain this.")
   @Nullable String key;
 
@@ -50,14 +47,12 @@ final class SearchConditions {
               + " timestamp.")
   @Nullable String filter;
 
-  @Option(
-      names = "--until",
-      paramLabel = "TIME",
-      converter = TimeConverter.class,
-      description = "Only records before this time, written as for --from.")
-  @Nullable Instant until;
+  /** Whether an option says how a text is compared. */
+  public boolean hasModifiers() {
+    return exact || ignoreCase || regex || hex;
+  }
 
-  void addTo(
+  public void addTo(
       RecordServiceSearchRequest.Builder request, @Nullable String anywhere, CommandSpec spec) {
     if (hex && (regex || ignoreCase)) {
       throw new ParameterException(
@@ -70,7 +65,6 @@ final class SearchConditions {
       throw new ParameterException(spec.commandLine(), "--filter is empty");
     }
     Optional.ofNullable(filter).ifPresent(request::setFilter);
-    Optional.ofNullable(until).map(Formats::toProto).ifPresent(request::setToTime);
     for (String header : headers) {
       String[] parts = header.split("=", 2);
       HeaderMatch.Builder condition = request.addHeadersBuilder().setKey(parts[0]);

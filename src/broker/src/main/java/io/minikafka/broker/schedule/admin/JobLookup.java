@@ -1,0 +1,189 @@
+package io.minikafka.broker.schedule.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.RecordScan;
+import io.minikafka.broker.schedule.FinishedJobs;
+import io.minikafka.broker.schedule.KeyHasher;
+import io.minikafka.broker.schedule.Position;
+import io.minikafka.broker.schedule.admin.JobStatus.State;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the states of selected jobs, by reading the records of their keys. Each call continues
+ * where the last one ended, so only the first reads much. One call at a time.
+ */
+final class JobLookup {
+  /** The heap for one selected job. */
+  static final int JOB_BYTES = 400;
+
+  private final Target schedule;
+  private final JobSelection selection;
+  private final Executor executor;
+  private final RecordScan scan;
+  private final KeyHasher hasher = new KeyHasher();
+  private final Map<KeyHasher.Key, KeyHistory> byKey = new HashMap<>();
+
+  /** One for each selected job. */
+  private final List<KeyHistory> histories = new ArrayList<>();
+
+  private long next;
+
+  JobLookup(Target schedule, JobSelection selection, Executor executor, LongSupplier nanoTime) {
+    this.schedule = schedule;
+    this.selection = selection;
+    this.executor = executor;
+    this.scan = new RecordScan(schedule, nanoTime);
+  }
+
+  /** Call first. It finds the keys, and then catches up. */
+  CompletableFuture<Result<Boolean>> start() {
+    return CompletableFuture.supplyAsync(this::findKeys, executor)
+        .thenCompose(error -> error.isPresent() ? refuse(error.get()) : catchUp());
+  }
+
+  private Optional<Refusal> findKeys() {
+    return switch (selection) {
+      case JobSelection.Keys(List<ByteBuffer> keys) -> {
+        keys.forEach(key -> histories.add(history(key)));
+        yield Optional.empty();
+      }
+      case JobSelection.Versions(List<Position> jobs, long checkedTo) -> readKeys(jobs, checkedTo);
+    };
+  }
+
+  private Optional<Refusal> readKeys(List<Position> jobs, long checkedTo) {
+    long end = schedule.partition().highWatermark();
+    NavigableSet<Long> offsets = new TreeSet<>();
+    jobs.stream().map(Position::offset).filter(at -> at >= 0 && at < end).forEach(offsets::add);
+    next = offsets.isEmpty() ? end : Math.clamp(checkedTo, offsets.first(), end);
+    Map<Position, KeyHistory> found = new HashMap<>();
+    Optional<Refusal> error =
+        scan.pick(
+            offsets,
+            record -> {
+              ByteBuffer key = record.raw().key();
+              if (key != null && !record.isTombstone()) {
+                KeyHistory history = history(key);
+                history.apply(record);
+                found.put(new Position(record.timestamp(), record.offset()), history);
+              }
+            });
+    jobs.forEach(job -> histories.add(found.getOrDefault(job, new KeyHistory())));
+    return error;
+  }
+
+  private KeyHistory history(ByteBuffer key) {
+    return byKey.computeIfAbsent(hasher.hash(key), _ -> new KeyHistory());
+  }
+
+  /** Reads up to the present high watermark, in steps on the executor. */
+  CompletableFuture<Result<Boolean>> catchUp() {
+    var result = new CompletableFuture<Result<Boolean>>();
+    readTo(schedule.partition().highWatermark(), result);
+    return result;
+  }
+
+  private void readTo(long end, CompletableFuture<Result<Boolean>> result) {
+    var _ =
+        completedFuture(end)
+            .thenApplyAsync(this::step, executor)
+            .whenComplete(
+                (error, failure) -> {
+                  if (error == null) {
+                    result.completeExceptionally(failure);
+                  } else if (error.isPresent()) {
+                    result.complete(Result.refused(error.get()));
+                  } else if (next >= end) {
+                    result.complete(Result.done(true));
+                  } else {
+                    readTo(end, result);
+                  }
+                });
+  }
+
+  private Optional<Refusal> step(long end) {
+    if (next >= end) {
+      return Optional.empty();
+    }
+    scan.seek(next);
+    Optional<Refusal> error = scan.step(end, this::apply);
+    next = scan.position();
+    return error;
+  }
+
+  private void apply(RecordScan.Current record) {
+    ByteBuffer key = record.raw().key();
+    KeyHistory history = key == null ? null : byKey.get(hasher.hash(key));
+    if (history != null) {
+      history.apply(record);
+    }
+  }
+
+  /**
+   * The states of the selected jobs, in order. Blocks. It reads the jobs that seem to wait or to be
+   * delivered again: if compaction has removed a cancellation that the lookup has not seen, it has
+   * removed the job before.
+   *
+   * @param finished from before the last {@link #catchUp}
+   * @param onWaiting visits each waiting job once
+   */
+  Result<List<JobStatus>> statuses(FinishedJobs finished, Consumer<RecordScan.Current> onWaiting) {
+    List<JobStatus> seen =
+        IntStream.range(0, histories.size()).mapToObj(i -> status(i, finished)).toList();
+    Map<Long, State> missing = new HashMap<>();
+    for (JobStatus status : seen) {
+      if (status.state() == State.WAITING || status.state() == State.DELIVERED) {
+        missing.put(status.job().orElseThrow().offset(), status.state());
+      }
+    }
+    Optional<Refusal> error =
+        scan.pick(
+            new TreeSet<>(missing.keySet()),
+            record -> {
+              if (missing.remove(record.offset()) == State.WAITING) {
+                onWaiting.accept(record);
+              }
+            });
+    if (error.isPresent()) {
+      return Result.refused(error.get());
+    }
+    return Result.done(
+        seen.stream()
+            .map(
+                status ->
+                    status.job().filter(job -> missing.containsKey(job.offset())).isPresent()
+                        ? JobStatus.NOT_FOUND
+                        : status)
+            .toList());
+  }
+
+  private JobStatus status(int index, FinishedJobs finished) {
+    JobStatus newest = histories.get(index).status(finished);
+    if (selection instanceof JobSelection.Versions(List<Position> jobs, long _)
+        && newest.job().filter(job -> !job.equals(jobs.get(index))).isPresent()) {
+      return new JobStatus(State.REPLACED, Optional.of(jobs.get(index)), OptionalLong.empty());
+    }
+    return newest;
+  }
+
+  private static CompletableFuture<Result<Boolean>> refuse(Refusal why) {
+    return completedFuture(Result.refused(why));
+  }
+}

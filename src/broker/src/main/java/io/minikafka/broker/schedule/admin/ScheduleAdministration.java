@@ -1,0 +1,233 @@
+package io.minikafka.broker.schedule.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.minikafka.Timers;
+import io.minikafka.audit.Audit;
+import io.minikafka.audit.AuditAction;
+import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.broker.schedule.Schedules;
+import io.minikafka.broker.schedule.Window;
+import io.minikafka.caller.Caller;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.Topics;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Shows and changes schedules and their jobs. The caller authorizes. Any thread; never blocks. */
+public final class ScheduleAdministration {
+  private static final System.Logger LOG = System.getLogger(ScheduleAdministration.class.getName());
+
+  private static final int MAX_SELECTED = 1_000;
+
+  /** A listing's window takes this part of the memory for searches. */
+  private static final int WINDOW_DIVISOR = 4;
+
+  private final Topics topics;
+  private final Schedules schedules;
+  private final RecordAccess searches;
+  private final Dependencies dependencies;
+
+  /**
+   * @param executor reads the logs; not the thread of the schedules
+   */
+  public record Dependencies(Executor executor, Timers timers, Audit audit) {}
+
+  /**
+   * @param changed false if the schedule was in the requested state already
+   */
+  public record PauseOutcome(ScheduleStatus status, boolean changed) {}
+
+  public ScheduleAdministration(
+      Topics topics, Schedules schedules, RecordAccess searches, Dependencies dependencies) {
+    this.topics = topics;
+    this.schedules = schedules;
+    this.searches = searches;
+    this.dependencies = dependencies;
+  }
+
+  public List<ScheduleStatus> list(Access access) {
+    return schedules.statuses().stream().filter(one -> access.seesTopic(one.name())).toList();
+  }
+
+  public Result<ScheduleStatus> status(String name) {
+    return locate(name).flatMap(schedule -> schedules.statusOrError(schedule.topic()));
+  }
+
+  public Result<Feed<JobPage>> listJobs(Caller caller, JobQuery query) {
+    int windowJobs =
+        Math.clamp(searches.memoryBytes() / WINDOW_DIVISOR / Window.JOB_BYTES, 1, 100_000);
+    var listing =
+        new JobListing.Dependencies(
+            schedules, dependencies.executor, dependencies.timers, windowJobs);
+    long bytes = (long) windowJobs * Window.JOB_BYTES + 2 * JobListing.PAGE_BYTES;
+    return locate(query.search().topic())
+        .flatMap(
+            schedule ->
+                searches.scan(
+                    caller,
+                    query.search(),
+                    bytes,
+                    (matcher, release) ->
+                        new JobListing(schedule, query, matcher, listing, release)));
+  }
+
+  public CompletableFuture<Result<List<JobStatus>>> describeJobs(
+      Caller caller, String name, JobSelection selection) {
+    return withLookup(caller, name, selection, this::describe);
+  }
+
+  private CompletableFuture<Result<List<JobStatus>>> describe(Target schedule, JobLookup lookup) {
+    return then(
+        schedules.finishedJobs(schedule.topic()),
+        finished ->
+            lookup
+                .catchUp()
+                .thenApplyAsync(
+                    read -> read.flatMap(_ -> lookup.statuses(finished, _ -> {})),
+                    dependencies.executor));
+  }
+
+  /** Cancels the selected jobs that wait, and returns the states from before. */
+  public CompletableFuture<Result<List<JobStatus>>> cancelJobs(
+      Caller caller, String name, JobSelection selection, boolean validateOnly) {
+    return change(caller, name, selection, JobChange.Action.CANCEL, validateOnly);
+  }
+
+  /** Makes the selected jobs that wait due now, and returns the states from before. */
+  public CompletableFuture<Result<List<JobStatus>>> runJobs(
+      Caller caller, String name, JobSelection selection, boolean validateOnly) {
+    return change(caller, name, selection, JobChange.Action.RUN, validateOnly);
+  }
+
+  private CompletableFuture<Result<List<JobStatus>>> change(
+      Caller caller,
+      String name,
+      JobSelection selection,
+      JobChange.Action action,
+      boolean validateOnly) {
+    if (validateOnly) {
+      return describeJobs(caller, name, selection);
+    }
+    return dependencies.audit.change(
+        caller,
+        action == JobChange.Action.CANCEL ? AuditAction.SCHEDULE_CANCEL : AuditAction.SCHEDULE_RUN,
+        name,
+        false,
+        audited ->
+            withLookup(
+                caller,
+                name,
+                selection,
+                (schedule, lookup) -> {
+                  var change =
+                      new JobChange(schedule, schedules, lookup, action, dependencies.executor);
+                  return change.run().whenComplete((_, _) -> report(change, audited));
+                }));
+  }
+
+  private static void report(JobChange change, Audit.Change audited) {
+    if (change.changedJobs() > 0) {
+      audited.applied(event -> event.detail("jobs", change.changedJobs()));
+    }
+  }
+
+  /** Reserves the memory of a lookup, and calls {@code use} when it has read the log. */
+  private CompletableFuture<Result<List<JobStatus>>> withLookup(
+      Caller caller,
+      String name,
+      JobSelection selection,
+      BiFunction<Target, JobLookup, CompletableFuture<Result<List<JobStatus>>>> use) {
+    if (selection.size() < 1 || selection.size() > MAX_SELECTED) {
+      String message =
+          "%d jobs are selected, must be 1 to %d".formatted(selection.size(), MAX_SELECTED);
+      return completedFuture(Result.refused(Refusal.invalid("selection", message)));
+    }
+    return locate(name)
+        .compose(
+            schedule -> {
+              var lookup =
+                  new JobLookup(
+                      schedule, selection, dependencies.executor, dependencies.timers::nanoTime);
+              return searches.withMemory(
+                  caller,
+                  (long) selection.size() * JobLookup.JOB_BYTES,
+                  () -> then(lookup.start(), _ -> use.apply(schedule, lookup)));
+            });
+  }
+
+  /** After a pause, the result waits for the copies that are in flight. */
+  public CompletableFuture<Result<PauseOutcome>> setPaused(
+      Caller caller, String name, boolean paused, boolean validateOnly) {
+    return dependencies.audit.change(
+        caller,
+        paused ? AuditAction.SCHEDULE_PAUSE : AuditAction.SCHEDULE_RESUME,
+        name,
+        validateOnly,
+        audited ->
+            locate(name)
+                .compose(schedule -> setPaused(caller, schedule, paused, validateOnly, audited)));
+  }
+
+  private CompletableFuture<Result<PauseOutcome>> setPaused(
+      Caller caller, Target schedule, boolean paused, boolean validateOnly, Audit.Change audited) {
+    TopicEntry entry = schedule.topic().entry();
+    if (!paused && !entry.own().isPaused() && entry.own().scheduleTarget().isEmpty()) {
+      return Result.refusedFuture(
+          BrokerError.NOT_POSSIBLE,
+          "schedule '%1$s' has no target; run 'minikafka topic alter %1$s --config schedule.target.topic=%2$s'"
+              .formatted(entry.name(), entry.own().lastScheduleTarget().orElse("TOPIC")));
+    }
+    var changed = new AtomicBoolean();
+    return then(
+        topics.setPaused(
+            entry.name(), paused, validateOnly, old -> changed.set(old.own().isPaused() != paused)),
+        _ -> {
+          if (changed.get() && !validateOnly) {
+            audited.applied(_ -> {});
+            LOG.log(
+                System.Logger.Level.INFO,
+                "schedule '%s' was %s by %s at %s"
+                    .formatted(
+                        entry.name(),
+                        paused ? "paused" : "resumed",
+                        caller.principal(),
+                        caller.host()));
+          }
+          return schedules
+              .finishedJobs(schedule.topic())
+              .thenApply(
+                  _ -> status(entry.name()).map(now -> new PauseOutcome(now, changed.get())));
+        });
+  }
+
+  private Result<Target> locate(String name) {
+    return new Locator(topics)
+        .locate(name, 0)
+        .flatMap(
+            found ->
+                found.topic().entry().own().isSchedule()
+                    ? Result.done(found)
+                    : Result.refused(
+                        BrokerError.NOT_POSSIBLE,
+                        "topic '%s' is not a schedule; see 'minikafka schedule list'"
+                            .formatted(name)));
+  }
+
+  private static <T, R> CompletableFuture<Result<R>> then(
+      CompletableFuture<Result<T>> first, Function<T, CompletableFuture<Result<R>>> next) {
+    return first.thenCompose(result -> result.compose(next));
+  }
+}

@@ -1,0 +1,153 @@
+package io.minikafka.frontend.grpc;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.minikafka.admin.v1.ScheduleService;
+import io.minikafka.admin.v1.ScheduleServiceCancelJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceCancelJobsResponse;
+import io.minikafka.admin.v1.ScheduleServiceDescribeJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceDescribeJobsResponse;
+import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceListJobsResponse;
+import io.minikafka.admin.v1.ScheduleServiceListRequest;
+import io.minikafka.admin.v1.ScheduleServiceListResponse;
+import io.minikafka.admin.v1.ScheduleServicePauseRequest;
+import io.minikafka.admin.v1.ScheduleServicePauseResponse;
+import io.minikafka.admin.v1.ScheduleServiceResumeRequest;
+import io.minikafka.admin.v1.ScheduleServiceResumeResponse;
+import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceRunJobsResponse;
+import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.broker.schedule.admin.JobStatus;
+import io.minikafka.broker.schedule.admin.ScheduleAdministration;
+import io.minikafka.frontend.grpc.convert.ScheduleMessages;
+import io.minikafka.frontend.grpc.convert.TopicMessages;
+import io.minikafka.result.Result;
+import io.quarkus.grpc.GrpcService;
+import io.smallrye.common.annotation.Blocking;
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import java.util.List;
+import java.util.function.Function;
+
+/** Implements {@code minikafka.admin.v1.ScheduleService}. */
+@GrpcService
+public class ScheduleGrpcService implements ScheduleService {
+  private final Calls calls;
+
+  ScheduleGrpcService(BrokerAccess broker) {
+    this.calls = new Calls("ScheduleService", broker);
+  }
+
+  @Override
+  public Uni<ScheduleServiceListResponse> list(ScheduleServiceListRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            completedFuture(
+                Result.done(controls.schedules().list(controls.security().access(caller)))),
+        found ->
+            ScheduleServiceListResponse.newBuilder()
+                .addAllSchedules(found.stream().map(TopicMessages::schedule).toList())
+                .build());
+  }
+
+  /** Starts on a worker, because it compiles patterns. */
+  @Override
+  @Blocking
+  public Multi<ScheduleServiceListJobsResponse> listJobs(ScheduleServiceListJobsRequest request) {
+    return calls.stream(
+        (controls, caller) ->
+            ScheduleMessages.query(request)
+                .flatMap(query -> controls.schedules().listJobs(caller, query))
+                .<Feed<ScheduleServiceListJobsResponse>>map(
+                    feed ->
+                        new ThrottledFeed<>(
+                            feed,
+                            ScheduleMessages::page,
+                            controls.security().quotas().fetch(),
+                            caller.principal())),
+        Function.identity());
+  }
+
+  @Override
+  public Uni<ScheduleServiceDescribeJobsResponse> describeJobs(
+      ScheduleServiceDescribeJobsRequest request) {
+    var keys = ScheduleMessages.keys(request.getKeysList());
+    return calls.ask(
+        (controls, caller) -> controls.schedules().describeJobs(caller, request.getTopic(), keys),
+        field -> field.replace("selection", "keys"),
+        found ->
+            ScheduleServiceDescribeJobsResponse.newBuilder()
+                .addAllJobs(ScheduleMessages.statuses(found))
+                .build());
+  }
+
+  @Override
+  public Uni<ScheduleServiceCancelJobsResponse> cancelJobs(
+      ScheduleServiceCancelJobsRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            ScheduleMessages.selection(request.getSelection())
+                .compose(
+                    jobs ->
+                        controls
+                            .schedules()
+                            .cancelJobs(
+                                caller, request.getTopic(), jobs, request.getValidateOnly())),
+        found ->
+            ScheduleServiceCancelJobsResponse.newBuilder()
+                .addAllJobs(ScheduleMessages.statuses(found))
+                .build());
+  }
+
+  @Override
+  public Uni<ScheduleServiceRunJobsResponse> runJobs(ScheduleServiceRunJobsRequest request) {
+    String name = request.getTopic();
+    return calls.ask(
+        (controls, caller) -> {
+          ScheduleAdministration schedules = controls.schedules();
+          return ScheduleMessages.selection(request.getSelection())
+              .compose(jobs -> schedules.runJobs(caller, name, jobs, request.getValidateOnly()))
+              .thenApply(
+                  result ->
+                      result.flatMap(jobs -> schedules.status(name).map(now -> ran(jobs, now))));
+        },
+        Function.identity());
+  }
+
+  private static ScheduleServiceRunJobsResponse ran(List<JobStatus> jobs, ScheduleStatus schedule) {
+    return ScheduleServiceRunJobsResponse.newBuilder()
+        .addAllJobs(ScheduleMessages.statuses(jobs))
+        .setSchedule(TopicMessages.schedule(schedule))
+        .build();
+  }
+
+  @Override
+  public Uni<ScheduleServicePauseResponse> pause(ScheduleServicePauseRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .schedules()
+                .setPaused(caller, request.getTopic(), true, request.getValidateOnly()),
+        outcome ->
+            ScheduleServicePauseResponse.newBuilder()
+                .setSchedule(TopicMessages.schedule(outcome.status()))
+                .setChanged(outcome.changed())
+                .build());
+  }
+
+  @Override
+  public Uni<ScheduleServiceResumeResponse> resume(ScheduleServiceResumeRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .schedules()
+                .setPaused(caller, request.getTopic(), false, request.getValidateOnly()),
+        outcome ->
+            ScheduleServiceResumeResponse.newBuilder()
+                .setSchedule(TopicMessages.schedule(outcome.status()))
+                .setChanged(outcome.changed())
+                .build());
+  }
+}
