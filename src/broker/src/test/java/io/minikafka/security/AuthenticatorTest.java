@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLSession;
@@ -172,6 +173,27 @@ class AuthenticatorTest {
             Result.Refused.class, exchange.evaluate(token.getBytes(UTF_8)).resultNow(), token);
       }
     }
+  }
+
+  @Test
+  void aRepeatedPasswordIsHashedOnlyOnce() {
+    var hashes = new AtomicInteger();
+    Executor hasher =
+        task -> {
+          hashes.incrementAndGet();
+          task.run();
+        };
+    var dependencies =
+        new Security.Dependencies(
+            meta, Runnable::run, hasher, timers, new EngineObserver() {}, _ -> Optional.empty());
+    var authenticator =
+        new Authenticator(users, false, UnaryOperator.identity(), Optional.empty(), dependencies);
+    var source = new Authenticator.Source("http", "h");
+
+    for (int request = 0; request < 3; request++) {
+      TestAcls.done(authenticator.password(source, "alice", "secret").resultNow());
+    }
+    assertEquals(1, hashes.get());
   }
 
   @Test
