@@ -23,7 +23,7 @@ final class FormEncoding {
 
   /** A pair without {@code =} has no value. Names must be UTF-8. */
   static List<Header> decodePairs(String form) {
-    return Arrays.stream(form.split("&"))
+    return Arrays.stream(form.split("&", -1))
         .filter(pair -> !pair.isEmpty())
         .map(pair -> pair.split("=", 2))
         .map(

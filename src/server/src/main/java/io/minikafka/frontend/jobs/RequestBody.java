@@ -14,6 +14,7 @@ import io.vertx.core.http.HttpVersion;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,7 @@ final class RequestBody {
 
   private final JobCall call;
   private final NetMemory memory;
+  private final Semaphore waitingPlaces;
 
   /** Negative if the client does not announce it. */
   private final long length;
@@ -44,12 +46,14 @@ final class RequestBody {
   private final Reservation reservation;
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
   private CompletableFuture<?> inUse = CompletableFuture.completedFuture(null);
-  private boolean reading;
+  private boolean waiting;
 
   /**
    * @param otherBytes the size of the record without its value
+   * @param waitingPlaces shared by all bodies, with {@link #MAX_WAITING} permits
    */
-  RequestBody(JobCall call, long otherBytes) {
+  RequestBody(JobCall call, long otherBytes, Semaphore waitingPlaces) {
+    this.waitingPlaces = waitingPlaces;
     this.call = call;
     this.memory = call.memory();
     this.length = announcedLength(call.request());
@@ -95,19 +99,35 @@ final class RequestBody {
     call.onEnd(
         () -> {
           vertx.cancelTimer(timer);
+          stopWaiting();
           var _ = inUse.whenComplete((_, _) -> release());
         });
     if (granted) {
       startReading();
-    } else if (memory.waiting() > MAX_WAITING) {
+    } else {
+      startWaiting();
+    }
+  }
+
+  private void startWaiting() {
+    waiting = waitingPlaces.tryAcquire();
+    if (!waiting) {
       throw JobError.unavailable(NO_MEMORY);
-    } else if (call.request().version() == HttpVersion.HTTP_2) {
+    }
+    if (call.request().version() == HttpVersion.HTTP_2) {
       call.request().connection().setWindowSize(HTTP2_WINDOW_BYTES);
     }
   }
 
+  private void stopWaiting() {
+    if (waiting) {
+      waiting = false;
+      waitingPlaces.release();
+    }
+  }
+
   private void startReading() {
-    reading = true;
+    stopWaiting();
     bytes = PooledByteBufAllocator.DEFAULT.directBuffer((int) Math.max(0, length), MAX_BYTES);
     call.resumeBody();
   }
@@ -118,12 +138,12 @@ final class RequestBody {
   }
 
   private void timeOut(long timeoutMs) {
-    throw reading
-        ? new JobError(
+    throw waiting
+        ? JobError.unavailable(NO_MEMORY)
+        : new JobError(
             408,
             "The body did not arrive within %d ms; minikafka.http.request-timeout-ms sets the limit"
-                .formatted(timeoutMs))
-        : JobError.unavailable(NO_MEMORY);
+                .formatted(timeoutMs));
   }
 
   /** Encodes the record, whose value is this body, and frees the body. */

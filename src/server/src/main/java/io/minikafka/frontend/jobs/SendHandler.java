@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class SendHandler {
   private final long bodyTimeoutMs;
   private final InstantSource clock;
+  private final Semaphore waitingBodies = new Semaphore(RequestBody.MAX_WAITING);
 
   /** Spreads the records without a key over the partitions. */
   private final AtomicInteger turn = new AtomicInteger();
@@ -45,7 +47,7 @@ final class SendHandler {
     var _ = writableTopic(call);
     RawRecord head = withoutValue(call);
     boolean isNull = isNull(call.parameters());
-    var body = new RequestBody(call, head.entryBytes());
+    var body = new RequestBody(call, head.entryBytes(), waitingBodies);
     body.read(
         bodyTimeoutMs,
         value -> {

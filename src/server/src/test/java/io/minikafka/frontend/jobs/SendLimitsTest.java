@@ -10,6 +10,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.net.http.HttpSettings;
 import io.minikafka.net.memory.NetMemory;
+import io.minikafka.net.memory.Reservation;
 import io.minikafka.suite.Poll;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -143,6 +145,22 @@ class SendLimitsTest {
     memory.release(memory.limitBytes());
     waiting.forEach(response -> assertEquals(200, response.join().statusCode()));
     assertEquals(RequestBody.MAX_WAITING, logEnd());
+  }
+
+  @Test
+  void waitingProducersOfTheDataPortTakeNoPlaceOfABody() throws Exception {
+    memory.addToFrames(memory.limitBytes());
+    List<Reservation> frames =
+        Stream.generate(() -> new Reservation(50_000, memory.nextArrival(), () -> {}))
+            .limit(RequestBody.MAX_WAITING)
+            .toList();
+    frames.forEach(frame -> memory.reserve(frame, false));
+    var response = server.send(server.request(PATH).POST(BodyPublishers.ofString("job")));
+    Poll.await(() -> response.isDone() || memory.waiting() > frames.size());
+
+    memory.release(memory.limitBytes());
+    frames.forEach(memory::cancel);
+    assertEquals(200, response.join().statusCode());
   }
 
   @Test
