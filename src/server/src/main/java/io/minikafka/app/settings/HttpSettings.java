@@ -8,7 +8,7 @@ import io.smallrye.config.WithDefault;
 public interface HttpSettings {
   /**
    * Open connections, capped at 1/16 of the open-file limit. At the limit, a new connection
-   * replaces an idle one. Streams may use three quarters.
+   * replaces an idle one. Streams may use three quarters, and jobs half.
    */
   @Local
   @WithDefault("256")
