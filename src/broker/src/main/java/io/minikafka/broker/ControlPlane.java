@@ -10,7 +10,7 @@ import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.schedule.admin.ScheduleAdministration;
-import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.broker.schema.SchemaCache;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.Security;
@@ -44,7 +44,7 @@ public record ControlPlane(
     LogAdministration logs,
     RecordAccess records,
     ScheduleAdministration schedules,
-    Optional<SchemaRegistry> schemas,
+    Optional<SchemaCache> schemas,
     Optional<BuiltInRegistry> registry,
     BrokerAdministration broker,
     Optional<BucketAdministration> bucket,

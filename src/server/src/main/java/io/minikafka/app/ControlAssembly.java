@@ -28,7 +28,7 @@ import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.admin.ScheduleAdministration;
-import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.broker.schema.SchemaCache;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.Groups;
@@ -79,7 +79,7 @@ final class ControlAssembly {
   private final Coordinator coordinator;
   private final Schedules schedules;
   private final Optional<BuiltInRegistry> registry;
-  private final Optional<SchemaRegistry> schemas;
+  private final Optional<SchemaCache> schemas;
   private final StopSignal stopping;
 
   ControlAssembly(Resources resources, Storage storage, Assembly.Core core, StopSignal stopping) {

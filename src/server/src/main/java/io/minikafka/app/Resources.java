@@ -12,7 +12,7 @@ import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.data.ParkedFetches;
-import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.broker.schema.SchemaCache;
 import io.minikafka.disk.SpillFiles;
 import io.minikafka.disk.SpoolFile;
 import io.minikafka.log.file.FreeSpace;
@@ -50,7 +50,7 @@ final class Resources {
   private final TopicMeters topicMeters;
   private final ParkedFetches parkedFetches;
   private final NetMemory memory;
-  private final Optional<SchemaRegistry> schemaRegistry;
+  private final Optional<SchemaCache> schemaRegistry;
 
   /** Not an Optional, whose lambdas would load the bucket's classes in every broker. */
   private final @Nullable BucketRuntime bucket;
@@ -210,7 +210,7 @@ final class Resources {
     return memory;
   }
 
-  Optional<SchemaRegistry> schemaRegistry() {
+  Optional<SchemaCache> schemaRegistry() {
     return schemaRegistry;
   }
 

@@ -7,7 +7,7 @@ import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.SchemaRegistrySettings;
 import io.minikafka.app.tls.PrivateCa;
-import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.broker.schema.SchemaCache;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.registry.BuiltInRegistry;
@@ -39,14 +39,14 @@ final class SchemaRegistrySetup {
   private SchemaRegistrySetup() {}
 
   /** Empty without a URL. Does not connect. */
-  static Optional<SchemaRegistry> load(
+  static Optional<SchemaCache> load(
       SchemaRegistrySettings settings, MemoryBudget budget, NodeThreads threads) {
     if (settings.url().isEmpty()) {
       return Optional.empty();
     }
 
     return Optional.of(
-        new SchemaRegistry(
+        new SchemaCache(
             options(settings),
             budget.bytes(MemoryBudget.Share.SCHEMAS),
             maxDecodedBytes(budget),
@@ -88,10 +88,10 @@ final class SchemaRegistrySetup {
   }
 
   /** The decoders and encoders for the built-in registry. */
-  static SchemaRegistry reading(
+  static SchemaCache reading(
       BuiltInRegistry registry, Security security, MemoryBudget budget, NodeThreads threads) {
-    return new SchemaRegistry(
-        new SchemaRegistry.BuiltIn(registry, caller -> SubjectAcls.of(security, registry, caller)),
+    return new SchemaCache(
+        new SchemaCache.BuiltIn(registry, caller -> SubjectAcls.of(security, registry, caller)),
         budget.bytes(MemoryBudget.Share.SCHEMAS),
         maxDecodedBytes(budget),
         threads.schemas(),

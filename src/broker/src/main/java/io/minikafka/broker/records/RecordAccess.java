@@ -8,7 +8,7 @@ import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.match.TimeLimit;
-import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.broker.schema.SchemaCache;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -53,7 +53,7 @@ public final class RecordAccess {
       Timers timers,
       InstantSource wallClock,
       LongSupplier memoryBytes,
-      Optional<SchemaRegistry> registry,
+      Optional<SchemaCache> registry,
       Audit audit) {}
 
   /** The position of a stored record. */

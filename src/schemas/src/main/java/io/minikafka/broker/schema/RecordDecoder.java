@@ -1,7 +1,7 @@
 package io.minikafka.broker.schema;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.minikafka.broker.schema.SchemaRegistry.Lookup;
+import io.minikafka.broker.schema.SchemaCache.Lookup;
 import io.minikafka.codec.Bytes;
 import java.io.EOFException;
 import java.io.IOException;
@@ -30,13 +30,13 @@ public final class RecordDecoder {
 
   private static final int MAX_REASON_CHARS = 200;
 
-  private final SchemaRegistry registry;
+  private final SchemaCache registry;
   private final @Nullable DecodeFilter filter;
   private final int maxBytes;
   private final LinkedHashMap<SchemaId, CompletableFuture<Lookup>> pinned = new LinkedHashMap<>();
   private final Set<SchemaId> failedIds = new HashSet<>();
 
-  RecordDecoder(SchemaRegistry registry, @Nullable DecodeFilter filter, int maxBytes) {
+  RecordDecoder(SchemaCache registry, @Nullable DecodeFilter filter, int maxBytes) {
     this.registry = registry;
     this.filter = filter;
     this.maxBytes = maxBytes;

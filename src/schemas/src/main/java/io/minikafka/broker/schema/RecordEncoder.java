@@ -24,7 +24,7 @@ public final class RecordEncoder {
   /** An append does not wait longer for a warning. */
   private static final long WARNING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final SchemaRegistry registry;
+  private final SchemaCache registry;
   private final Timers timers;
   private final int maxBytes;
 
@@ -73,7 +73,7 @@ public final class RecordEncoder {
   public record Encoded(
       String schema, int version, List<byte[]> results, Optional<String> warning) {}
 
-  RecordEncoder(SchemaRegistry registry, Timers timers, int maxBytes) {
+  RecordEncoder(SchemaCache registry, Timers timers, int maxBytes) {
     this.registry = registry;
     this.timers = timers;
     this.maxBytes = maxBytes;

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class Subjects {
   private static final int MAX_REMEMBERED = 64;
 
-  private final SchemaRegistry registry;
+  private final SchemaCache registry;
   private final Timers timers;
 
   /** Used only on the registry's thread. */
@@ -42,7 +42,7 @@ public final class Subjects {
       String compatibility,
       List<String> messageTypes) {}
 
-  Subjects(SchemaRegistry registry, Timers timers) {
+  Subjects(SchemaCache registry, Timers timers) {
     this.registry = registry;
     this.timers = timers;
   }
@@ -131,7 +131,7 @@ public final class Subjects {
         .submit(
             loader -> {
               Presence known = recent.remove(subject);
-              if (known == null || timers.nanoTime() - known.atNanos > SchemaRegistry.RETRY_NANOS) {
+              if (known == null || timers.nanoTime() - known.atNanos > SchemaCache.RETRY_NANOS) {
                 known = new Presence(isRegistered(loader, subject), timers.nanoTime());
               }
               recent.put(subject, known);

@@ -64,7 +64,7 @@ class RecordDecoderTest {
   private final Random random = new Random(7);
   private String subject = "orders-value";
   private FakeRegistry fake;
-  private SchemaRegistry registry;
+  private SchemaCache registry;
   private RecordDecoder decoder;
 
   @BeforeEach
@@ -77,7 +77,7 @@ class RecordDecoderTest {
     var options =
         new RegistryClient.Options(
             URI.create(fake.url()), Optional::empty, Optional.empty(), timeoutMs);
-    registry = new SchemaRegistry(options, 20_000, 100_000, Runnable::run, timers);
+    registry = new SchemaCache(options, 20_000, 100_000, Runnable::run, timers);
     decoder = registry.newDecoder(Caller.BROKER);
   }
 

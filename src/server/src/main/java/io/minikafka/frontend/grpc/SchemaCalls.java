@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.minikafka.admin.v1.SchemaSelector;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.schema.RecordEncoder;
-import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.broker.schema.SchemaCache;
 import io.minikafka.broker.schema.Subjects;
 import io.minikafka.caller.Caller;
 import io.minikafka.codec.Bytes;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 final class SchemaCalls {
   private SchemaCalls() {}
 
-  static Result<SchemaRegistry> registry(ControlPlane controls) {
+  static Result<SchemaCache> registry(ControlPlane controls) {
     return controls.schemas().isPresent()
         ? Result.done(controls.schemas().get())
         : Result.refused(

@@ -88,7 +88,7 @@ class RecordEncoderTest {
       """;
 
   private FakeRegistry fake;
-  private SchemaRegistry registry;
+  private SchemaCache registry;
 
   @BeforeEach
   void start() throws IOException {
@@ -96,7 +96,7 @@ class RecordEncoderTest {
     var options =
         new RegistryClient.Options(
             URI.create(fake.url()), Optional::empty, Optional.empty(), 20_000);
-    registry = new SchemaRegistry(options, 1 << 20, 1 << 20, Runnable::run, new HandTimers());
+    registry = new SchemaCache(options, 1 << 20, 1 << 20, Runnable::run, new HandTimers());
   }
 
   @AfterEach

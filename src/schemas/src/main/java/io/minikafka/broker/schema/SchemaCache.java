@@ -21,11 +21,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A schema registry behind a cache of limited size. Failures are cached for a while too, and an
- * unavailable registry is not asked again for as long. Any thread; never blocks.
+ * A cache of limited size for the schemas of the built-in or an external registry. It also caches a
+ * failure for a while, and sends no request to an unavailable registry during that time. Any
+ * thread; never blocks.
  */
-public final class SchemaRegistry {
-  private static final System.Logger LOG = System.getLogger(SchemaRegistry.class.getName());
+public final class SchemaCache {
+  private static final System.Logger LOG = System.getLogger(SchemaCache.class.getName());
   static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   // The estimated heap of a cache entry.
@@ -60,7 +61,7 @@ public final class SchemaRegistry {
    * @param maxDecodedBytes limits a payload and its JSON
    * @param fetcher runs the requests, which block
    */
-  public SchemaRegistry(
+  public SchemaCache(
       RegistryClient.Options options,
       long cacheBytes,
       int maxDecodedBytes,
@@ -75,7 +76,7 @@ public final class SchemaRegistry {
         timers);
   }
 
-  public SchemaRegistry(
+  public SchemaCache(
       BuiltIn builtIn, long cacheBytes, int maxDecodedBytes, Executor fetcher, Timers timers) {
     this(
         () -> new BuiltInSource(builtIn.registry),
@@ -86,7 +87,7 @@ public final class SchemaRegistry {
         timers);
   }
 
-  private SchemaRegistry(
+  private SchemaCache(
       Supplier<SchemaSource> source,
       @Nullable BuiltIn builtIn,
       long cacheBytes,
