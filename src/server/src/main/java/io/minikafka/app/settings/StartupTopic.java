@@ -1,5 +1,7 @@
 package io.minikafka.app.settings;
 
+import static io.minikafka.topic.SettingKey.SCHEDULE_TARGET_TOPIC;
+
 import io.minikafka.Counted;
 import io.minikafka.Names;
 import io.minikafka.result.Refusal;
@@ -54,6 +56,11 @@ public record StartupTopic(
       differences.add(Counted.of(actualPartitions, "partition") + " instead of " + partitions);
     }
     if (TopicSettings.NONE.with(configs) instanceof Result.Done<TopicSettings>(var stated)) {
+      // An ordinary topic does not list this config.
+      if (stated.isSchedule()
+          && actualConfigs.stream().noneMatch(one -> one.key() == SCHEDULE_TARGET_TOPIC)) {
+        differences.add("no %s, so its jobs never run".formatted(SCHEDULE_TARGET_TOPIC.key()));
+      }
       for (TopicSettings.EffectiveSetting actual : actualConfigs) {
         String wanted = stated.own().get(actual.key());
         if (wanted != null && !wanted.equals(actual.value())) {

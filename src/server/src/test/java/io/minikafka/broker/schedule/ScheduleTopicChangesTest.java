@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.LogLines;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.schedule.TestJobs.Job;
 import io.minikafka.broker.topics.TopicAdministration;
@@ -102,6 +103,21 @@ class ScheduleTopicChangesTest {
 
     assertThrows(ExecutionException.class, () -> jobs.send("later", new Job("a", "", 1)));
     assertThrows(ExecutionException.class, () -> jobs.send("jobs", new Job("a", null, nowMs * 2)));
+  }
+
+  @Test
+  void aStartWarnsIfADeclaredScheduleIsAnOrdinaryTopic() {
+    String declared = "later:1:" + TARGET + "=jobs";
+    broker.createTopic("later", 1);
+    try (var log = new LogLines("io.minikafka.app")) {
+      broker.restart("topics", declared);
+      assertTrue(log.lines().toString().contains("'later' has no " + TARGET), "" + log.lines());
+    }
+    done(convert("later", false));
+    try (var log = new LogLines("io.minikafka.app")) {
+      broker.restart("topics", declared);
+      assertFalse(log.lines().toString().contains("Topic 'later' has"), "" + log.lines());
+    }
   }
 
   @Test
