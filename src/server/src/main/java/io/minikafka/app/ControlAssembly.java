@@ -110,6 +110,14 @@ final class ControlAssembly {
     BrokerAdministration broker = makeBrokerAdministration(server, port, recovery);
     Optional<BucketAdministration> bucketAdministration = startBucket();
     RecordAccess records = makeRecordAccess();
+    var jobs =
+        new ScheduleAdministration(
+            topics,
+            schedules,
+            records,
+            new ScheduleAdministration.Dependencies(
+                threads.search(), threads.timers(), security.audit()));
+    records.useWaitingJobs(jobs::waitingAmong);
     return new ControlPlane(
         administration,
         makeInspection(),
@@ -130,12 +138,7 @@ final class ControlAssembly {
                 coordinator,
                 security.audit())),
         records,
-        new ScheduleAdministration(
-            topics,
-            schedules,
-            records,
-            new ScheduleAdministration.Dependencies(
-                threads.search(), threads.timers(), security.audit())),
+        jobs,
         schemas,
         registry,
         broker,

@@ -8,10 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.caller.Caller;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.restore.BucketRestore;
+import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import io.minikafka.result.BrokerError;
+import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +102,27 @@ class ScheduleRestoreTest extends UndoRig {
     restore(UNDELETE);
     assertTrue(status("t").paused());
     assertEquals("jobs", status("t").target());
+  }
+
+  @Test
+  void aRestoreOfTheBucketPausesSchedulesUnlessNothingWasLost() throws Exception {
+    restore(UNDELETE);
+    broker.stop();
+    assertEquals(List.of("t"), restoreBucket("drill", false));
+    assertEquals(List.of(), restoreBucket("successor", true));
+    // The clean stop has been used, so the successor may have acknowledged more.
+    assertEquals(List.of("t"), restoreBucket("third", true));
+  }
+
+  /** Returns the schedules that it has paused. */
+  private List<String> restoreBucket(String directory, boolean claim) throws IOException {
+    List<String> paused = new ArrayList<>();
+    RestoreSource point =
+        new BucketRestore(bucket.newClient(), Runnable::run, System::nanoTime)
+            .open(new BucketRestore.Options(claim, Optional.empty(), false));
+    point.afterLoss(meta -> paused.addAll(SchedulePauses.pauseAll(meta)));
+    new Restore(new LocalDisk(), root.resolve(directory)).run(point);
+    return paused;
   }
 
   private void schedule(String job, long dueMs) throws Exception {

@@ -1,6 +1,7 @@
 package io.minikafka.broker.records;
 
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.records.JobCopyRules.Original;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -32,20 +33,27 @@ import java.util.function.Consumer;
  */
 final class MatchResender {
   private final Feed<SearchPage> search;
+  private final Selector selector;
   private final Sender sender;
   private final BooleanSupplier withinQuota;
   private final Runnable onEnd;
   private final Executor executor;
   private final CompletableFuture<Result<ResentMatches>> result = new CompletableFuture<>();
-  private final Deque<Match> unsent = new ArrayDeque<>();
+  private final Deque<Original> unsent = new ArrayDeque<>();
   private final List<Skipped> skipped = new ArrayList<>();
   private int sent;
 
-  record Match(int partition, long offset) {}
+  /** The matches that the {@link JobCopyRules} leave out. */
+  private final List<Original> omitted = new ArrayList<>();
+
+  interface Selector {
+    /** Returns the matches that may be sent, in order. */
+    CompletableFuture<Result<List<Original>>> select(List<Original> matches);
+  }
 
   interface Sender {
     /** Sends the first matches, at least one, and returns their outcomes. */
-    CompletableFuture<List<Result<AppendedRecord>>> send(List<Match> matches);
+    CompletableFuture<List<Result<AppendedRecord>>> send(List<Original> matches);
   }
 
   /**
@@ -54,11 +62,13 @@ final class MatchResender {
    */
   MatchResender(
       Feed<SearchPage> search,
+      Selector selector,
       Sender sender,
       BooleanSupplier withinQuota,
       Runnable onEnd,
       Executor executor) {
     this.search = search;
+    this.selector = selector;
     this.sender = sender;
     this.withinQuota = withinQuota;
     this.onEnd = onEnd;
@@ -85,13 +95,27 @@ final class MatchResender {
   }
 
   private void add(SearchPage page) {
-    page.records().forEach(record -> unsent.add(new Match(record.partition(), record.offset())));
+    page.records()
+        .forEach(
+            record ->
+                unsent.add(new Original(record.partition(), record.offset(), record.timestamp())));
     skipped.addAll(page.skipped());
     if (page.end().isPresent()) {
       search.close();
-      sendNext(page);
+      then(selector.select(List.copyOf(unsent)), selected -> onSelected(selected, page));
     } else {
       collect();
+    }
+  }
+
+  private void onSelected(Result<List<Original>> selected, SearchPage last) {
+    switch (selected) {
+      case Result.Refused<List<Original>>(Refusal why) -> result.complete(Result.refused(why));
+      case Result.Done<List<Original>>(var kept) -> {
+        unsent.stream().filter(match -> !kept.contains(match)).forEach(omitted::add);
+        unsent.retainAll(kept);
+        sendNext(last);
+      }
     }
   }
 
@@ -116,10 +140,10 @@ final class MatchResender {
   }
 
   private void onRefused(Refusal why, boolean laterWasSent, SearchPage last) {
-    Match match = unsent.element();
+    Original match = unsent.element();
     String message =
         "cannot resend offset %d of partition %d: %s"
-            .formatted(match.offset, match.partition, why.message());
+            .formatted(match.offset(), match.partition(), why.message());
     if (laterWasSent) {
       onEnd.run();
       result.complete(
@@ -146,15 +170,19 @@ final class MatchResender {
     onEnd.run();
     Map<Integer, Search.Range> remaining = new TreeMap<>();
     last.remaining().forEach(range -> remaining.put(range.partition(), range));
-    for (Match match : unsent.reversed()) {
-      Search.Range later = remaining.get(match.partition);
-      OptionalLong to = later == null ? OptionalLong.of(match.offset + 1) : later.to();
+    for (Original match : unsent.reversed()) {
+      Search.Range later = remaining.get(match.partition());
+      OptionalLong to = later == null ? OptionalLong.of(match.offset() + 1) : later.to();
       remaining.put(
-          match.partition, new Search.Range(match.partition, OptionalLong.of(match.offset), to));
+          match.partition(),
+          new Search.Range(match.partition(), OptionalLong.of(match.offset()), to));
     }
     var page =
         new SearchPage(
             List.of(), skipped, last.progress(), last.end(), List.copyOf(remaining.values()));
-    result.complete(Result.done(new ResentMatches(sent, page)));
+    // A schedule has one partition. The next call finds the matches after an unsent one again.
+    long end = unsent.isEmpty() ? Long.MAX_VALUE : unsent.element().offset();
+    int omittedCount = (int) omitted.stream().filter(match -> match.offset() < end).count();
+    result.complete(Result.done(new ResentMatches(sent, omittedCount, page)));
   }
 }

@@ -40,6 +40,7 @@ public final class RecordAccess {
   private final Topics topics;
   private final Locator locator;
   private final Dependencies dependencies;
+  private final JobCopyRules jobRules = new JobCopyRules();
   private final RecordResender resender;
   private final FairLimit searches = new FairLimit("searches", REMEDY, this::searchCapacity);
   private final FairLimit tails = new FairLimit("live tails", REMEDY, this::tailCapacity);
@@ -63,7 +64,7 @@ public final class RecordAccess {
     this.topics = topics;
     this.locator = new Locator(topics);
     this.dependencies = dependencies;
-    this.resender = new RecordResender(locator, dependencies);
+    this.resender = new RecordResender(locator, dependencies, jobRules);
   }
 
   public Result<Feed<SearchPage>> search(Caller caller, Search search) {
@@ -176,7 +177,21 @@ public final class RecordAccess {
                             event.detail("partition", at.partition).detail("offset", at.offset))));
   }
 
-  /** Appends a copy of a record with the current time. */
+  /** Call once, before any record is copied between schedules. */
+  public void useWaitingJobs(JobCopyRules.WaitingJobs jobs) {
+    jobRules.use(jobs);
+  }
+
+  /**
+   * Checks that a corrected copy of a record may be appended to a topic; see {@link JobCopyRules}.
+   *
+   * @return the timestamp for the copy; empty for the current time
+   */
+  public CompletableFuture<Result<OptionalLong>> checkEdit(Caller caller, Location of, String to) {
+    return resender.checkJob(caller, of, to);
+  }
+
+  /** Appends a copy of a record, with the timestamp that the {@link JobCopyRules} give it. */
   public CompletableFuture<Result<AppendedRecord>> resend(
       Caller caller, Location from, Destination to) {
     return dependencies.audit.change(

@@ -6,6 +6,7 @@ import io.minikafka.audit.Audit;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.JobCopyRules.Original;
 import io.minikafka.broker.records.RecordAccess.Location;
 import io.minikafka.caller.Caller;
 import io.minikafka.partition.AppendResult;
@@ -21,6 +22,7 @@ import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -38,6 +40,7 @@ final class RecordResender {
 
   private final Locator locator;
   private final RecordAccess.Dependencies dependencies;
+  private final JobCopyRules jobRules;
   private final AtomicInteger turn = new AtomicInteger();
 
   /** Completes when the last request has ended. Guarded by this. */
@@ -55,7 +58,8 @@ final class RecordResender {
       KeyPlacement keys,
       Runnable onSent) {}
 
-  RecordResender(Locator locator, RecordAccess.Dependencies dependencies) {
+  RecordResender(Locator locator, RecordAccess.Dependencies dependencies, JobCopyRules jobRules) {
+    this.jobRules = jobRules;
     this.locator = locator;
     this.dependencies = dependencies;
   }
@@ -82,8 +86,51 @@ final class RecordResender {
             request ->
                 enqueue(
                     () ->
-                        sendWindow(List.of(Result.done(request)), () -> true)
-                            .thenApply(List::getFirst)));
+                        checkJob(caller, request.source, request.offset, request.topic)
+                            .thenCompose(checked -> checked.compose(_ -> sendOne(request)))));
+  }
+
+  /** Runs on the executor, whichever thread has checked the job. */
+  private CompletableFuture<Result<AppendedRecord>> sendOne(Request request) {
+    return CompletableFuture.completedFuture(List.of(Result.done(request)))
+        .thenComposeAsync(one -> sendWindow(one, () -> true), dependencies.executor())
+        .thenApply(List::getFirst);
+  }
+
+  /**
+   * Applies the {@link JobCopyRules} to the copy or edit of one record.
+   *
+   * @return its timestamp; empty for the current time
+   */
+  CompletableFuture<Result<OptionalLong>> checkJob(Caller caller, Location from, String to) {
+    return locator
+        .topic(to)
+        .compose(
+            destination ->
+                locator
+                    .locate(from.topic(), from.partition())
+                    .compose(source -> checkJob(caller, source, from.offset(), destination)));
+  }
+
+  private CompletableFuture<Result<OptionalLong>> checkJob(
+      Caller caller, Target source, long offset, Topic to) {
+    if (!JobCopyRules.isSchedule(source.topic()) && !JobCopyRules.isSchedule(to)) {
+      return CompletableFuture.completedFuture(Result.done(OptionalLong.empty()));
+    }
+    return CompletableFuture.supplyAsync(
+            () ->
+                LogScanner.readRecord(
+                    source, offset, in -> new Original(source.number(), offset, in.timestamp)),
+            dependencies.executor())
+        .thenCompose(read -> read.compose(one -> jobRules.require(caller, source.topic(), to, one)))
+        .thenApply(
+            checked ->
+                checked.map(one -> OptionalLong.of(timestampOfCopy(source, to, one.timestamp()))));
+  }
+
+  private long timestampOfCopy(Target source, Topic to, long timestamp) {
+    long nowMs = dependencies.wallClock().millis();
+    return JobCopyRules.timestampOfCopy(source.topic(), to, timestamp, nowMs);
   }
 
   /** Logs one line for all matches. */
@@ -113,11 +160,21 @@ final class RecordResender {
                 event -> event.topic(topic).detail("source", topic).detail("records", sent.get()));
           }
         };
+    MatchResender.Selector selector =
+        matches ->
+            writable(to)
+                .compose(
+                    destination ->
+                        locator
+                            .topic(topic)
+                            .compose(
+                                source -> jobRules.select(caller, source, destination, matches)));
     return writable(to)
         .flatMap(_ -> search.get())
         .compose(
             feed ->
-                new MatchResender(feed, sender, withinQuota, onEnd, dependencies.executor())
+                new MatchResender(
+                        feed, selector, sender, withinQuota, onEnd, dependencies.executor())
                     .start());
   }
 
@@ -197,9 +254,12 @@ final class RecordResender {
 
   private CompletableFuture<Result<AppendedRecord>> send(
       Request request, Arena arena, AtomicInteger windowBytes) {
-    long nowMs = dependencies.wallClock().millis();
     return LogScanner.readRecord(
-            request.source, request.offset, in -> new RecordCopy(in, nowMs, arena))
+            request.source,
+            request.offset,
+            in ->
+                new RecordCopy(
+                    in, timestampOfCopy(request.source, request.topic, in.timestamp), arena))
         .compose(
             copy -> {
               windowBytes.addAndGet(copy.bytes());

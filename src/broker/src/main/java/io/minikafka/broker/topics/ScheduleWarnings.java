@@ -10,24 +10,34 @@ import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Says how a valid change of a topic would cancel jobs or make them wait. The sentences are true
- * both before and after the change. Any thread; never blocks.
+ * Says how a valid request would cancel jobs, run them early or make them wait. The sentences are
+ * true both before and after the change. Any thread; never blocks.
  */
 public final class ScheduleWarnings {
+  /** A client's clock may be this far ahead without meaning a due time. */
+  private static final long CLOCK_TOLERANCE_MS = 60_000;
+
   private final Topics topics;
+  private final InstantSource wallClock;
   private final Function<UUID, Optional<ScheduleStatus>> statuses;
   private final Access access;
 
   ScheduleWarnings(
-      Topics topics, Function<UUID, Optional<ScheduleStatus>> statuses, Access access) {
+      Topics topics,
+      InstantSource wallClock,
+      Function<UUID, Optional<ScheduleStatus>> statuses,
+      Access access) {
     this.topics = topics;
+    this.wallClock = wallClock;
     this.statuses = statuses;
     this.access = access;
   }
@@ -45,6 +55,22 @@ public final class ScheduleWarnings {
         .map(_ -> "'%s' is a schedule, so deleting records cancels their jobs".formatted(name))
         .stream()
         .toList();
+  }
+
+  /**
+   * For a record that an operator has typed.
+   *
+   * @param timestamp empty for the current time
+   */
+  public List<String> ofRecord(String name, OptionalLong timestamp, boolean hasEmptyValue) {
+    if (schedule(name).isPresent()) {
+      return hasEmptyValue && timestamp.isEmpty()
+          ? List.of("an empty value is a job that runs now, and not a cancellation")
+          : List.of();
+    }
+    return timestamp.orElse(0) > wallClock.millis() + CLOCK_TOLERANCE_MS
+        ? List.of("'%s' is not a schedule, so its consumers get the record at once".formatted(name))
+        : List.of();
   }
 
   /** Call it before the repair. */

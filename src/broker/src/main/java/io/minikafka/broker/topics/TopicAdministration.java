@@ -61,6 +61,7 @@ public final class TopicAdministration {
 
   private final Topics topics;
   private final Executor worker;
+  private final InstantSource wallClock;
   private final RecordDeletion recordDeletion;
   private final DeletionPreviews previews;
   private final boolean deletionEnabled;
@@ -82,6 +83,7 @@ public final class TopicAdministration {
     this.deletionEnabled = deletionEnabled;
     this.topics = topics;
     this.worker = worker;
+    this.wallClock = wallClock;
     this.recordDeletion = new RecordDeletion(topics, worker);
     this.previews = new DeletionPreviews(topics, worker, wallClock);
   }
@@ -96,7 +98,7 @@ public final class TopicAdministration {
   }
 
   public ScheduleWarnings scheduleWarnings(Caller caller) {
-    return new ScheduleWarnings(topics, this::scheduleStatus, accessOf(caller));
+    return new ScheduleWarnings(topics, wallClock, this::scheduleStatus, accessOf(caller));
   }
 
   /** Empty unless the topic is a schedule. */

@@ -52,6 +52,7 @@ final class JsonRecords {
   private final LineRecords records;
   private final @Nullable Integer partitionCount;
   private final @Nullable Consumer<String> onDecodedValue;
+  private Consumer<WaitingJobSink.Origin> onOrigin = _ -> {};
   private boolean isFirst = true;
 
   /**
@@ -73,6 +74,12 @@ final class JsonRecords {
     this.onDecodedValue = onDecodedValue;
   }
 
+  /** Reports where each record was read, if it says so, before {@link #next} returns it. */
+  JsonRecords reportingOrigins(Consumer<WaitingJobSink.Origin> listener) {
+    onOrigin = listener;
+    return this;
+  }
+
   /** Returns the next record, or null at the end of the input. */
   @Nullable ProducerRecord next() throws IOException {
     try {
@@ -91,11 +98,21 @@ final class JsonRecords {
     Map<String, byte @Nullable []> data = new HashMap<>();
     List<Header> headers = new ArrayList<>();
     String time = null;
+    String topic = null;
+    long offset = -1;
     int partition = -1;
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
       switch (field) {
-        case "topic", "offset", "appendTime", "decodedKey", "transaction" -> json.skipChildren();
+        case "topic" -> {
+          topic = json.hasToken(JsonToken.VALUE_STRING) ? json.getText() : null;
+          json.skipChildren();
+        }
+        case "offset" -> {
+          offset = json.getText().matches("[0-9]{1,18}") ? Long.parseLong(json.getText()) : -1;
+          json.skipChildren();
+        }
+        case "appendTime", "decodedKey", "transaction" -> json.skipChildren();
         case "decodedValue" -> {
           if (onDecodedValue == null || isNull) {
             json.skipChildren();
@@ -122,6 +139,9 @@ final class JsonRecords {
       throw notARecord("missing field 'value'; write \"value\":null for a tombstone");
     }
     isFirst = false;
+    if (topic != null && offset >= 0) {
+      onOrigin.accept(new WaitingJobSink.Origin(topic, offset, timestamp));
+    }
     ProducerRecord record = records.of(data.get("key"), data.get("value"), headers, line());
     record = timestamp < 0 ? record : record.at(timestamp);
     return partition < 0 ? record : record.inPartition(partition);

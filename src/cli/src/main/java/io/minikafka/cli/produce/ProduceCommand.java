@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -206,15 +205,10 @@ public final class ProduceCommand extends BaseCommand implements Change {
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
         try {
           RecordSink sink = sink(producer, guard, progress);
-          if (assignments.isEmpty()) {
-            send(
-                source(schemas.encodes() ? flushing(in, sink) : in, records, partitionCount, null),
-                sink);
+          if (input == OutputOption.Kind.JSON) {
+            sendJson(in, records, partitionCount, guard, sink);
           } else {
-            var editor = new EditingSink(assignments, admin(), sink);
-            send(
-                source(flushing(in, editor), records, partitionCount, editor::setDecodedValue),
-                editor);
+            send(lines(schemas.encodes() ? flushing(in, sink) : in, records), sink);
           }
         } finally {
           producer.flush();
@@ -235,17 +229,27 @@ public final class ProduceCommand extends BaseCommand implements Change {
     @Nullable ProducerRecord next() throws IOException;
   }
 
-  private Source source(
-      InputStream in,
-      LineRecords records,
-      int partitionCount,
-      @Nullable Consumer<String> onDecodedValue)
+  private void sendJson(
+      InputStream in, LineRecords records, int partitionCount, ScheduleGuard guard, RecordSink sink)
       throws IOException {
-    if (input == OutputOption.Kind.JSON) {
-      boolean keepPartitions = !repartition && partition == null;
-      return new JsonRecords(in, records, keepPartitions ? partitionCount : null, onDecodedValue)
-          ::next;
-    }
+    EditingSink editor = assignments.isEmpty() ? null : new EditingSink(assignments, admin(), sink);
+    var jobs =
+        editor == null
+            ? new WaitingJobSink(guard, sink, _ -> {}, err())
+            : new WaitingJobSink(guard, editor, editor::setDecodedValue, err());
+    boolean keepPartitions = !repartition && partition == null;
+    var source =
+        new JsonRecords(
+            flushing(in, jobs),
+            records,
+            keepPartitions ? partitionCount : null,
+            editor == null ? null : jobs::setDecodedValue);
+    // A schedule has one partition, so other topics need no request to the HTTP port.
+    send((partitionCount == 1 ? source.reportingOrigins(jobs::setOrigin) : source)::next, jobs);
+    jobs.printOmitted();
+  }
+
+  private Source lines(InputStream in, LineRecords records) throws IOException {
     LineSource lines = new LineSource(in, raw, records.maxLineBytes());
     return () -> {
       ProducerRecord record = records.next(lines);

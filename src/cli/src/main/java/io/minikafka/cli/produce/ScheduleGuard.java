@@ -1,7 +1,7 @@
 package io.minikafka.cli.produce;
 
+import io.minikafka.admin.v1.ScheduleServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
-import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.cli.command.AdminOption;
 import io.minikafka.client.ProducerRecord;
 import java.io.IOException;
@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops the mistakes with which {@code produce} would run a job at once. It asks for the topic's
- * configs only when the input looks like such a mistake, and lets everything pass if it cannot read
- * them. One thread.
+ * Stops the mistakes with which {@code produce} would run a job at once. It asks the broker only
+ * when the input looks like such a mistake, and lets everything pass if it gets no response. One
+ * thread.
  */
 final class ScheduleGuard {
   private static final String MAX_AHEAD = "message.timestamp.after.max.ms";
@@ -23,7 +23,11 @@ final class ScheduleGuard {
 
   private final String topic;
   private final Supplier<Optional<AdminOption>> admin;
-  private @Nullable TopicServiceDescribeResponse description;
+  private @Nullable Boolean isSchedule;
+
+  private interface Call<T> {
+    T send(AdminOption broker) throws IOException;
+  }
 
   ScheduleGuard(String topic, Supplier<Optional<AdminOption>> admin) {
     this.topic = topic;
@@ -33,11 +37,15 @@ final class ScheduleGuard {
   /** The broker does not limit the timestamps of the native protocol in an ordinary topic. */
   void checkDueTime(long dueMs, PrintWriter err) throws IOException {
     long aheadMs = dueMs - System.currentTimeMillis();
-    if (aheadMs <= 0 || isSchedule()) {
+    if (aheadMs <= 0) {
       return;
     }
+    var request = TopicServiceDescribeRequest.newBuilder().setName(topic).build();
     OptionalLong limitMs =
-        description().getSettingsList().stream()
+        ask(broker -> broker.call(stub -> stub.withDeadlineAfter(TIMEOUT).describe(request)))
+            .stream()
+            .filter(described -> !described.hasSchedule())
+            .flatMap(described -> described.getSettingsList().stream())
             .filter(setting -> setting.getKey().equals(MAX_AHEAD))
             .mapToLong(setting -> Long.parseLong(setting.getValue()))
             .findFirst();
@@ -65,25 +73,28 @@ final class ScheduleGuard {
     }
   }
 
+  /** The list of schedules needs no right to read configs, which a producer often lacks. */
   boolean isSchedule() {
-    return description().hasSchedule();
-  }
-
-  private TopicServiceDescribeResponse description() {
-    if (description == null) {
-      description =
-          admin
-              .get()
-              .flatMap(this::describe)
-              .orElseGet(TopicServiceDescribeResponse::getDefaultInstance);
+    if (isSchedule == null) {
+      var all = ScheduleServiceListRequest.getDefaultInstance();
+      isSchedule =
+          ask(broker -> broker.schedules(stub -> stub.withDeadlineAfter(TIMEOUT).list(all)))
+              .stream()
+              .flatMap(listed -> listed.getSchedulesList().stream())
+              .anyMatch(schedule -> schedule.getTopic().equals(topic));
     }
-    return description;
+    return isSchedule;
   }
 
-  private Optional<TopicServiceDescribeResponse> describe(AdminOption broker) {
-    var request = TopicServiceDescribeRequest.newBuilder().setName(topic).build();
+  /** Call it only if the topic {@link #isSchedule}. */
+  AdminOption broker() {
+    return admin.get().orElseThrow();
+  }
+
+  private <T> Optional<T> ask(Call<T> call) {
+    Optional<AdminOption> broker = admin.get();
     try {
-      return Optional.of(broker.call(stub -> stub.withDeadlineAfter(TIMEOUT).describe(request)));
+      return broker.isEmpty() ? Optional.empty() : Optional.of(call.send(broker.get()));
     } catch (IOException _) {
       // Producing needs only the data port.
       return Optional.empty();

@@ -43,6 +43,7 @@ public final class ResendRun {
   private final Map<Object, String> notes = new LinkedHashMap<>();
   private List<SearchRange> remaining = List.of();
   private long sent;
+  private long omittedJobs;
   private boolean done;
   private boolean uncertain;
   private boolean incomplete;
@@ -70,6 +71,7 @@ public final class ResendRun {
 
   private void add(RecordServiceResendResponse response) {
     sent += response.getSentCount();
+    omittedJobs += response.getOmittedJobCount();
     remaining = response.getRemainingList();
     var search = request.getSearchBuilder();
     long wanted = search.getMaxRecords();
@@ -130,11 +132,18 @@ public final class ResendRun {
     return uncertain;
   }
 
+  /** For the records of a schedule that a copy has left out. */
+  public static String describeOmitted(long count) {
+    return "skipped %s of delivered, cancelled or replaced jobs"
+        .formatted(Counted.grouped(count, "record"));
+  }
+
   /** Such as "3 records to orders". */
   public String summary() {
     return Counted.grouped(sent, "record")
         + " to "
         + request.getTopic()
+        + (omittedJobs > 0 ? "; " + describeOmitted(omittedJobs) : "")
         + (uncertain ? "; up to 100 more may have been sent" : "");
   }
 }

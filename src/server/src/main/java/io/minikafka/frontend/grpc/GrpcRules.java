@@ -138,7 +138,12 @@ record GrpcRules(Access access, ControlPlane controls) {
               .check(WRITE, TOPIC, r.getTopic())
               .or(() -> access.check(READ, TOPIC, r.getResend().getTopic()));
       case RecordServiceProduceRequest r ->
-          encode(r.getTopic(), r.getKeyJson().getSchema(), r.getValueJson().getSchema());
+          encode(r.getTopic(), r.getKeyJson().getSchema(), r.getValueJson().getSchema())
+              .or(
+                  () ->
+                      r.hasEditOf()
+                          ? access.check(READ, TOPIC, r.getEditOf().getTopic())
+                          : Optional.empty());
       case RecordServiceResendRequest r ->
           access
               .check(WRITE, TOPIC, r.getTopic())

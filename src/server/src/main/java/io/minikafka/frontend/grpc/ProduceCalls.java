@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
 import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.JsonField;
 import io.minikafka.admin.v1.LogServiceAppendRequest;
@@ -32,6 +33,7 @@ import io.minikafka.serde.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -55,8 +57,33 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     if (!request.hasRecord() && !request.hasKeyJson() && !request.hasValueJson()) {
       return invalid("source", "record or resend is missing");
     }
+    if (!request.hasEditOf()) {
+      return produceNew(request);
+    }
+    return controls
+        .records()
+        .checkEdit(caller, location(request.getEditOf()), request.getTopic())
+        .thenCompose(
+            checked -> checked.compose(time -> produceNew(withDefaultTime(request, time))));
+  }
+
+  private static RecordServiceProduceRequest withDefaultTime(
+      RecordServiceProduceRequest request, OptionalLong timestamp) {
+    var timed = request.toBuilder();
+    if (timestamp.isPresent() && !request.getRecord().hasTimestamp()) {
+      timed.getRecordBuilder().setTimestamp(Timestamps.fromMillis(timestamp.getAsLong()));
+    }
+    return timed.build();
+  }
+
+  private static Location location(RecordLocation at) {
+    return new Location(at.getTopic(), at.getPartition(), at.getOffset());
+  }
+
+  private CompletableFuture<Result<RecordServiceProduceResponse>> produceNew(
+      RecordServiceProduceRequest request) {
     return controls.schemas().isEmpty() && !request.hasKeyJson() && !request.hasValueJson()
-        ? append(request, record, List.of())
+        ? append(request, request.getRecord(), List.of())
         : encodeAndAppend(request);
   }
 
@@ -135,7 +162,21 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     }
     return map(
         AppendCalls.appendWithinQuota(controls, caller, append.build()),
-        done -> response(done.getFirst(), warnings));
+        done ->
+            response(
+                done.getFirst(),
+                Stream.concat(
+                        warnings.stream(), scheduleWarnings(request.getTopic(), record).stream())
+                    .toList()));
+  }
+
+  private List<String> scheduleWarnings(String topic, AppendRecord record) {
+    OptionalLong timestamp =
+        record.hasTimestamp()
+            ? OptionalLong.of(Timestamps.toMillis(record.getTimestamp()))
+            : OptionalLong.empty();
+    boolean isEmpty = record.hasValue() && record.getValue().isEmpty();
+    return controls.topics().scheduleWarnings(caller).ofRecord(topic, timestamp, isEmpty);
   }
 
   private static RecordServiceProduceResponse response(AppendedRecord done, List<String> warnings) {
@@ -147,8 +188,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
 
   private CompletableFuture<Result<RecordServiceProduceResponse>> resend(
       RecordServiceProduceRequest request) {
-    RecordLocation at = request.getResend();
-    var from = new Location(at.getTopic(), at.getPartition(), at.getOffset());
+    Location from = location(request.getResend());
     var to =
         destination(
             request.getTopic(),
@@ -196,6 +236,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     RecordServiceSearchResponse search = RecordMessages.page(done.search());
     return RecordServiceResendResponse.newBuilder()
         .setSentCount(done.count())
+        .setOmittedJobCount(done.omittedJobs())
         .addAllRemaining(search.getRemainingList())
         .addAllSkipped(search.getSkippedList())
         .setProgress(search.getProgress())

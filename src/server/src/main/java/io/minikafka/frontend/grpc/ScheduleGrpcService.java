@@ -2,6 +2,7 @@ package io.minikafka.frontend.grpc;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.minikafka.admin.v1.JobSelection;
 import io.minikafka.admin.v1.ScheduleService;
 import io.minikafka.admin.v1.ScheduleServiceCancelJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceCancelJobsResponse;
@@ -73,9 +74,15 @@ public class ScheduleGrpcService implements ScheduleService {
   @Override
   public Uni<ScheduleServiceDescribeJobsResponse> describeJobs(
       ScheduleServiceDescribeJobsRequest request) {
-    var keys = ScheduleMessages.keys(request.getKeysList());
+    var selection =
+        JobSelection.newBuilder()
+            .addAllKeys(request.getKeysList())
+            .addAllVersions(request.getVersionsList());
     return calls.ask(
-        (controls, caller) -> controls.schedules().describeJobs(caller, request.getTopic(), keys),
+        (controls, caller) ->
+            ScheduleMessages.selection(selection.build())
+                .compose(
+                    jobs -> controls.schedules().describeJobs(caller, request.getTopic(), jobs)),
         field -> field.replace("selection", "keys"),
         found ->
             ScheduleServiceDescribeJobsResponse.newBuilder()

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.suite.Poll;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +90,49 @@ class ScheduleCommandsIT {
           "'jbos' does not exist",
           rig.run("topic", "create", "other", "--config", "schedule.target.topic=jbos"));
     }
+  }
+
+  @Test
+  void aPipeIntoAScheduleCopiesOnlyTheJobsThatWait() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "jobs");
+      rig.ok("topic", "create", "later", "--config", "schedule.target.topic=jobs");
+      rig.ok("topic", "create", "other", "--config", "schedule.target.topic=");
+      Instant due = Instant.now().plus(Duration.ofDays(30)).truncatedTo(ChronoUnit.SECONDS);
+      String jobs =
+          """
+          {"key":"delivered","value":{"n":1}}
+          {"key":"again","value":{"n":1},"timestamp":"DUE"}
+          {"key":"again","value":null}
+          {"key":"again","value":{"n":2},"timestamp":"DUE"}
+          {"key":"cancelled","value":{"n":1},"timestamp":"DUE"}
+          {"key":"cancelled","value":null}
+          """;
+      produceJson(rig, "later", jobs.replace("DUE", due.toString()));
+      Poll.await(() -> rig.ok("topic", "describe", "later", "--output", "json").contains("" + due));
+      String dump = rig.ok("consume", "later", "--output", "json");
+
+      assertWarns("skipped 5 records", produceJson(rig, "other", dump, "--set", "fixed=true"));
+      String copy = rig.ok("consume", "other", "--output", "json");
+      assertEquals(1, copy.lines().count(), copy);
+      assertEquals("{\"n\":2,\"fixed\":true}\n", rig.ok("consume", "other"));
+      assertEquals(due, Instant.parse(new JsonObject(copy).getString("timestamp")));
+      assertWarns(
+          "1 record to other; skipped 5", rig.run("search", "later", "--resend-to", "other"));
+
+      // The broker cannot know the jobs of another one, so their cancellations follow them.
+      var foreign = produceJson(rig, "other", dump.replace("\"later\"", "\"elsewhere\""));
+      assertWarns("cannot look up", foreign);
+      assertWarns("produced 6 records", foreign);
+      assertWarns("produced 6 records", produceJson(rig, "jobs", dump));
+    }
+  }
+
+  private Launcher.Result produceJson(
+      CommandLineRig rig, String topic, String json, String... options) throws Exception {
+    String file = Files.writeString(dir.resolve("input.json"), json).toString();
+    var command = Stream.of("produce", topic, "--input", "json", "--file", file);
+    return rig.run(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
   }
 
   @Test

@@ -8,7 +8,10 @@ import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.JobCopyRules;
+import io.minikafka.broker.records.JobCopyRules.Original;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.schedule.Position;
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.Window;
@@ -25,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Shows and changes schedules and their jobs. The caller authorizes. Any thread; never blocks. */
 public final class ScheduleAdministration {
@@ -87,6 +91,21 @@ public final class ScheduleAdministration {
   public CompletableFuture<Result<List<JobStatus>>> describeJobs(
       Caller caller, String name, JobSelection selection) {
     return withLookup(caller, name, selection, this::describe);
+  }
+
+  /** See {@link JobCopyRules.WaitingJobs}. */
+  public CompletableFuture<Result<List<Original>>> waitingAmong(
+      Caller caller, String name, List<Original> records) {
+    var versions = records.stream().map(one -> new Position(one.timestamp(), one.offset()));
+    return describeJobs(caller, name, new JobSelection.Versions(versions.toList(), 0))
+        .thenApply(
+            result ->
+                result.map(
+                    statuses ->
+                        IntStream.range(0, records.size())
+                            .filter(i -> statuses.get(i).state() == JobStatus.State.WAITING)
+                            .mapToObj(records::get)
+                            .toList()));
   }
 
   private CompletableFuture<Result<List<JobStatus>>> describe(Target schedule, JobLookup lookup) {

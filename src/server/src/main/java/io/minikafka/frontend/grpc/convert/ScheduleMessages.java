@@ -30,7 +30,7 @@ public final class ScheduleMessages {
     return SearchRequests.parse(search).map(parsed -> new JobQuery(parsed, after, beforeOffset));
   }
 
-  public static JobSelection keys(List<ByteString> keys) {
+  private static JobSelection keys(List<ByteString> keys) {
     return new JobSelection.Keys(keys.stream().map(ByteString::asReadOnlyByteBuffer).toList());
   }
 

@@ -1,0 +1,193 @@
+package io.minikafka.cli.produce;
+
+import io.grpc.Status;
+import io.minikafka.admin.v1.JobState;
+import io.minikafka.admin.v1.JobStatus;
+import io.minikafka.admin.v1.JobVersion;
+import io.minikafka.admin.v1.ScheduleServiceDescribeJobsRequest;
+import io.minikafka.cli.command.CallFailedException;
+import io.minikafka.cli.recordjson.ResendRun;
+import io.minikafka.client.ProducerRecord;
+import io.minikafka.record.BatchBuilder;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leaves out the jobs that no longer wait, when the JSON of {@code consume} or {@code search} goes
+ * from one schedule into another, or back into the same. It keeps the order of the records.
+ *
+ * <p>The broker recognizes a job by its topic, offset and timestamp. One that it does not know,
+ * such as a job of another broker, is sent. Cancellations are then sent too, because one may belong
+ * to that job. One thread.
+ */
+final class WaitingJobSink implements RecordSink {
+  /** Each batch makes the broker read the rest of the schedule, so batches are large. */
+  private static final int BATCH_RECORDS = 1_000;
+
+  private static final int BATCH_BYTES = 4 << 20;
+
+  /** The source is on another broker or may not be read, or the broker's release is too old. */
+  private static final Set<Status.Code> UNANSWERABLE =
+      Set.of(Status.Code.NOT_FOUND, Status.Code.PERMISSION_DENIED, Status.Code.UNIMPLEMENTED);
+
+  private final ScheduleGuard destination;
+  private final RecordSink next;
+  private final Consumer<String> onDecodedValue;
+  private final PrintWriter err;
+  private final List<Held> batch = new ArrayList<>();
+  private long batchBytes;
+
+  // Of the record that is being read.
+  private @Nullable Origin origin;
+  private @Nullable String decodedValue;
+
+  private boolean hasKnownJobs;
+  private boolean hasUnknownJobs;
+  private long omitted;
+
+  /** Where a record of the input was read. */
+  record Origin(String topic, long offset, long timestamp) {}
+
+  private record Held(ProducerRecord record, Origin origin, @Nullable String decodedValue) {}
+
+  /**
+   * @param onDecodedValue gets a record's decoded value just before {@code next} gets the record
+   */
+  WaitingJobSink(
+      ScheduleGuard destination,
+      RecordSink next,
+      Consumer<String> onDecodedValue,
+      PrintWriter err) {
+    this.destination = destination;
+    this.next = next;
+    this.onDecodedValue = onDecodedValue;
+    this.err = err;
+  }
+
+  /** Call it before {@link #accept} for a record that names its origin. */
+  void setOrigin(Origin read) {
+    origin = read;
+  }
+
+  /** Call it before {@link #accept} for a record whose value has a schema. */
+  void setDecodedValue(String json) {
+    decodedValue = json;
+  }
+
+  @Override
+  public void accept(ProducerRecord record) throws IOException {
+    Origin from = origin;
+    String decoded = decodedValue;
+    origin = null;
+    decodedValue = null;
+    if (from == null || !destination.isSchedule()) {
+      sendBatch();
+      pass(record, decoded);
+      return;
+    }
+    if (batch.size() == BATCH_RECORDS
+        || batchBytes > BATCH_BYTES
+        || (!batch.isEmpty() && !batch.getFirst().origin.topic.equals(from.topic))) {
+      sendBatch();
+    }
+    batch.add(new Held(record, from, decoded));
+    batchBytes +=
+        BatchBuilder.entryBytes(
+                record.key().orElse(null), record.value().orElse(null), record.headers())
+            + (decoded == null ? 0 : decoded.length());
+  }
+
+  @Override
+  public void flush() throws IOException {
+    sendBatch();
+    next.flush();
+  }
+
+  void printOmitted() {
+    if (omitted > 0) {
+      err.println(ResendRun.describeOmitted(omitted));
+    }
+  }
+
+  private void sendBatch() throws IOException {
+    if (batch.isEmpty()) {
+      return;
+    }
+    List<Held> records = List.copyOf(batch);
+    batch.clear();
+    batchBytes = 0;
+    Optional<List<JobState>> states = states(records);
+    hasKnownJobs |= states.stream().flatMap(List::stream).anyMatch(WaitingJobSink::isKnown);
+    for (int i = 0; i < records.size(); i++) {
+      Held held = records.get(i);
+      if (states.isEmpty() || isSent(held, states.get().get(i))) {
+        pass(held.record, held.decodedValue);
+      } else {
+        omitted++;
+      }
+    }
+  }
+
+  /** Empty if the records come from an ordinary topic. */
+  private Optional<List<JobState>> states(List<Held> records) throws IOException {
+    var request =
+        ScheduleServiceDescribeJobsRequest.newBuilder().setTopic(records.getFirst().origin.topic);
+    for (Held held : records) {
+      request.addVersions(
+          JobVersion.newBuilder()
+              .setOffset(held.origin.offset)
+              .setDueTimeMs(held.origin.timestamp));
+    }
+    try {
+      var response = destination.broker().schedules(stub -> stub.describeJobs(request.build()));
+      return Optional.of(response.getJobsList().stream().map(JobStatus::getState).toList());
+    } catch (CallFailedException e) {
+      if (e.code() == Status.Code.FAILED_PRECONDITION) {
+        return Optional.empty();
+      }
+      if (UNANSWERABLE.contains(e.code())) {
+        return Optional.of(Collections.nCopies(records.size(), JobState.JOB_STATE_NOT_FOUND));
+      }
+      throw e.withPrefix("cannot tell which jobs still wait: ");
+    }
+  }
+
+  private boolean isSent(Held held, JobState state) throws IOException {
+    if (state == JobState.JOB_STATE_IN_TRANSACTION) {
+      throw new IOException(
+          "an open transaction may change the job at offset %d of %s; retry when it has ended"
+              .formatted(held.origin.offset, held.origin.topic));
+    }
+    if (isKnown(state)) {
+      return state == JobState.JOB_STATE_WAITING;
+    }
+    if (held.record.value().isEmpty()) {
+      return hasUnknownJobs || !hasKnownJobs;
+    }
+    if (!hasUnknownJobs) {
+      err.println(
+          "warning: cannot look up some records in %s; jobs among them that were delivered run again"
+              .formatted(held.origin.topic));
+    }
+    hasUnknownJobs = true;
+    return true;
+  }
+
+  private static boolean isKnown(JobState state) {
+    return state != JobState.JOB_STATE_NOT_FOUND;
+  }
+
+  private void pass(ProducerRecord record, @Nullable String decoded) throws IOException {
+    if (decoded != null) {
+      onDecodedValue.accept(decoded);
+    }
+    next.accept(record);
+  }
+}
