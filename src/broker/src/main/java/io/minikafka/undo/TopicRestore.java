@@ -26,7 +26,7 @@ import io.minikafka.security.TopicOrigins;
 import io.minikafka.text.Listing;
 import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.SavedCatalog;
-import io.minikafka.topic.ScheduleRules;
+import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
@@ -235,7 +235,7 @@ final class TopicRestore {
     }
     return paused
         ? "the schedule is paused, and has the jobs that waited at this point; "
-            + ScheduleRules.resumeAdvice(saved.name())
+            + SchedulePauses.resumeAdvice(saved.name())
         : "the topic is a schedule; the jobs that have fallen due since its deletion run now";
   }
 

@@ -79,6 +79,12 @@ public final class SchedulePauses {
     return names;
   }
 
+  /** What to do about a schedule that was paused because records were lost. */
+  public static String resumeAdvice(String name) {
+    return "check 'minikafka schedule jobs %s', and then run 'minikafka schedule resume %s'"
+        .formatted(name, name);
+  }
+
   static SchedulePauses of(CatalogContent content) {
     List<Row> rows = new ArrayList<>();
     for (TopicEntry entry : content.topics().values()) {

@@ -58,12 +58,6 @@ public final class ScheduleRules {
     return errors;
   }
 
-  /** What to do about a schedule that was paused because records were lost. */
-  public static String resumeAdvice(String name) {
-    return "check 'minikafka schedule jobs %s', and then run 'minikafka schedule resume %s'"
-        .formatted(name, name);
-  }
-
   /** Why a topic cannot receive jobs. */
   public static Optional<String> targetError(TopicEntry target) {
     if (target.own().isSchedule()) {

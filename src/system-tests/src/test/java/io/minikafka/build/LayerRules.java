@@ -93,9 +93,9 @@ final class LayerRules {
   /** Only {@code bucket.provider} may import one of these, and none may import another. */
   private static final String PROVIDERS = "bucket.s3 bucket.azure bucket.gcs";
 
-  /** Declarations and decoders, which no ban covers. */
+  /** Declarations, and codecs of stored data that need no broker, which no ban covers. */
   private static final Pattern NEVER_BANNED =
-      Pattern.compile(".*\\.topic\\.(SettingKey.*|SettingSpec.*|SavedCatalog)");
+      Pattern.compile(".*\\.topic\\.(SettingKey.*|SettingSpec.*|SavedCatalog|SchedulePauses)");
 
   /** These receive their threads and clocks through constructors. */
   private static final String ENGINE =

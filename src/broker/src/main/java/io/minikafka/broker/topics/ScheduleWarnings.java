@@ -5,6 +5,7 @@ import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.security.Access;
+import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.ScheduleRules;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
@@ -80,7 +81,7 @@ public final class ScheduleWarnings {
         .map(
             _ ->
                 "a repair can remove cancellations, so it pauses the schedule; "
-                    + ScheduleRules.resumeAdvice(name))
+                    + SchedulePauses.resumeAdvice(name))
         .stream()
         .toList();
   }

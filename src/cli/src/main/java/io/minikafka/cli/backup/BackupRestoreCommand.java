@@ -16,7 +16,6 @@ import io.minikafka.log.recoverypoint.restore.BucketRestore.IncompletePointExcep
 import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.SchedulePauses;
-import io.minikafka.topic.ScheduleRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -187,7 +186,7 @@ final class BackupRestoreCommand extends BaseCommand {
       for (String schedule : pausedSchedules) {
         report.onWarning(
             "Schedule '%s' is paused, because its jobs may have been cancelled or delivered since. Once the broker runs, %s."
-                .formatted(schedule, ScheduleRules.resumeAdvice(schedule)));
+                .formatted(schedule, SchedulePauses.resumeAdvice(schedule)));
       }
       if (at != null) {
         report.onWarning("Retention is paused until you run 'minikafka broker resume-retention'.");
