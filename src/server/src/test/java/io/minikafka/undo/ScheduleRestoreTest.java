@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.schedule.ScheduleStatus;
+import io.minikafka.broker.schedule.admin.JobSelection;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.caller.Caller;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.RestoreSource;
+import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.SettingChange;
@@ -123,6 +125,24 @@ class ScheduleRestoreTest extends UndoRig {
     point.afterLoss(meta -> paused.addAll(SchedulePauses.pauseAll(meta)));
     new Restore(new LocalDisk(), root.resolve(directory)).run(point);
     return paused;
+  }
+
+  @Test
+  void aCancellationAfterARestoreSkipsTheLostOffsets() throws Exception {
+    var toThePoint = as("t", true);
+    restore(UNDELETE);
+    schedule("lost", nowMs + DELAY_MS);
+    restore(toThePoint);
+    Partition log = broker.data().topics().topic("t").orElseThrow().partitions().getFirst();
+    long resumeOffset = log.resumeOffset();
+    assertTrue(resumeOffset > log.highWatermark());
+
+    var job = new JobSelection.Keys(List.of(UTF_8.encode("waiting")));
+    RefusedException.orThrow(
+        broker.controls().schedules().cancelJobs(Caller.BROKER, "t", job, false).get());
+
+    assertEquals(resumeOffset + 1, log.highWatermark());
+    await(() -> status("t").nextDueMs().isEmpty());
   }
 
   private void schedule(String job, long dueMs) throws Exception {
