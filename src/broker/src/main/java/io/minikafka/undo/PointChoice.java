@@ -137,7 +137,7 @@ record PointChoice(Topics topics) {
         point.partitions(),
         point.offsets(),
         isDeleted(point),
-        point.entry().problems(),
+        point.problems(),
         point.entry().lacksObjects());
   }
 }

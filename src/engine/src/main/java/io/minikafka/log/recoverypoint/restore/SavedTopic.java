@@ -10,6 +10,7 @@ import java.util.UUID;
  *
  * @param offsets those that a restore returns
  * @param expiredOffsets those before them, which have passed their retention since
+ * @param problems how many of the point's problems concern this topic
  */
 public record SavedTopic(
     HistoryEntry entry,
@@ -18,8 +19,9 @@ public record SavedTopic(
     int partitions,
     long offsets,
     long expiredOffsets,
-    long endOffsets) {
-  static SavedTopic of(HistoryEntry entry, PointIndex.Topic topic, String name) {
+    long endOffsets,
+    int problems) {
+  static SavedTopic of(HistoryEntry entry, PointIndex.Topic topic, String name, int problems) {
     List<PointIndex.Partition> all = topic.partitions();
     return new SavedTopic(
         entry,
@@ -28,7 +30,8 @@ public record SavedTopic(
         all.size(),
         all.stream().mapToLong(one -> one.end() - one.keptFrom()).sum(),
         all.stream().mapToLong(one -> one.keptFrom() - one.start()).sum(),
-        all.stream().mapToLong(PointIndex.Partition::end).sum());
+        all.stream().mapToLong(PointIndex.Partition::end).sum(),
+        problems);
   }
 
   public long timeMs() {

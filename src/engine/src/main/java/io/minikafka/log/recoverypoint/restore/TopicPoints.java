@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /** Lists the recovery points of a prefix, and finds topics in them. Thread-safe; blocks. */
 public final class TopicPoints {
@@ -154,9 +156,34 @@ public final class TopicPoints {
         unnamed
             ? catalogs.names(catalog(points.read(points.files(entry, index), CATALOG::equals)))
             : Map.of();
-    return index.topics().stream()
-        .map(topic -> SavedTopic.of(entry, topic, names.getOrDefault(topic.id(), topic.name())))
-        .toList();
+    ToIntFunction<String> problems = problemsByTopic(entry, index);
+    List<SavedTopic> topics = new ArrayList<>();
+    for (PointIndex.Topic topic : index.topics()) {
+      String name = names.getOrDefault(topic.id(), topic.name());
+      topics.add(SavedTopic.of(entry, topic, name, problems.applyAsInt(name)));
+    }
+    return topics;
+  }
+
+  /** Only the list of a point's files names their topics, so it is read only if there are any. */
+  private ToIntFunction<String> problemsByTopic(HistoryEntry entry, PointIndex index)
+      throws IOException {
+    if (entry.problems() == 0) {
+      return _ -> 0;
+    }
+    try {
+      Map<String, Integer> counts = new HashMap<>();
+      points
+          .files(entry, index)
+          .problems()
+          .forEach(one -> counts.merge(one.topic(), 1, Integer::sum));
+      return name -> counts.getOrDefault(name, 0);
+    } catch (IOException e) {
+      if (Prefix.isLost(e)) {
+        return _ -> entry.problems();
+      }
+      throw e;
+    }
   }
 
   /** The topic in the latest point. */
