@@ -71,6 +71,11 @@ public final class Authorizer {
     return acls().all();
   }
 
+  /** The ACLs that apply to a local user, from any host. */
+  public List<Acl> list(String user) {
+    return list().stream().filter(requester(new Caller(0, user, "", ""))::isNamedBy).toList();
+  }
+
   /** Whether a resource without an ACL is denied. */
   public boolean isStrict() {
     return !openWithoutAcls;

@@ -169,6 +169,13 @@ public final class Security {
         || principal.matches("(\\w+=.*,)?CN=.*");
   }
 
+  /** Whether a token or a certificate can give a client this name without a local user. */
+  boolean mayBeExternal(String principal) {
+    return tokens.isPresent()
+        || options.useCommonName()
+        || !options.principalRules().apply("CN=" + principal).equals("CN=" + principal);
+  }
+
   /** The SASL mechanisms of a secured broker. */
   public static List<String> mechanisms(boolean withTokens) {
     return withTokens

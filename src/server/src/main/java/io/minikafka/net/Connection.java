@@ -312,6 +312,7 @@ final class Connection extends ChannelInboundHandlerAdapter
             new ConnectionDescription(
                 id(),
                 session.caller().clientName(),
+                session.caller().principal(),
                 opening.peer,
                 openedAt,
                 inFlight.version < 0 ? OptionalInt.empty() : OptionalInt.of(inFlight.version),

@@ -9,6 +9,7 @@ import java.util.OptionalInt;
  *
  * @param id as in {@link io.minikafka.caller.Caller#connection}
  * @param clientName the name that the client sent, or empty
+ * @param user the authenticated principal
  * @param peer the client's host:port
  * @param version the protocol version of the last request; empty before the first
  * @param requests the number of requests received
@@ -22,6 +23,7 @@ import java.util.OptionalInt;
 public record ConnectionDescription(
     long id,
     String clientName,
+    String user,
     String peer,
     Instant openedAt,
     OptionalInt version,

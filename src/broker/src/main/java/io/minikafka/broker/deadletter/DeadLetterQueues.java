@@ -13,6 +13,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.Groups;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
@@ -35,6 +36,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -126,7 +128,31 @@ public final class DeadLetterQueues {
 
   /** The records whose letters could not be written at the last attempt. */
   public long blocked() {
+    return blockedByGroup().values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  public SortedMap<String, Long> blockedByGroup() {
     return writer.blockedRecords();
+  }
+
+  /**
+   * Warns if a change leaves a group with a dead-letter topic that cannot be written.
+   *
+   * @param changed the names of the configs that were set or reset
+   */
+  public Optional<String> warning(String group, GroupConfig config, Stream<String> changed) {
+    boolean affected =
+        changed
+            .flatMap(name -> GroupConfigKey.of(name).stream())
+            .anyMatch(GroupConfigKey::controlsDeadLetters);
+    return affected && !config.deadLetterTopic().isEmpty()
+        ? destinations
+            .problem(config)
+            .map(
+                problem ->
+                    "the dead letters of group '%s' cannot be written yet: %s"
+                        .formatted(Echo.of(group), problem))
+        : Optional.empty();
   }
 
   public long dropped(Failure reason) {

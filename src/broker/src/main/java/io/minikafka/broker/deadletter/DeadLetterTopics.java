@@ -17,6 +17,7 @@ import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,40 +36,45 @@ public record DeadLetterTopics(
     boolean autoCreate) {
   private static final SettingKey ENABLE = SettingKey.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE;
 
-  /** Why no letter can be written with this config, which names a topic. */
+  /** All reasons why no letter can be written with this config, which names a topic. */
   Optional<String> problem(GroupConfig config) {
     String name = config.deadLetterTopic();
+    List<String> problems = new ArrayList<>();
     if (!name.startsWith(prefix)) {
-      return Optional.of(
+      problems.add(
           "the name of topic '%s' must start with '%s' (minikafka.group.dead-letter-prefix)"
               .formatted(name, prefix));
     }
     Access access = access(config);
+    Optional<Topic> topic = topics.topic(name);
     if (!access.allows(Operation.WRITE, TOPIC, name)) {
-      return Optional.of(denied(config, Operation.WRITE, name));
+      problems.add(denied(config, Operation.WRITE, name));
+    } else if (topic.isPresent()) {
+      addProblems(topic.get(), problems);
+    } else if (!autoCreate
+        || !(access.allows(Operation.CREATE, TOPIC, name)
+            || access.allowsCluster(Operation.CREATE))) {
+      problems.add(
+          "topic '%s' does not exist; create it with %s=true".formatted(name, ENABLE.key()));
     }
-    Topic topic = topics.topic(name).orElse(null);
-    if (topic == null) {
-      return autoCreate
-              && (access.allows(Operation.CREATE, TOPIC, name)
-                  || access.allowsCluster(Operation.CREATE))
-          ? Optional.empty()
-          : Optional.of(
-              "topic '%s' does not exist; create it with %s=true".formatted(name, ENABLE.key()));
-    }
+    return problems.isEmpty() ? Optional.empty() : Optional.of(String.join(". Also, ", problems));
+  }
+
+  private static void addProblems(Topic topic, List<String> problems) {
+    String name = topic.name();
     if (!Boolean.parseBoolean(topic.entry().own().own().get(ENABLE))) {
-      return Optional.of("topic '%s' needs the config %s=true".formatted(name, ENABLE.key()));
+      problems.add("topic '%s' needs the config %s=true".formatted(name, ENABLE.key()));
     }
     if (!topic.settings().schemas().roles().isEmpty()) {
-      return Optional.of(
+      problems.add(
           "schema validation would refuse dead letters; turn it off for topic '%s'"
               .formatted(name));
     }
-    return topic.settings().store().cleanup().compacts()
-        ? Optional.of(
-            "compaction would delete dead letters from topic '%s'; set cleanup.policy=delete"
-                .formatted(name))
-        : Optional.empty();
+    if (topic.settings().store().cleanup().compacts()) {
+      problems.add(
+          "compaction would delete dead letters from topic '%s'; set cleanup.policy=delete"
+              .formatted(name));
+    }
   }
 
   /** The topic for the letters of a source topic, created if the settings allow it. */

@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -89,8 +91,10 @@ final class DeadLetterWriter {
     return written.get();
   }
 
-  long blockedRecords() {
-    return blocked.values().stream().mapToLong(Blocked::records).sum();
+  SortedMap<String, Long> blockedRecords() {
+    SortedMap<String, Long> records = new TreeMap<>();
+    blocked.forEach((group, state) -> records.put(group, state.records));
+    return records;
   }
 
   Optional<String> problem(String group) {

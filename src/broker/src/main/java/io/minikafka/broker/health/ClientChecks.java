@@ -182,13 +182,20 @@ final class ClientChecks {
   }
 
   List<Finding> deadLetters() {
-    long blocked = controls.deadLetters().blocked();
-    return blocked == 0
-        ? List.of()
-        : List.of(
-            Check.DEAD_LETTERS.broken(
-                Counted.grouped(blocked, "dead letter") + " cannot be written.",
-                "Run 'minikafka group dead-letters GROUP' for the reason."));
+    return Finding.summarize(
+        controls.deadLetters().blockedByGroup().entrySet().stream()
+            .flatMap(
+                group ->
+                    Check.DEAD_LETTERS
+                        .broken(
+                            "%s of group %s cannot be written."
+                                .formatted(
+                                    Counted.grouped(group.getValue(), "dead letter"),
+                                    Echo.of(group.getKey())),
+                            "Run 'minikafka group dead-letters GROUP' for the reason.")
+                        .about(group.getKey())
+                        .shownTo(access, access.allows(DESCRIBE, GROUP, group.getKey())))
+            .distinct());
   }
 
   private static Result<List<Finding>> summary(List<Finding> found) {

@@ -191,6 +191,10 @@ public final class TopicAdministration {
     return Paging.size(pageSize).flatMap(size -> page(access, size, after, internal));
   }
 
+  public List<String> names() {
+    return topics.topics().stream().map(Topic::name).toList();
+  }
+
   private Result<TopicPage> page(Access access, int size, String after, boolean internal) {
     List<TopicEntry> found =
         topics.topics().stream()

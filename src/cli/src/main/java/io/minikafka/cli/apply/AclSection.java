@@ -226,16 +226,8 @@ final class AclSection implements Section {
   }
 
   private static Step step(Step.Action action, Acl acl, Step.Call call) {
-    String rule =
-        "%s %s on %s %s%s%s"
-            .formatted(
-                acl.getDeny() ? "deny" : "allow",
-                AclText.word(acl.getOperation()),
-                AclText.word(acl.getResourceType()),
-                acl.getPrefixed() ? "prefix " : "",
-                acl.getResourceName(),
-                acl.getHost().equals("*") ? "" : " from " + acl.getHost());
-    return new Step(action, "acl", acl.getPrincipal(), List.of(rule), call);
+
+    return new Step(action, "acl", acl.getPrincipal(), List.of(AclText.rule(acl)), call);
   }
 
   @Override

@@ -54,11 +54,15 @@ final class GroupSection implements Section {
             .putAllSet(wanted.toSet(before))
             .addAllReset(wanted.toReset(before));
     DeclaredConfigs.Request update =
-        validate ->
-            Configs.ofGroup(
-                admin
-                    .groups(stub -> stub.updateConfig(request.setValidateOnly(validate).build()))
-                    .getSettingsList());
+        validate -> {
+          var response =
+              admin.groups(stub -> stub.updateConfig(request.setValidateOnly(validate).build()));
+          // During validation, the file's topics do not exist yet.
+          if (!validate) {
+            response.getWarningsList().forEach(plan::warn);
+          }
+          return Configs.ofGroup(response.getSettingsList());
+        };
     List<String> changes = before.changesTo(wanted.validate(update));
     if (!changes.isEmpty()) {
       plan.add(new Step(Step.Action.UPDATE, "group", name, changes, update::send));

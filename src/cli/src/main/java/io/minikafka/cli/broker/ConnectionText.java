@@ -49,6 +49,7 @@ final class ConnectionText {
     return new JsonObject()
         .put("id", connection.getId())
         .put("clientName", connection.getClientName())
+        .putNonEmpty("user", connection.getUser())
         .put("peer", connection.getPeer())
         .put("openedAt", Formats.time(connection.getOpenedAt()))
         .putIf(connection.hasProtocolVersion(), "protocolVersion", connection.getProtocolVersion())

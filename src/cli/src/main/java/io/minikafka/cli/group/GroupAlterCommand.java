@@ -53,14 +53,15 @@ final class GroupAlterCommand extends ChangeCommand {
             .addAllReset(reset)
             .setValidateOnly(dryRun)
             .build();
-    List<GroupSetting> settings =
-        admin.groups(stub -> stub.updateConfig(request)).getSettingsList();
+    var response = admin.groups(stub -> stub.updateConfig(request));
+    List<GroupSetting> settings = response.getSettingsList();
     printResult(
         GroupConfigsCommand.json(group, settings).put("dryRun", dryRun),
         settings.stream()
             .filter(one -> request.containsSet(one.getKey()) || reset.contains(one.getKey()))
             .map(this::inWords)
             .collect(Collectors.joining(", ", dryRun ? "would be: " : "is now: ", "")));
+    response.getWarningsList().forEach(warning -> err().println("warning: " + warning));
     return 0;
   }
 

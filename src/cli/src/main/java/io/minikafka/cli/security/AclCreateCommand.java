@@ -2,8 +2,10 @@ package io.minikafka.cli.security;
 
 import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.AclServiceCreateRequest;
+import io.minikafka.admin.v1.AclServiceCreateResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -23,22 +25,29 @@ final class AclCreateCommand extends AclChangeCommand {
   @Override
   public Integer call() throws IOException {
     if (deny && !dryRun && !consent.yes) {
-      List<Acl> denies = create(true);
+      AclServiceCreateResponse preview = create(true);
+      List<Acl> denies = preview.getAclsList();
       boolean removesAccess = !denies.stream().allMatch(Acl::getNeverMatches);
-      if (removesAccess && !confirm(denies, AclText.warnings(denies), "restrict the access")) {
+      if (removesAccess && !confirm(denies, warnings(preview), "restrict the access")) {
         return 1;
       }
     }
-    List<Acl> created = create(dryRun);
-    print(created, dryRun ? "would create" : "created");
-    AclText.warnings(created).forEach(err()::println);
+    AclServiceCreateResponse created = create(dryRun);
+    print(created.getAclsList(), dryRun ? "would create" : "created");
+    warnings(created).forEach(err()::println);
     return 0;
   }
 
-  /** Returns the ACLs that did not exist yet. */
-  private List<Acl> create(boolean validateOnly) throws IOException {
+  private static List<String> warnings(AclServiceCreateResponse response) {
+    return Stream.concat(
+            AclText.warnings(response.getAclsList()).stream(),
+            response.getWarningsList().stream().map("warning: "::concat))
+        .toList();
+  }
+
+  private AclServiceCreateResponse create(boolean validateOnly) throws IOException {
     var request =
         AclServiceCreateRequest.newBuilder().addAllAcls(acls()).setValidateOnly(validateOnly);
-    return admin.acls(stub -> stub.create(request.build())).getAclsList();
+    return admin.acls(stub -> stub.create(request.build()));
   }
 }

@@ -29,6 +29,18 @@ public final class AclText {
         .putIf(acl.getNeverMatches(), "neverMatches", true);
   }
 
+  /** Such as "allow read on topic orders". */
+  public static String rule(Acl acl) {
+    return "%s %s on %s %s%s%s"
+        .formatted(
+            permission(acl),
+            word(acl.getOperation()),
+            word(acl.getResourceType()),
+            acl.getPrefixed() ? "prefix " : "",
+            acl.getResourceName(),
+            acl.getHost().equals("*") ? "" : " from " + acl.getHost());
+  }
+
   /** Empty for an ACL without a warning. */
   public static String status(Acl acl) {
     if (acl.getWarning().isEmpty()) {

@@ -40,7 +40,8 @@ abstract class QuotaChangeCommand extends ChangeCommand {
       return 1;
     }
     var request = rates().setUser(user).setIsDefault(isDefault).setValidateOnly(dryRun).build();
-    Quota quota = admin.quotas(stub -> stub.set(request)).getQuota();
+    var response = admin.quotas(stub -> stub.set(request));
+    Quota quota = response.getQuota();
     printResult(
         QuotaListCommand.json(quota).put("dryRun", dryRun),
         "%s %s: produce %s, fetch %s"
@@ -50,6 +51,7 @@ abstract class QuotaChangeCommand extends ChangeCommand {
                 QuotaListCommand.rate(quota.getProduceBytesPerSecond()),
                 QuotaListCommand.rate(quota.getFetchBytesPerSecond())));
     QuotaListCommand.warning(quota).ifPresent(err()::println);
+    response.getWarningsList().forEach(warning -> err().println("warning: " + warning));
     return 0;
   }
 }

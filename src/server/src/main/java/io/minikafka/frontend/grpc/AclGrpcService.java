@@ -9,6 +9,7 @@ import io.minikafka.admin.v1.AclServiceExplainRequest;
 import io.minikafka.admin.v1.AclServiceExplainResponse;
 import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.AclServiceListResponse;
+import io.minikafka.broker.ControlPlane;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.result.Refusal;
@@ -18,6 +19,8 @@ import io.minikafka.security.Authorizer;
 import io.minikafka.security.Explanation;
 import io.minikafka.security.RuleWarning;
 import io.minikafka.security.RuleWarnings;
+import io.minikafka.security.Security;
+import io.minikafka.security.UnknownNames;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Uni;
@@ -39,14 +42,30 @@ public class AclGrpcService implements AclService {
   }
 
   @Override
+  @Blocking
   public Uni<AclServiceCreateResponse> create(AclServiceCreateRequest request) {
+    var response = AclServiceCreateResponse.newBuilder();
     return ask(
         RuleWarnings::inNew,
-        (authorizer, ruleWarnings, caller) ->
+        (authorizer, controls, caller) ->
             parse(request.getAclsList())
-                .flatMap(acls -> rejectInvalid(acls, ruleWarnings))
-                .compose(acls -> authorizer.create(caller, acls, request.getValidateOnly())),
-        acls -> AclServiceCreateResponse.newBuilder().addAllAcls(acls).build());
+                .flatMap(acls -> rejectInvalid(acls, new RuleWarnings(controls.security())))
+                .compose(
+                    acls -> {
+                      response.addAllWarnings(unknownNames(controls, caller, acls));
+                      return authorizer.create(caller, acls, request.getValidateOnly());
+                    }),
+        acls -> response.addAllAcls(acls).build());
+  }
+
+  /** An ACL that has a warning of its own needs no second one. */
+  private static List<String> unknownNames(ControlPlane controls, Caller caller, List<Acl> acls) {
+    Security security = controls.security();
+    var ruleWarnings = new RuleWarnings(security);
+    return new UnknownNames(security, security.access(caller))
+        .inAcls(
+            acls.stream().filter(acl -> ruleWarnings.in(acl).isEmpty()).toList(),
+            controls.topics().names());
   }
 
   @Override
@@ -70,7 +89,11 @@ public class AclGrpcService implements AclService {
         RuleWarnings::in,
         (authorizer, _, _) -> {
           response.setStrict(authorizer.isStrict());
-          return CompletableFuture.completedFuture(Result.done(authorizer.list()));
+          return CompletableFuture.completedFuture(
+              Result.done(
+                  request.getUser().isEmpty()
+                      ? authorizer.list()
+                      : authorizer.list(request.getUser())));
         },
         acls -> response.addAllAcls(acls).build());
   }
@@ -113,7 +136,7 @@ public class AclGrpcService implements AclService {
 
   private interface Action {
     CompletableFuture<Result<List<Acl>>> run(
-        Authorizer authorizer, RuleWarnings ruleWarnings, Caller caller);
+        Authorizer authorizer, ControlPlane controls, Caller caller);
   }
 
   private <R> Uni<R> ask(
@@ -126,7 +149,7 @@ public class AclGrpcService implements AclService {
           return controls
               .security()
               .authorizer()
-              .compose(authorizer -> action.run(authorizer, ruleWarnings, caller))
+              .compose(authorizer -> action.run(authorizer, controls, caller))
               .thenApply(
                   result ->
                       result.map(acls -> messages(acls, acl -> check.apply(ruleWarnings, acl))));

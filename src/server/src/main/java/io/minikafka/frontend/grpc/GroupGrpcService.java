@@ -31,11 +31,13 @@ import io.minikafka.frontend.grpc.convert.DeadLetterMessages;
 import io.minikafka.frontend.grpc.convert.GroupChangeMessages;
 import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.security.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Implements {@code minikafka.admin.v1.GroupService}. Calls start on event loops. */
 @GrpcService
@@ -194,11 +196,22 @@ public class GroupGrpcService implements GroupService {
                     request.getGroup(),
                     request.getSetMap(),
                     request.getResetList(),
-                    request.getValidateOnly()),
-        config ->
-            GroupServiceUpdateConfigResponse.newBuilder()
-                .addAllSettings(GroupChangeMessages.settings(config))
-                .build());
+                    request.getValidateOnly())
+                .thenApply(
+                    result ->
+                        result.map(config -> updated(request, config, controls.deadLetters()))),
+        response -> response);
+  }
+
+  private static GroupServiceUpdateConfigResponse updated(
+      GroupServiceUpdateConfigRequest request, GroupConfig config, DeadLetterQueues deadLetters) {
+    var response =
+        GroupServiceUpdateConfigResponse.newBuilder()
+            .addAllSettings(GroupChangeMessages.settings(config));
+    Stream<String> changed =
+        Stream.concat(request.getSetMap().keySet().stream(), request.getResetList().stream());
+    deadLetters.warning(request.getGroup(), config, changed).ifPresent(response::addWarnings);
+    return response.build();
   }
 
   @Override

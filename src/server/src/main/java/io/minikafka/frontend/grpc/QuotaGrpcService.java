@@ -12,7 +12,9 @@ import io.minikafka.security.Quotas;
 import io.minikafka.security.RuleWarning;
 import io.minikafka.security.RuleWarnings;
 import io.minikafka.security.Security;
+import io.minikafka.security.UnknownNames;
 import io.quarkus.grpc.GrpcService;
+import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Uni;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,15 +30,30 @@ public class QuotaGrpcService implements QuotaService {
   }
 
   @Override
+  @Blocking
   public Uni<QuotaServiceSetResponse> set(QuotaServiceSetRequest request) {
     return calls.ask(
         (controls, caller) -> {
           Security security = controls.security();
+          Optional<String> unknown =
+              new UnknownNames(security, security.access(caller))
+                  .inUser(request.getUser().replaceFirst("^User:", ""));
           return change(request, security)
               .compose(change -> security.quotas().alter(caller, change, request.getValidateOnly()))
-              .thenApply(result -> result.map(quota -> message(quota, security)));
+              .thenApply(
+                  result -> result.map(quota -> response(message(quota, security), unknown)));
         },
-        quota -> QuotaServiceSetResponse.newBuilder().setQuota(quota).build());
+        response -> response);
+  }
+
+  /** A quota that is removed, or has a warning of its own, gets none about its user. */
+  private static QuotaServiceSetResponse response(Quota quota, Optional<String> unknownUser) {
+    var response = QuotaServiceSetResponse.newBuilder().setQuota(quota);
+    boolean limits = quota.getProduceBytesPerSecond() > 0 || quota.getFetchBytesPerSecond() > 0;
+    unknownUser
+        .filter(_ -> limits && quota.getWarning().isEmpty())
+        .ifPresent(response::addWarnings);
+    return response.build();
   }
 
   private static Result<Quotas.Change> change(QuotaServiceSetRequest request, Security security) {

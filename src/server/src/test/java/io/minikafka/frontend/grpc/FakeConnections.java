@@ -20,6 +20,7 @@ public final class FakeConnections implements Connections {
         new ConnectionDescription(
             id,
             "client-" + id,
+            "alice",
             "10.0.0.1:" + id,
             Instant.ofEpochSecond(1_000, 5_000_000),
             OptionalInt.of(1),

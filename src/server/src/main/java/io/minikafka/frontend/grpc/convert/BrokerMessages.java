@@ -165,6 +165,7 @@ public final class BrokerMessages {
         Connection.newBuilder()
             .setId(told.id())
             .setClientName(told.clientName())
+            .setUser(told.user())
             .setPeer(told.peer())
             .setOpenedAt(timestamp(told.openedAt()))
             .setRequestCount(told.requests())
