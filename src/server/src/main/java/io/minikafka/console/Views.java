@@ -12,6 +12,7 @@ import io.minikafka.console.security.UserViews;
 import io.minikafka.console.view.BackupViews;
 import io.minikafka.console.view.BrokerView;
 import io.minikafka.console.view.BucketView;
+import io.minikafka.console.view.ConnectionCounts;
 import io.minikafka.console.view.ConnectionViews;
 import io.minikafka.console.view.DeadLetterViews;
 import io.minikafka.console.view.GroupConfigViews;
@@ -52,6 +53,9 @@ final class Views {
       case "connections" ->
           routes
               .get("connections", ConnectionViews::list)
+              .get("connections/client", ConnectionCounts::byClient)
+              .get("connections/user", ConnectionCounts::byUser)
+              .get("connections/address", ConnectionCounts::byAddress)
               .action("connections/close", ConnectionViews::askClose, ConnectionViews::close);
       case "users" ->
           routes
@@ -113,6 +117,7 @@ final class Views {
         .get("groups/dead-letters", DeadLetterViews::show)
         .action("groups/redrive", DeadLetterViews::askRedrive, DeadLetterViews::redrive)
         .get("groups/configs", GroupConfigViews::show)
+        .action("groups/choose", GroupConfigViews::askName, GroupConfigViews::open)
         .action("groups/configure", GroupConfigViews::askChange, GroupConfigViews::change)
         .action("groups/skip", SkipActions::ask, SkipActions::skip)
         .action("groups/delete", GroupViews::askDelete, GroupViews::delete)

@@ -138,11 +138,31 @@ public final class Browser implements AutoCloseable {
 
   /** From now on the page is 390 px wide. With {@code -Dbrowser.screenshots=DIR}, saves it. */
   public void emulatePhone(String name) throws IOException, InterruptedException {
-    String command =
+    devTools(
         """
         {"cmd": "Emulation.setDeviceMetricsOverride",
          "params": {"width": 390, "height": 844, "deviceScaleFactor": 1, "mobile": false}}
-        """;
+        """);
+    await("the new width", () -> (Long) script("return innerWidth") == 390);
+    String directory = System.getProperty("browser.screenshots");
+    if (directory != null) {
+      Files.write(
+          Path.of(directory, name + "-phone.png"), driver.getScreenshotAs(OutputType.BYTES));
+    }
+  }
+
+  /** With {@code -Dbrowser.screenshots=DIR}, saves the page at 390 px and in the wide window. */
+  public void screenshotWithPhone(String name) throws IOException, InterruptedException {
+    String directory = System.getProperty("browser.screenshots");
+    if (directory != null) {
+      screenshot(WIDE, Path.of(directory, name + ".png"));
+      emulatePhone(name);
+      devTools("{\"cmd\": \"Emulation.clearDeviceMetricsOverride\", \"params\": {}}");
+      await("the old width", () -> (Long) script("return innerWidth") > 390);
+    }
+  }
+
+  private void devTools(String command) throws IOException, InterruptedException {
     URI uri =
         URI.create(
             "http://127.0.0.1:%d/session/%s/goog/cdp/execute"
@@ -151,12 +171,6 @@ public final class Browser implements AutoCloseable {
       http.send(
           HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString(command)).build(),
           HttpResponse.BodyHandlers.discarding());
-    }
-    await("the new width", () -> (Long) script("return innerWidth") == 390);
-    String directory = System.getProperty("browser.screenshots");
-    if (directory != null) {
-      Files.write(
-          Path.of(directory, name + "-phone.png"), driver.getScreenshotAs(OutputType.BYTES));
     }
   }
 

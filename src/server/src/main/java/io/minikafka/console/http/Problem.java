@@ -8,7 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.minikafka.console.sso.OpenIdClient;
 import io.minikafka.console.ui.Block;
-import io.minikafka.text.Printable;
+import io.minikafka.console.ui.Sentence;
 
 /**
  * A failed request, and what to do next.
@@ -21,7 +21,7 @@ public record Problem(int status, String title, String message, String hint, Str
   public static Problem of(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     String description = status.getDescription();
-    String message = description == null || description.isEmpty() ? "" : sentence(description);
+    String message = description == null ? "" : Sentence.of(description);
     ErrorInfo info = info(failure);
     return switch (status.getCode()) {
       case UNAUTHENTICATED -> of(401, "Not logged in", message, "Reload the page to log in.");
@@ -62,13 +62,6 @@ public record Problem(int status, String title, String message, String hint, Str
 
   private static Problem of(int status, String title, String message, String hint) {
     return new Problem(status, title, message, hint, "");
-  }
-
-  private static String sentence(String text) {
-    return Printable.of(
-        Character.toUpperCase(text.charAt(0))
-            + text.substring(1)
-            + (text.endsWith(".") ? "" : "."));
   }
 
   private static ErrorInfo info(StatusRuntimeException failure) {

@@ -17,17 +17,11 @@ import io.minikafka.security.Access;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URLEncoder;
 import java.util.Optional;
 import java.util.Set;
 
 /** Turns the response of a view, or a problem, into HTTP. One per request. */
 final class Responder {
-  private static final String NOTICE_COOKIE = "notice";
-  private static final int NOTICE_S = 30;
-
-  /** Encoded, this still fits into a cookie. */
-  private static final int MAX_NOTICE_CHARS = 400;
 
   private final Exchange exchange;
   private final Shared shared;
@@ -69,8 +63,11 @@ final class Responder {
                   ? dialog.at(url, true)
                   : layout(new Page(dialog.title()).add(dialog.at(url, false))));
       case Response.Part(Block block) -> html(block);
-      case Response.Redirect(Url target, String notice) -> {
-        redirect(target, notice);
+      case Response.Redirect(Url target, String notice, Tone tone) -> {
+        if (!notice.isEmpty()) {
+          NoticeCookie.set(exchange, tone, notice);
+        }
+        redirect(target);
         yield Optional.of(new byte[0]);
       }
       case Response.Updates _, Response.Download _ -> Optional.empty();
@@ -82,13 +79,7 @@ final class Responder {
   }
 
   private Layout layout(Page page) {
-    String notice = "";
-    if (!isFromScript() && !exchange.cookie(NOTICE_COOKIE).isEmpty()) {
-      exchange.setCookie(NOTICE_COOKIE, "", 0);
-      // Other servers on this host can set the cookie too, so it may be malformed.
-      String encoded = exchange.cookie(NOTICE_COOKIE).replaceAll("%(?!\\p{XDigit}{2})", "");
-      notice = Request.decode("text=" + encoded).getOrDefault("text", "");
-    }
+    Alert notice = isFromScript() ? null : NoticeCookie.take(exchange).orElse(null);
     String user =
         visitor
             .filter(one -> !one.isAnonymous())
@@ -100,16 +91,12 @@ final class Responder {
         Printable.of(user),
         hadSession,
         shared.readOnly,
-        Printable.of(notice),
+        notice,
         shared.assetVersion,
         hiddenSections);
   }
 
-  private void redirect(Url target, String notice) {
-    if (!notice.isEmpty()) {
-      String shown = notice.substring(0, Math.min(notice.length(), MAX_NOTICE_CHARS));
-      exchange.setCookie(NOTICE_COOKIE, URLEncoder.encode(shown, UTF_8), NOTICE_S);
-    }
+  private void redirect(Url target) {
     if (isFromScript()) {
       exchange.setHeader("HX-Redirect", target.toString());
     } else {

@@ -8,6 +8,7 @@ import io.minikafka.admin.v1.SkippedRange;
 import io.minikafka.admin.v1.UnevaluatedReason;
 import io.minikafka.admin.v1.UnevaluatedRecords;
 import io.minikafka.console.ui.Alert;
+import io.minikafka.console.ui.Sentence;
 import io.minikafka.console.ui.Tone;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ final class ListAlerts {
     skipped++;
     if (skipped <= MAX_SKIPPED) {
       Tone tone = RecordAddress.isUnreadable(range) ? Tone.BAD : Tone.WARNING;
-      unsent.add(new Alert(tone, sentence(range.getMessage())));
+      unsent.add(new Alert(tone, Sentence.of(range.getMessage())));
     } else if (skipped == MAX_SKIPPED + 1) {
       unsent.add(new Alert(Tone.WARNING, "More ranges were skipped. minikafka search lists all."));
     }
@@ -65,7 +66,7 @@ final class ListAlerts {
     addUndecoded(notes, "values", valueError);
     for (UnevaluatedRecords records : progress.getUnevaluatedList()) {
       boolean usual = records.getReason() == UnevaluatedReason.UNEVALUATED_REASON_MISSING_FIELD;
-      notes.add(new Alert(usual ? Tone.NEUTRAL : Tone.WARNING, sentence(records.getMessage())));
+      notes.add(new Alert(usual ? Tone.NEUTRAL : Tone.WARNING, Sentence.of(records.getMessage())));
     }
     return notes;
   }
@@ -78,9 +79,5 @@ final class ListAlerts {
               "Some %s could not be decoded and are shown as stored: %s."
                   .formatted(fields, error)));
     }
-  }
-
-  static String sentence(String message) {
-    return Character.toUpperCase(message.charAt(0)) + message.substring(1) + ".";
   }
 }

@@ -71,7 +71,7 @@ final class ProduceActions {
     }
     FoundRecord record = RecordAddress.of(request).load(request);
     if (!RecordDetail.isEditable(record)) {
-      throw Request.invalid("The form cannot hold this record. Resend it, or download it.");
+      throw Request.invalid(RecordDetail.TOO_LARGE);
     }
     return Optional.of(record);
   }
@@ -113,16 +113,11 @@ final class ProduceActions {
       return send(request, produce);
     }
     Dialog review = new Dialog("Produce this record?", back(request));
-    warnings.forEach(text -> review.add(warning(text)));
+    warnings.forEach(text -> review.add(Alert.warning(text)));
     return review
         .text("Go back to change the record, or to choose a schema as its format.")
         .review(request.form())
         .destroy("Produce anyway");
-  }
-
-  /** Shows a message of the broker as a sentence. */
-  static Alert warning(String text) {
-    return new Alert(Tone.WARNING, ListAlerts.sentence(text));
   }
 
   static Dialog askResend(Request request) {
@@ -169,10 +164,12 @@ final class ProduceActions {
 
   /** Returns to the topic that the visitor came from, who may be unable to read the other. */
   private static Response send(Request request, RecordServiceProduceRequest.Builder produce) {
-    AppendedRecord done = call(request, produce).getRecord();
+    RecordServiceProduceResponse response = call(request, produce);
+    AppendedRecord done = response.getRecord();
     return new Response.Redirect(
-        back(request),
-        "Appended to %s, partition %d, at offset %d."
-            .formatted(produce.getTopic(), done.getPartition(), done.getOffset()));
+            back(request),
+            "Appended to %s, partition %d, at offset %d."
+                .formatted(produce.getTopic(), done.getPartition(), done.getOffset()))
+        .warnings(request.isConfirmed() ? List.of() : response.getWarningsList());
   }
 }

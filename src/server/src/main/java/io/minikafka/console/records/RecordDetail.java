@@ -30,6 +30,9 @@ import java.util.Optional;
 
 /** One record, as a page or as the panel of an expanded row. Used once. */
 final class RecordDetail {
+  static final String TOO_LARGE =
+      "This record is too large for Edit and send, which takes up to 48 KiB. Resend it unchanged, or download it.";
+
   private final Request request;
   private final RecordAddress address;
   private final FieldFormats formats;
@@ -73,6 +76,7 @@ final class RecordDetail {
     RecordRow.badges(record).forEach(page::badge);
     uncommitted(record).ifPresent(page::add);
     groupPosition().ifPresent(page::add);
+    notEditable().ifPresent(page::add);
     Url here = address.url("/detail", request);
     page.add(
             Facts.tiles()
@@ -90,6 +94,7 @@ final class RecordDetail {
   private Panel panel() {
     List<Block> blocks = new ArrayList<>();
     uncommitted(record).ifPresent(blocks::add);
+    notEditable().ifPresent(blocks::add);
     blocks.add(value());
     if (record.hasKey()) {
       blocks.add(key());
@@ -121,6 +126,12 @@ final class RecordDetail {
       actions.add(Link.action("Edit and send", address.url("/produce", request)));
     }
     return actions;
+  }
+
+  private Optional<Alert> notEditable() {
+    return mayResend(request) && !isEditable(record)
+        ? Optional.of(new Alert(Tone.NEUTRAL, TOO_LARGE))
+        : Optional.empty();
   }
 
   static boolean mayProduce(Request request) {

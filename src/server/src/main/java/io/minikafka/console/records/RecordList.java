@@ -12,6 +12,7 @@ import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.EmptyState;
+import io.minikafka.console.ui.Hidden;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
@@ -44,7 +45,7 @@ final class RecordList {
   /**
    * @param ranges what the next page searches
    */
-  record More(String ranges) implements Block {
+  record More(String ranges, List<Hidden> totals) implements Block {
     @Override
     public String template() {
       return "record-more";
@@ -98,8 +99,9 @@ final class RecordList {
     if (continues) {
       search.clearRanges().addAllRanges(ranges(request.field("ranges")));
     }
+    SearchTotals earlier = continues ? SearchTotals.posted(request) : SearchTotals.NONE;
     return new Response.Updates(
-        page -> search(query, continues, records.search(search.build()), page));
+        page -> search(query, continues, earlier, records.search(search.build()), page));
   }
 
   private static List<SearchRange> ranges(String text) {
@@ -113,6 +115,7 @@ final class RecordList {
   private static void search(
       RecordQuery query,
       boolean continues,
+      SearchTotals earlier,
       Iterator<RecordServiceSearchResponse> responses,
       Response.Sink page)
       throws IOException {
@@ -121,33 +124,32 @@ final class RecordList {
     while (responses.hasNext()) {
       RecordServiceSearchResponse response = responses.next();
       alerts.add(response);
+      SearchTotals totals = earlier.plus(response.getProgress());
       page.send(
           new ListUpdate(
               swap,
               RecordRow.all(query, response.getRecordsList()),
-              status(query, continues, response),
+              status(query, totals, response),
               alerts.takeSkipped(),
               alerts.notes(),
-              end(query, continues, response)));
+              end(query, totals, response)));
       swap = "beforeend";
     }
   }
 
   private static ListUpdate.Status status(
-      RecordQuery query, boolean continues, RecordServiceSearchResponse response) {
+      RecordQuery query, SearchTotals found, RecordServiceSearchResponse response) {
     SearchProgress progress = response.getProgress();
-    long matched = progress.getMatchedRecords();
-    String more = continues ? "more " : "";
+    long matched = found.matched();
     String totals =
         query.hasConditions()
-            ? "%s %smatch%s in %s (%s)"
+            ? "%s match%s in %s (%s)"
                 .formatted(
                     Cell.count(matched).label(),
-                    more,
                     matched == 1 ? "" : "es",
-                    Counted.grouped(progress.getScannedRecords(), "record"),
-                    Cell.bytes(progress.getScannedBytes()).label())
-            : Counted.grouped(matched, more + "record");
+                    Counted.grouped(found.scanned(), "record"),
+                    Cell.bytes(found.scannedBytes()).label())
+            : Counted.grouped(matched, "record");
     if (response.getEnd() == SearchEnd.SEARCH_END_UNSPECIFIED) {
       double left =
           (double) progress.getRemainingOffsets() / Math.max(1, progress.getTotalOffsets());
@@ -160,13 +162,11 @@ final class RecordList {
   }
 
   private static @Nullable Block end(
-      RecordQuery query, boolean continues, RecordServiceSearchResponse response) {
+      RecordQuery query, SearchTotals totals, RecordServiceSearchResponse response) {
     if (response.getRemainingCount() > 0) {
-      return new More(RangeList.format(response.getRemainingList()));
+      return new More(RangeList.format(response.getRemainingList()), totals.fields());
     }
-    if (continues
-        || response.getEnd() == SearchEnd.SEARCH_END_UNSPECIFIED
-        || response.getProgress().getMatchedRecords() > 0) {
+    if (response.getEnd() == SearchEnd.SEARCH_END_UNSPECIFIED || totals.matched() > 0) {
       return null;
     }
     return query.isFiltered()

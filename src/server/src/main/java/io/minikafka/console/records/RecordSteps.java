@@ -5,6 +5,7 @@ import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.admin.v1.SearchOrder;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.Urls;
 
@@ -51,13 +52,13 @@ final class RecordSteps {
       String noneFound) {
     RecordServiceSearchResponse found =
         RecordAddress.find(request, search.setMaxRecords(1).setSkipDecoding(true));
-    String skipped =
-        found.getSkippedCount() == 0 ? "" : ListAlerts.sentence(found.getSkipped(0).getMessage());
+    String skipped = found.getSkippedCount() == 0 ? "" : found.getSkipped(0).getMessage();
     if (found.getRecordsCount() == 0) {
       String none = "%s in partition %d.".formatted(noneFound, origin.partition());
-      return new Response.Redirect(fallback, skipped.isEmpty() ? none : skipped);
+      return new Response.Redirect(fallback, skipped.isEmpty() ? none : "", Tone.NEUTRAL)
+          .warning(skipped);
     }
     var target = RecordAddress.of(request, found.getRecords(0).getOffset());
-    return new Response.Redirect(target.url("/detail", request), skipped);
+    return new Response.Redirect(target.url("/detail", request), "").warning(skipped);
   }
 }

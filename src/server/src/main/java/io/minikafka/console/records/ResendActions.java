@@ -99,7 +99,7 @@ final class ResendActions {
     }
     String count = (more ? "at least " : "") + Counted.grouped(trial.sent(), "record");
     Dialog review = dialog(request, "Resend %s to %s?".formatted(count, resend.getTopic()));
-    trial.notes().stream().map(ProduceActions::warning).forEach(review::add);
+    trial.notes().stream().map(Alert::warning).forEach(review::add);
     return review
         .text("The originals stay in %s. Copies cannot be taken back.".formatted(request.name()))
         .review(request.form())
@@ -116,7 +116,7 @@ final class ResendActions {
     List<Alert> results = new ArrayList<>();
     try {
       do {
-        String status = "Resent " + run.summary() + ". Closing this stops it.";
+        String status = "Resent " + run.summary() + ".";
         page.send(new Progress(true, status, List.of()));
       } while (run.step(records.withDeadlineAfter(CALL_MINUTES, TimeUnit.MINUTES)));
       results.add(new Alert(Tone.GOOD, "Resent " + run.summary() + "."));
@@ -131,7 +131,7 @@ final class ResendActions {
                   : Link.to(
                       "Resend the rest", rest.with(RESUME, RangeList.format(run.remaining())))));
     }
-    run.notes().stream().map(ProduceActions::warning).forEach(results::add);
+    run.notes().stream().map(Alert::warning).forEach(results::add);
     page.send(new Progress(true, "", results));
   }
 }

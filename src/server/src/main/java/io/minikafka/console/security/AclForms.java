@@ -12,6 +12,7 @@ import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Tone;
 import io.minikafka.security.ResourceType;
 import io.minikafka.text.Pasted;
 import java.util.ArrayList;
@@ -178,13 +179,15 @@ public final class AclForms {
           .review(request.form())
           .submit("Create anyway");
     }
-    int created =
-        AclViews.acls(request).create(create.setValidateOnly(false).build()).getAclsCount();
+    var response = AclViews.acls(request).create(create.setValidateOnly(false).build());
+    int created = response.getAclsCount();
     String principal = acls.getFirst().getPrincipal();
     return new Response.Redirect(
-        ACLS,
-        created == 0
-            ? "Nothing was created: the same ACLs exist."
-            : "Created %s for %s.".formatted(Counted.grouped(created, "ACL"), principal));
+            ACLS,
+            created == 0
+                ? "Nothing was created: the same ACLs exist."
+                : "Created %s for %s.".formatted(Counted.grouped(created, "ACL"), principal),
+            created == 0 ? Tone.NEUTRAL : Tone.GOOD)
+        .warnings(response.getWarningsList());
   }
 }

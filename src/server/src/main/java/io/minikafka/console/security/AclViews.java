@@ -9,6 +9,7 @@ import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.AclServiceDeleteRequest;
 import io.minikafka.admin.v1.AclServiceGrpc;
 import io.minikafka.admin.v1.AclServiceListRequest;
+import io.minikafka.admin.v1.AclServiceListResponse;
 import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.cli.security.AclText;
 import io.minikafka.console.http.Request;
@@ -22,12 +23,15 @@ import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import java.util.List;
+import java.util.Optional;
 
 /** Lists and deletes ACLs. */
 public final class AclViews {
   static final Url ACLS = Url.of("acls");
   static final String CLUSTER = "CLUSTER";
 
+  static final String PERMISSIVE =
+      "The ACL mode is permissive, so every user may use the resources that no ACL names.";
   private static final int MAX_WARNINGS = 5;
 
   private AclViews() {}
@@ -36,22 +40,44 @@ public final class AclViews {
     return AclServiceGrpc.newBlockingStub(request.admin());
   }
 
-  public static Page list(Request request) {
-    var page = new Page("ACLs");
-    List<Acl> acls;
+  /**
+   * Empty if the broker does not enforce ACLs.
+   *
+   * @param user empty for all ACLs, or else the user to whom they apply
+   */
+  static Optional<AclServiceListResponse> list(Request request, String user) {
     try {
-      acls = acls(request).list(AclServiceListRequest.getDefaultInstance()).getAclsList();
+      return Optional.of(
+          acls(request).list(AclServiceListRequest.newBuilder().setUser(user).build()));
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION) {
         throw e;
       }
+      return Optional.empty();
+    }
+  }
+
+  public static Page list(Request request) {
+    String user = request.query("user");
+    Page page =
+        user.isEmpty()
+            ? new Page("ACLs")
+            : new Page("ACLs that apply to " + user).under("Users", Url.of("users"));
+    Optional<AclServiceListResponse> found = list(request, user);
+    if (found.isEmpty()) {
       return page.add(
           table(List.of())
               .ifEmpty(
-                  "Security is off, so every client may do everything. Set minikafka.security.enabled=true to use ACLs.")
+                  "Security is off or ACLs are off, so every client may do everything. See minikafka.security.enabled and minikafka.security.acl-mode.")
               .first(0));
     }
-    var table = table(acls).ifEmpty("Only superusers can do anything until you create one.");
+    List<Acl> acls = found.get().getAclsList();
+    var table = table(acls);
+    if (found.get().getStrict()) {
+      table.ifEmpty("Only a superuser can do anything without an ACL.");
+    } else {
+      page.add(new Alert(Tone.NEUTRAL, PERMISSIVE));
+    }
     if (request.access().allowsCluster(ALTER)) {
       page.action(Link.action("Create ACL", Url.of("acls/create")))
           .action(Link.action("Allow producer or consumer", Url.of("acls/allow")).primary());
@@ -81,13 +107,14 @@ public final class AclViews {
 
   /** One for each of the first few reasons. */
   static List<Alert> warnings(List<Acl> acls) {
-    return acls.stream()
-        .filter(acl -> !acl.getWarning().isEmpty())
-        .map(acl -> "An ACL %s: %s.".formatted(AclText.status(acl), acl.getWarning()))
-        .distinct()
-        .limit(MAX_WARNINGS)
-        .map(text -> new Alert(Tone.WARNING, text))
-        .toList();
+    return Alert.first(
+        MAX_WARNINGS,
+        acls.stream()
+            .filter(acl -> !acl.getWarning().isEmpty())
+            .map(acl -> "An ACL %s: %s.".formatted(AclText.status(acl), acl.getWarning()))
+            .distinct()
+            .map(text -> new Alert(Tone.WARNING, text))
+            .toList());
   }
 
   private static Url deleteUrl(Acl acl) {

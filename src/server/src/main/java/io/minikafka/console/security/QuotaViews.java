@@ -6,6 +6,7 @@ import io.minikafka.admin.v1.Quota;
 import io.minikafka.admin.v1.QuotaServiceGrpc;
 import io.minikafka.admin.v1.QuotaServiceListRequest;
 import io.minikafka.admin.v1.QuotaServiceSetRequest;
+import io.minikafka.admin.v1.QuotaServiceSetResponse;
 import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
@@ -95,8 +96,10 @@ public final class QuotaViews {
     }
     String typed = UserNames.parse(request.field("user"));
     String user = typed.equals(DEFAULT) ? "" : typed;
-    set(request, change(user, produce, fetch));
-    return new Response.Redirect(QUOTAS, "Set " + name(user) + ".");
+    QuotaServiceSetResponse response = set(request, change(user, produce, fetch));
+    return new Response.Redirect(QUOTAS, "Set " + name(user) + ".")
+        .warning(response.getQuota().getWarning())
+        .warnings(response.getWarningsList());
   }
 
   /** Rejects 0, which could be meant as either blocked or unlimited. */
@@ -140,7 +143,8 @@ public final class QuotaViews {
         .setFetchBytesPerSecond(fetch);
   }
 
-  private static void set(Request request, QuotaServiceSetRequest.Builder change) {
-    var _ = QuotaServiceGrpc.newBlockingStub(request.admin()).set(change.build());
+  private static QuotaServiceSetResponse set(
+      Request request, QuotaServiceSetRequest.Builder change) {
+    return QuotaServiceGrpc.newBlockingStub(request.admin()).set(change.build());
   }
 }

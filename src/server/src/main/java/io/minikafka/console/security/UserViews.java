@@ -1,7 +1,10 @@
 package io.minikafka.console.security;
 
 import static io.minikafka.security.Operation.ALTER;
+import static io.minikafka.security.Operation.DESCRIBE;
 
+import io.minikafka.admin.v1.Acl;
+import io.minikafka.admin.v1.AclServiceListResponse;
 import io.minikafka.admin.v1.User;
 import io.minikafka.admin.v1.UserServiceCreateRequest;
 import io.minikafka.admin.v1.UserServiceDeleteRequest;
@@ -10,6 +13,7 @@ import io.minikafka.admin.v1.UserServiceListRequest;
 import io.minikafka.admin.v1.UserServiceSetGroupsRequest;
 import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.cli.output.ShellCommand;
+import io.minikafka.cli.security.AclText;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Dialog;
@@ -20,11 +24,16 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.text.Listing;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Manages the users who have a password. */
 public final class UserViews {
   private static final Url USERS = Url.of("users");
+
+  private static final int MAX_NAMED_ACLS = 5;
 
   private UserViews() {}
 
@@ -55,7 +64,7 @@ public final class UserViews {
   private static Cell access(User user) {
     return user.getSuperuser()
         ? Cell.badge("superuser", Tone.WARNING)
-        : Cell.text("ACLs").linkedTo(Url.of("acls").with("q", UserNames.PREFIX + user.getName()));
+        : Cell.text("ACLs").linkedTo(Url.of("acls").with("user", user.getName()));
   }
 
   /** The password of the built-in user comes from a file. */
@@ -125,11 +134,37 @@ public final class UserViews {
                     .setName(name)
                     .setPassword(password(request))
                     .build());
+    String created = "Created user " + name + ".";
+    if (!request.access().allowsCluster(DESCRIBE)) {
+      return new Response.Redirect(USERS, created);
+    }
+    List<String> rights = rights(request, name);
     return new Response.Redirect(
-        USERS,
-        "Created user "
-            + name
-            + (groups.isEmpty() ? ". It can do nothing until an ACL allows it." : "."));
+            USERS, created + (rights.isEmpty() ? " It can do nothing until an ACL allows it." : ""))
+        .warnings(rights);
+  }
+
+  /** What a new user may do already; empty if nothing. */
+  private static List<String> rights(Request request, String name) {
+    Optional<AclServiceListResponse> found = AclViews.list(request, name);
+    if (found.isEmpty()) {
+      return List.of("ACLs are not enforced, so it may do everything.");
+    }
+    if (users(request).list(UserServiceListRequest.getDefaultInstance()).getUsersList().stream()
+        .anyMatch(user -> user.getName().equals(name) && user.getSuperuser())) {
+      return List.of("It is a superuser, and may do everything.");
+    }
+    List<Acl> acls = found.get().getAclsList();
+    List<String> rights = new ArrayList<>();
+    if (!acls.stream().allMatch(Acl::getDeny)) {
+      rights.add(
+          "ACLs apply to it already: "
+              + Listing.of(acls.stream().map(AclText::rule).toList(), MAX_NAMED_ACLS));
+    }
+    if (!found.get().getStrict()) {
+      rights.add(AclViews.PERMISSIVE);
+    }
+    return rights;
   }
 
   public static Dialog askPassword(Request request) {

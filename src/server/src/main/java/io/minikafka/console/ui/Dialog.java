@@ -18,6 +18,8 @@ public final class Dialog implements Response {
   public static final String CONFIRM = "confirm";
   public static final String EDIT = "edit";
 
+  private static final int MAX_WARNINGS = 3;
+
   private final String title;
   private final Url origin;
   private final List<Block> blocks = new ArrayList<>();
@@ -39,6 +41,12 @@ public final class Dialog implements Response {
 
   public Dialog text(String text) {
     return add(new Paragraph(Printable.of(text)));
+  }
+
+  /** Shows warnings of the broker. */
+  public Dialog warnings(List<String> messages) {
+    blocks.addAll(Alert.first(MAX_WARNINGS, messages.stream().map(Alert::warning).toList()));
+    return this;
   }
 
   /** Adds a {@link Field} or other content. */

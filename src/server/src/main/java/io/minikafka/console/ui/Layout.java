@@ -2,13 +2,14 @@ package io.minikafka.console.ui;
 
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A complete HTML document.
  *
  * @param path of the current page
  * @param user empty if security is disabled or nobody is logged in
- * @param notice the result of the last action; may be empty
+ * @param notice the result of the last action
  * @param assets the version of the scripts and styles
  * @param hidden the first path segments that the navigation leaves out
  */
@@ -18,7 +19,7 @@ public record Layout(
     String user,
     boolean canLogOut,
     boolean readOnly,
-    String notice,
+    @Nullable Alert notice,
     String assets,
     Set<String> hidden)
     implements Block {

@@ -2,6 +2,8 @@ package io.minikafka.console.ui;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** What a view returns. */
 public sealed interface Response
@@ -10,8 +12,24 @@ public sealed interface Response
    * Leads to another page after an action.
    *
    * @param notice shown there once; may be empty
+   * @param tone {@link Tone#GOOD} only if the action did all that was asked
    */
-  record Redirect(Url url, String notice) implements Response {}
+  record Redirect(Url url, String notice, Tone tone) implements Response {
+    public Redirect(Url url, String notice) {
+      this(url, notice, Tone.GOOD);
+    }
+
+    /** Adds a message that turns the notice into a warning. Ignores an empty one. */
+    public Redirect warning(String message) {
+      return message.isEmpty()
+          ? this
+          : new Redirect(url, (notice + " " + Sentence.of(message)).strip(), Tone.WARNING);
+    }
+
+    public Redirect warnings(List<String> messages) {
+      return warning(messages.stream().map(Sentence::of).collect(Collectors.joining(" ")));
+    }
+  }
 
   /** HTML for htmx to insert into the current page. */
   record Part(Block block) implements Response {}

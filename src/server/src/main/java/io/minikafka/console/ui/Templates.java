@@ -43,7 +43,7 @@ public final class Templates {
   public void warmUp() {
     Block table = new Table<>("", List.of("x")).text("x", Cell::text).paged(Url.of(""));
     Page page = new Page("").add(table).add(Facts.tiles().add("", Cell.NONE));
-    var _ = render(new Layout(page, "", "", false, false, "", "", Set.of()));
+    var _ = render(new Layout(page, "", "", false, false, null, "", Set.of()));
   }
 
   public String render(Block block) {

@@ -94,8 +94,11 @@ final class Attention {
           name.isEmpty() ? section("Topics") : Link.to("Partitions", Urls.topic(name, ""));
       case SCHEDULES ->
           name.isEmpty() ? section("Topics") : Link.to("Schedule", Urls.topic(name, ""));
-      case LAG, DEAD_LETTERS ->
-          name.isEmpty() ? section("Groups") : Link.to("Lag", Urls.group(name, "lag"));
+      case DEAD_LETTERS ->
+          name.isEmpty()
+              ? section("Groups")
+              : Link.to("Dead letters", Urls.group(name, "dead-letters"));
+      case LAG -> name.isEmpty() ? section("Groups") : Link.to("Lag", Urls.group(name, "lag"));
       case TRANSACTIONS ->
           name.isEmpty()
               ? section("Transactions")

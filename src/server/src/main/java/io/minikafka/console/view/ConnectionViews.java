@@ -19,24 +19,46 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Url;
 import java.util.List;
+import java.util.Optional;
 
 /** Lists and closes the connections of the data port. */
 public final class ConnectionViews {
   private static final Url CONNECTIONS = Url.of("connections");
 
+  static final String HINT =
+      "Producers and consumers appear here while they are connected to the data port.";
+
   private ConnectionViews() {}
 
-  public static Page list(Request request) {
+  static List<Connection> all(Request request) {
     var broker = BrokerServiceGrpc.newBlockingStub(request.admin());
     var list = BrokerServiceListConnectionsRequest.newBuilder().setPageSize(Listing.PAGE_SIZE);
+    return Listing.all(
+        token -> broker.listConnections(list.setPageToken(token).build()),
+        BrokerServiceListConnectionsResponse::getConnectionsList,
+        BrokerServiceListConnectionsResponse::getNextPageToken);
+  }
+
+  static Page page() {
+    Page page = new Page("Connections").refreshing().tab("All", CONNECTIONS);
+    for (ConnectionGrouping grouping : ConnectionGrouping.values()) {
+      page.tab("By " + grouping.word(), Url.of("connections/" + grouping.word()));
+    }
+    return page;
+  }
+
+  public static Page list(Request request) {
+    Optional<ConnectionGrouping> by = ConnectionGrouping.chosen(request);
+    String name = request.query("name");
     List<Connection> connections =
-        Listing.all(
-            token -> broker.listConnections(list.setPageToken(token).build()),
-            BrokerServiceListConnectionsResponse::getConnectionsList,
-            BrokerServiceListConnectionsResponse::getNextPageToken);
+        all(request).stream()
+            .filter(one -> by.isEmpty() || by.get().nameOf(one).equals(name))
+            .toList();
     var table =
         new Table<>("connections", connections)
             .text("Client", one -> Cell.text(one.getClientName()))
+            .text("User", one -> Cell.text(one.getUser()))
+            .minor()
             .text("Address", one -> Cell.code(one.getPeer()))
             .text("Group", one -> Urls.groupLink(one.getGroup()))
             .minor()
@@ -48,16 +70,20 @@ public final class ConnectionViews {
             .minor()
             .number("Sent", one -> Cell.bytes(one.getSentBytes()))
             .minor()
-            .ifEmpty(
-                "Producers and consumers appear here while they are connected to the data port.");
+            .ifEmpty(HINT);
     if (request.access().allowsCluster(ALTER)) {
       Url close = Url.of("connections/close");
       table.actions(
           one -> Cell.actions(Link.action("Close", close.with("id", one.getId())).dangerous()));
     }
-    return new Page("Connections")
-        .refreshing()
-        .add(Region.stack("slow-clients", Attention.alerts(request, Check.CLIENTS)))
+    Page page =
+        by.map(
+                one ->
+                    new Page(one.heading + " " + name)
+                        .under("Connections", CONNECTIONS)
+                        .refreshing())
+            .orElseGet(ConnectionViews::page);
+    return page.add(Region.stack("slow-clients", Attention.alerts(request, Check.CLIENTS)))
         .add(table.paged(request.url()));
   }
 

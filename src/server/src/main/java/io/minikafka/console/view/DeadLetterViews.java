@@ -41,6 +41,11 @@ public final class DeadLetterViews {
 
   private DeadLetterViews() {}
 
+  /**
+   * @param more whether the time ran out before the last page
+   */
+  private record Redriven(long sent, long missing, boolean more) {}
+
   public static Page show(Request request) {
     String group = request.query("group");
     var described = GroupViews.describe(request);
@@ -236,7 +241,8 @@ public final class DeadLetterViews {
     var command = new ShellCommand("group redrive", group);
     return new Dialog(
             "Send %s back to group %s?"
-                .formatted(letter.map("dead letter "::concat).orElse("all dead letters"), group),
+                .formatted(
+                    letter.map("dead letter "::concat).orElseGet(() -> countAll(request)), group),
             Urls.group(group, "dead-letters"))
         .text(
             "Only this group receives the original records again, with all their attempts. Each letter is sent back once.")
@@ -247,11 +253,31 @@ public final class DeadLetterViews {
         .submit("Send back");
   }
 
+  private static String countAll(Request request) {
+    Redriven found = redrive(request, true);
+    return (found.more ? "at least " : "")
+        + Counted.grouped(found.sent + found.missing, "dead letter");
+  }
+
   public static Response redrive(Request request) {
-    String group = request.query("group");
+    Redriven done = redrive(request, false);
+    return new Response.Redirect(
+            Urls.group(request.query("group"), "dead-letters"),
+            "Sent %s back.".formatted(Counted.grouped(done.sent, "dead letter")),
+            done.sent == 0 ? Tone.NEUTRAL : Tone.GOOD)
+        .warning(
+            done.missing == 0
+                ? ""
+                : "Kept %s whose original is gone."
+                    .formatted(Counted.grouped(done.missing, "letter")))
+        .warning(done.more ? "More remain: repeat this, or run minikafka group redrive." : "");
+  }
+
+  private static Redriven redrive(Request request, boolean validateOnly) {
     var redrive =
         GroupServiceRedriveDeadLettersRequest.newBuilder()
-            .setGroup(group)
+            .setGroup(request.query("group"))
+            .setValidateOnly(validateOnly)
             .setAppendMissing(!request.field("append").isEmpty());
     chosen(request).ifPresent(redrive::addRanges);
     Deadline deadline = Deadline.after(PAGING_S, TimeUnit.SECONDS);
@@ -263,14 +289,6 @@ public final class DeadLetterViews {
       missing += page.getMissingCount();
       redrive.clearRanges().addAllRanges(page.getRemainingList());
     } while (redrive.getRangesCount() > 0 && !deadline.isExpired());
-    return new Response.Redirect(
-        Urls.group(group, "dead-letters"),
-        "Sent %s back.".formatted(Counted.grouped(sent, "dead letter"))
-            + (missing == 0
-                ? ""
-                : " Kept %s whose original is gone.".formatted(Counted.grouped(missing, "letter")))
-            + (redrive.getRangesCount() == 0
-                ? ""
-                : " More remain: repeat this, or run minikafka group redrive."));
+    return new Redriven(sent, missing, redrive.getRangesCount() > 0);
   }
 }

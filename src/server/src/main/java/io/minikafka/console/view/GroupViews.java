@@ -1,5 +1,6 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.ALTER_CONFIGS;
 import static io.minikafka.security.Operation.DELETE;
 import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.Operation.READ;
@@ -13,6 +14,7 @@ import io.minikafka.admin.v1.GroupServiceDeleteRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.GroupServiceGrpc;
+import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.LagSample;
 import io.minikafka.admin.v1.Member;
 import io.minikafka.admin.v1.MemberState;
@@ -44,18 +46,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** The list of groups, the tabs of one group, and its deletion. */
 public final class GroupViews {
-  private static final Url GROUPS = Url.of("groups");
+  static final Url GROUPS = Url.of("groups");
 
   /** Twelve of a Kafka consumer's automatic commits. */
   private static final long STALLED_S = 60;
 
   private static final int MAX_ASSIGNMENT_CHARS = 300;
+  private static final int MAX_UNSTARTED = 100;
 
   private GroupViews() {}
 
@@ -73,13 +78,33 @@ public final class GroupViews {
   }
 
   public static Page list(Request request) {
-    return new Page("Groups")
-        .refreshing()
+    List<Lag> groups = Lag.ofAllGroups(request, _ -> true);
+    var page = new Page("Groups");
+    if (request.access().allowsAny(ALTER_CONFIGS, GROUP)) {
+      page.action(Link.action("Configure a group", Url.of("groups/choose")));
+    }
+    return page.refreshing()
         .add(
-            table(Lag.ofAllGroups(request, _ -> true))
+            table(groups)
                 .ifEmpty(
                     "A group appears when a consumer joins it. Try: minikafka consume TOPIC --group NAME")
-                .paged(request.url()));
+                .paged(request.url()))
+        .add(Region.stack("unstarted", unstarted(request, groups)));
+  }
+
+  /** Lists the groups that have only configs. Empty if there are none. */
+  private static List<Block> unstarted(Request request, List<Lag> started) {
+    var list = GroupServiceListRequest.newBuilder().setConfigured(true).build();
+    Set<String> known = started.stream().map(Lag::name).collect(Collectors.toSet());
+    List<String> names =
+        groups(request).list(list).getConfigured().getNamesList().stream()
+            .filter(name -> !known.contains(name) && request.may(DESCRIBE_CONFIGS, GROUP, name))
+            .toList();
+    var table =
+        new Table<>("configured groups", names)
+            .title("Configured groups without members or offsets")
+            .text("Name", name -> Cell.text(name).linkedTo(Urls.group(name, "configs")));
+    return names.isEmpty() ? List.of() : List.of(table.first(MAX_UNSTARTED));
   }
 
   static Table<Lag> table(List<Lag> groups) {

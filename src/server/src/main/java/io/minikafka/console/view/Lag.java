@@ -12,16 +12,21 @@ import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Tone;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The lag of a group, summed over some of its partitions. */
 public final class Lag {
+  private static final long TIE_MS = 500;
+
   private final Group group;
   private int partitions;
   private boolean known;
+  private boolean offline;
   private boolean exact = true;
   private long records;
   private long deletedUnread;
@@ -58,6 +63,28 @@ public final class Lag {
     return all;
   }
 
+  /**
+   * Sorts by the time behind. Each group is measured at a slightly different moment, so groups that
+   * are about equally far behind would trade places at each refresh. They are sorted by name.
+   */
+  static List<Lag> furthestBehindFirst(Stream<Lag> groups) {
+    List<Lag> sorted = new ArrayList<>(groups.toList());
+    sorted.sort(Comparator.comparingLong(Lag::timeMs).reversed());
+    int start = 0;
+    for (int end = 1; end <= sorted.size(); end++) {
+      if (end == sorted.size()
+          || sorted.get(end - 1).timeMs() - sorted.get(end).timeMs() > TIE_MS) {
+        sorted.subList(start, end).sort(Comparator.comparing(Lag::name));
+        start = end;
+      }
+    }
+    return sorted;
+  }
+
+  private long timeMs() {
+    return time().number();
+  }
+
   /** The offset from which a partition's lag counts. */
   public static long position(PartitionLag lag) {
     return lag.hasCommittedOffset() ? lag.getCommittedOffset() : lag.getLogStartOffset();
@@ -65,6 +92,7 @@ public final class Lag {
 
   private void add(PartitionLag partition) {
     partitions++;
+    offline |= !partition.getOfflineReason().isEmpty();
     exact &= partition.hasCommittedOffset() || partition.getLagRecords() == 0;
     known |= partition.hasLagRecords();
     records += partition.getLagRecords();
@@ -98,6 +126,11 @@ public final class Lag {
 
   long deletedUnread() {
     return deletedUnread;
+  }
+
+  /** Whether a partition is offline, so that its lag is unknown. */
+  boolean isIncomplete() {
+    return offline;
   }
 
   /** Whether every partition with unread records has a commit. */

@@ -39,7 +39,7 @@ public final class OverviewView {
     boolean hasGroups = described.map(broker -> broker.getCounts().hasGroups()).orElse(true);
     List<Lag> groups = hasGroups ? Lag.ofAllGroups(request, _ -> true) : List.of();
     List<Alert> alerts = Attention.alerts(request);
-    Block tables = Region.row("tables", furthestBehind(groups), largest(topics));
+    Block tables = Region.row("tables", furthestBehind(groups, hasGroups), largest(topics));
     var page = new Page("Overview").refreshing();
     if (described.isEmpty()) {
       return page.add(
@@ -115,23 +115,28 @@ public final class OverviewView {
             .line("Logs", BrokerSample::getLogBytes));
   }
 
-  private static Block furthestBehind(List<Lag> groups) {
+  private static Block furthestBehind(List<Lag> groups, boolean known) {
     List<Lag> behind =
-        groups.stream()
-            .filter(lag -> lag.records().number() > 0)
-            .sorted(Comparator.comparingLong((Lag lag) -> lag.time().number()).reversed())
-            .limit(ROWS)
-            .toList();
+        Lag.furthestBehindFirst(groups.stream().filter(lag -> lag.records().number() > 0));
     return new Table<>("lagging groups", behind)
         .title("Groups furthest behind")
         .text("Group", lag -> Urls.groupLink(lag.name()))
         .number("Lag", Lag::records)
         .number("Behind", Lag::time)
         .ifEmpty(
-            groups.isEmpty()
-                ? "A group appears when a consumer joins it."
-                : "Every group has caught up.")
+            known
+                ? whyNoneIsBehind(groups)
+                : "The groups are unavailable, so their lag is unknown.")
         .first(ROWS);
+  }
+
+  static String whyNoneIsBehind(List<Lag> groups) {
+    if (groups.stream().anyMatch(Lag::isIncomplete)) {
+      return "The lag in offline partitions is unknown.";
+    }
+    return groups.isEmpty()
+        ? "A group appears when a consumer joins it."
+        : "Every group has caught up.";
   }
 
   private static Block largest(List<Topic> topics) {
@@ -140,7 +145,6 @@ public final class OverviewView {
             .sorted(
                 Comparator.comparingLong((Topic topic) -> topic.getUsage().getSizeBytes())
                     .reversed())
-            .limit(ROWS)
             .toList();
     return new Table<>("topics", largest)
         .title("Largest topics")

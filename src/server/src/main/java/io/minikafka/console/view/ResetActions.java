@@ -22,7 +22,6 @@ import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.console.http.Request;
-import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Dialog;
@@ -38,7 +37,6 @@ import java.util.stream.Stream;
 /** Resets the offsets of a group after a preview, and undoes the last reset. */
 public final class ResetActions {
   private static final int PREVIEW_ROWS = 100;
-  private static final int MAX_WARNINGS = 3;
 
   private ResetActions() {}
 
@@ -100,12 +98,12 @@ public final class ResetActions {
                 plan.getMembersCount() > 0
                     ? "The group is running, so the offsets are computed again when you confirm."
                     : "");
-    Stream.concat(
-            plan.getWarningsList().stream(),
-            partitions.stream().flatMap(one -> one.getWarningsList().stream()))
-        .distinct()
-        .limit(MAX_WARNINGS)
-        .forEach(warning -> dialog.add(new Alert(Tone.WARNING, warning)));
+    dialog.warnings(
+        Stream.concat(
+                plan.getWarningsList().stream(),
+                partitions.stream().flatMap(one -> one.getWarningsList().stream()))
+            .distinct()
+            .toList());
     return withForce(dialog.add(table(partitions)), plan.getMembersCount(), command)
         .review(request.form())
         .carry("token", plan.getToken())
@@ -244,7 +242,8 @@ public final class ResetActions {
         changed == 0
             ? "The offsets were already there, so nothing changed."
             : "Reset %s. Undo reset restores the old offsets."
-                .formatted(Counted.grouped(changed, "partition")));
+                .formatted(Counted.grouped(changed, "partition")),
+        changed == 0 ? Tone.NEUTRAL : Tone.GOOD);
   }
 
   /** False if the group has no reset to undo. The dialog explains any other obstacle. */

@@ -25,6 +25,7 @@ import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Sentence;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
@@ -110,10 +111,10 @@ public final class RestoreViews {
   public static Dialog ask(Request request) {
     return new Dialog("Restore " + request.query("topic"), POINTS)
         .add(Field.text("name", "Restore as").mandatory().filledWith(request.query("as")))
-        .add(Field.checkbox("replace", "Rename a topic that has this name (--replace)"))
+        .add(Field.checkbox("replace", "Replace").explained("Renames a topic that has this name."))
         .add(
-            Field.checkbox(
-                "accept-loss", "Restore what is left if data is missing (--accept-loss)"))
+            Field.checkbox("accept-loss", "Accept loss")
+                .explained("Restores what is left if data is missing."))
         .submit("Review");
   }
 
@@ -186,9 +187,11 @@ public final class RestoreViews {
 
   private static List<Alert> alerts(RestoredTopic result, boolean dryRun) {
     List<Alert> alerts = new ArrayList<>();
+    Tone success = dryRun ? Tone.NEUTRAL : Tone.GOOD;
     for (String line : RestoreText.lines(result, dryRun)) {
-      String sentence = Character.toUpperCase(line.charAt(0)) + line.substring(1);
-      alerts.add(new Alert(alerts.isEmpty() ? Tone.GOOD : Tone.WARNING, sentence));
+      Tone tone = alerts.isEmpty() && result.getLossesCount() == 0 ? success : Tone.WARNING;
+      // A period would be copied with the command that ends a line.
+      alerts.add(new Alert(tone, Sentence.unfinished(line)));
     }
     return alerts;
   }

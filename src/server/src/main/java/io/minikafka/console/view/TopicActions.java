@@ -63,8 +63,9 @@ public final class TopicActions {
       }
       create.putSettings(parts[0].strip(), parts[1].strip());
     }
-    var _ = topics(request).create(create.build());
-    return new Response.Redirect(Urls.topic(name, ""), "Created topic " + name + ".");
+    var created = topics(request).create(create.build());
+    return new Response.Redirect(Urls.topic(name, ""), "Created topic " + name + ".")
+        .warnings(created.getScheduleWarningsList());
   }
 
   public static Dialog askConfigure(Request request) {
@@ -114,8 +115,8 @@ public final class TopicActions {
     String after = TopicViews.readable(setting(request, response.getSettingsList()));
     Url settings = Urls.topic(name, "/settings");
     if (request.isConfirmed()) {
-      return new Response.Redirect(
-          settings, notice("%s is now %s.".formatted(key, after), response.getUndoWarning()));
+      return new Response.Redirect(settings, "%s is now %s.".formatted(key, after))
+          .warning(response.getUndoWarning());
     }
     boolean deletes = response.getPreview().getLoweredSettingsCount() > 0;
     return new Dialog("Change %s of %s?".formatted(key, name), settings)
@@ -123,7 +124,8 @@ public final class TopicActions {
             Facts.list("")
                 .add("Now", Cell.text(TopicViews.readable(before)))
                 .add("Afterwards", Cell.text(after)))
-        .text(deletes ? "Warning: " + RecordLoss.text(response.getPreview()) + "." : "")
+        .warnings(deletes ? List.of(RecordLoss.text(response.getPreview())) : List.of())
+        .warnings(response.getScheduleWarningsList())
         .command(command)
         .review(request.form())
         .submit("Change setting");
@@ -200,8 +202,8 @@ public final class TopicActions {
     }
     RecordCount records = RecordCount.before(end, partitions);
     if (request.isConfirmed()) {
-      return new Response.Redirect(
-          Urls.topic(name, ""), notice("Deleted " + records + ".", response.getUndoWarning()));
+      return new Response.Redirect(Urls.topic(name, ""), "Deleted " + records + ".")
+          .warning(response.getUndoWarning());
     }
     String command =
         "minikafka " + new ShellCommand("topic delete-records --before " + before, name);
@@ -210,6 +212,7 @@ public final class TopicActions {
             "They are in %s. Without a bucket, this cannot be undone."
                 .formatted(Counted.grouped(partitions.size(), "partition")))
         .text(before < 0 ? "Records that arrive before you confirm are deleted too." : "")
+        .warnings(response.getScheduleWarningsList())
         .script(
             partitions.size() == 1
                 ? command + " " + partitions.getFirst().getPartition()
@@ -232,7 +235,7 @@ public final class TopicActions {
 
   public static Dialog askDelete(Request request) {
     String name = request.name();
-    boolean restorable = delete(request, true).getRestorable();
+    TopicServiceDeleteResponse preview = delete(request, true);
     List<Partition> partitions = TopicViews.count(request, Long.MAX_VALUE).getPartitionsList();
     return new Dialog("Delete topic " + name + "?", Urls.topic(name, ""))
         .text(
@@ -240,21 +243,18 @@ public final class TopicActions {
                 .formatted(
                     RecordCount.of(partitions),
                     Cell.bytes(TopicViews.bytes(partitions)).label(),
-                    restorable
+                    preview.getRestorable()
                         ? "You can restore it while the bucket's history has it. If the bucket is down, the records since its last recovery point are lost."
                         : "It cannot be undone."))
+        .warnings(preview.getScheduleWarningsList())
         .command(new ShellCommand("topic delete", name))
         .destroy("Delete topic");
   }
 
   public static Response delete(Request request) {
     String warning = delete(request, false).getUndoWarning();
-    return new Response.Redirect(
-        Url.of("topics"), notice("Deleted topic " + request.name() + ".", warning));
-  }
-
-  private static String notice(String done, String undoWarning) {
-    return undoWarning.isEmpty() ? done : done + " Warning: " + undoWarning + ".";
+    return new Response.Redirect(Url.of("topics"), "Deleted topic " + request.name() + ".")
+        .warning(warning);
   }
 
   private static TopicServiceDeleteResponse delete(Request request, boolean validateOnly) {

@@ -208,9 +208,9 @@ public final class TopicViews {
                     "Size",
                     Cell.bytes(bytes(partitions)),
                     remote == 0 ? "" : Cell.bytes(remote).label() + " of it in the bucket")
-                .add("Retention", setting(topic, "retention.ms"))
+                .add("Retention", Cleanup.of(topic).retention())
                 .add("Cleanup", setting(topic, "cleanup.policy")))
-        .add(Region.stack("problems", problems(partitions, mayRepair(request))))
+        .add(Region.stack("problems", Alert.first(3, problems(partitions, mayRepair(request)))))
         .add(
             Region.stack(
                 "schedule", topic.hasSchedule() ? schedule(topic.getSchedule()) : List.of()))
@@ -261,7 +261,6 @@ public final class TopicViews {
   private static List<Alert> problems(List<Partition> partitions, boolean mayRepair) {
     return partitions.stream()
         .filter(one -> !one.getOfflineReason().isEmpty() || one.getDamagedRangeCount() > 0)
-        .limit(3)
         .map(
             one ->
                 new Alert(

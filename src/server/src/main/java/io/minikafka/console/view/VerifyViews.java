@@ -3,6 +3,7 @@ package io.minikafka.console.view;
 import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 
+import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.DamagedRange;
 import io.minikafka.admin.v1.LogServiceGrpc;
@@ -12,6 +13,7 @@ import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.VerifyFinding;
 import io.minikafka.cli.output.Formats;
+import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Block;
@@ -35,16 +37,32 @@ public final class VerifyViews {
 
   private VerifyViews() {}
 
-  record Form(String topic) implements Block {
+  record Form(String topic, Progress start) implements Block {
     @Override
     public String template() {
       return "verify";
     }
   }
 
-  /** {@code first} clears the findings of an earlier run. */
-  record Progress(boolean first, long percent, Block summary, List<Alert> findings)
+  /**
+   * @param first clears the findings of an earlier run
+   * @param running shown while the stream runs; empty in the last update
+   * @param outcome shown if the stream ends after this update
+   */
+  record Progress(boolean first, long percent, String running, Alert outcome, List<Alert> findings)
       implements Block {
+    static final Progress START =
+        new Progress(
+            true,
+            0,
+            "Starting…",
+            new Alert(Tone.WARNING, "Stopped before anything was verified."),
+            List.of());
+
+    static Progress end(Tone tone, String outcome) {
+      return new Progress(false, 100, "", new Alert(tone, outcome), List.of());
+    }
+
     @Override
     public String template() {
       return "verify-progress";
@@ -66,7 +84,7 @@ public final class VerifyViews {
       table.actions(one -> Cell.actions(repair(one.topic, one.partition, one.offset)));
     }
     if (TopicViews.mayRepair(request) || request.access().allowsAny(READ, TOPIC)) {
-      page.add(new Form(request.query("topic")));
+      page.add(new Form(request.query("topic"), Progress.START));
     }
     return page.add(table.first(MAX_FINDINGS));
   }
@@ -116,7 +134,15 @@ public final class VerifyViews {
   }
 
   public static Response run(Request request) {
-    return new Response.Updates(page -> verify(request, page));
+    return new Response.Updates(
+        page -> {
+          page.send(Progress.START);
+          try {
+            verify(request, page);
+          } catch (StatusRuntimeException e) {
+            page.send(Progress.end(Tone.BAD, Problem.of(e).message()));
+          }
+        });
   }
 
   private static void verify(Request request, Response.Sink page) throws IOException {
@@ -126,7 +152,7 @@ public final class VerifyViews {
                 LogServiceVerifyRequest.newBuilder()
                     .setTopic(request.field("topic").strip())
                     .build());
-    page.send(new Progress(true, 0, Cell.text("Starting…"), List.of()));
+
     var last = LogServiceVerifyResponse.getDefaultInstance();
     long sentNanos = System.nanoTime();
     int problems = 0;
@@ -143,13 +169,13 @@ public final class VerifyViews {
         sentNanos = System.nanoTime();
         long percent = 100 * message.getCheckedBytes() / Math.max(1, message.getTotalBytes());
         String text =
-            "Verified %s of %s"
+            "%s of %s, up to topic %s"
                 .formatted(
                     Cell.bytes(message.getCheckedBytes()).label(),
-                    Cell.bytes(message.getTotalBytes()).label());
-        page.send(
-            new Progress(
-                false, percent, Cell.text(text + ", up to topic " + message.getTopic()), shown));
+                    Cell.bytes(message.getTotalBytes()).label(),
+                    message.getTopic());
+        var stopped = new Alert(Tone.WARNING, "Stopped after verifying " + text + ".");
+        page.send(new Progress(false, percent, "Verified " + text, stopped, shown));
       }
     }
     String result =
@@ -158,9 +184,7 @@ public final class VerifyViews {
                 Cell.bytes(last.getCheckedBytes()).label(),
                 Counted.grouped(last.getCheckedPartitionCount(), "partition"),
                 problems == 0 ? "no problems" : Counted.grouped(problems, "problem"));
-    page.send(
-        new Progress(
-            false, 100, Cell.text(result).toned(problems == 0 ? Tone.GOOD : Tone.BAD), List.of()));
+    page.send(Progress.end(problems == 0 ? Tone.GOOD : Tone.BAD, result));
   }
 
   /** Empty for a gap that a repair left, which is not a problem. */

@@ -3,11 +3,14 @@
 
 const REFRESH_MS = 5000;
 const POLL_MS = 400;
+const POINTER_REST_MS = 10000;
 const MAX_SAVED_LISTS = 20;
 const MAX_QUERY_CHARS = 13500;
 const TOO_MANY_REQUESTS = 429;
 const dialog = document.getElementById('dialog');
+// An action's error stays until the next action. A refresh reports to its own element.
 const problem = document.getElementById('problem');
+const stale = document.getElementById('stale');
 
 Object.assign(htmx.config, {
   allowEval: false,
@@ -46,12 +49,14 @@ document.addEventListener('change', event => {
   event.target.closest('[data-submit-on-change]')?.requestSubmit();
 });
 
-function showProblem(text) {
+function showProblem(text, area = problem) {
   const alert = document.createElement('div');
   alert.className = 'alert bad';
   alert.textContent = text;
-  problem.replaceChildren(alert);
+  area.replaceChildren(alert);
 }
+
+document.addEventListener('htmx:beforeRequest', () => problem.replaceChildren());
 
 const UNREACHABLE = 'The broker cannot be reached. Check that it is running, then try again.';
 
@@ -182,23 +187,25 @@ document.addEventListener('keydown', event => {
 
 // Refreshing and streams
 
-/** Shows the error of a response that is not ok. */
-async function request(url, options) {
+/** Shows the error of a response that is not ok in the area, and otherwise clears the area. */
+async function request(url, area, options) {
   const response = await fetch(url, {...options, headers: {'HX-Request': 'true'}});
   if (response.ok) {
-    problem.replaceChildren();
+    area.replaceChildren();
   } else if (response.headers.has('HX-Refresh')) {
     location.reload();
   } else if (response.headers.has('HX-Reswap')) {
-    update(await response.text());
+    showProblem(parse(await response.text()).body.textContent, area);
   } else {
     throw new Error(response.statusText);
   }
   return response;
 }
 
-async function load(url) {
-  const response = await request(url);
+const parse = html => new DOMParser().parseFromString(html, 'text/html');
+
+async function load(url, area) {
+  const response = await request(url, area);
   return response.ok ? response.text() : undefined;
 }
 
@@ -206,38 +213,48 @@ function update(html) {
   htmx.swap(document.body, html, {swapStyle: 'none'});
 }
 
-/** A part that the visitor is using stays as it is. */
+let pointerMovedAt = -Infinity;
+document.addEventListener('pointermove', event => (pointerMovedAt = event.timeStamp));
+
+/** A part stays as it is while the visitor aims at it or has selected text in it. */
 function isInUse(part) {
   const selection = getSelection();
-  return part.contains(document.activeElement)
-    || part.querySelector('.u-over:hover, .button:hover')
+  return (performance.now() - pointerMovedAt < POINTER_REST_MS && part.querySelector('.u-over:hover, .button:hover'))
     || (!selection.isCollapsed && selection.containsNode(part, true));
 }
 
 async function refresh() {
   try {
     const url = location.href;
-    const html = document.hidden || dialog.open ? undefined : await load(url);
+    const html = document.hidden || dialog.open ? undefined : await load(url, stale);
     if (html && url === location.href && !dialog.open) {
-      const page = new DOMParser().parseFromString(html, 'text/html');
+      const page = parse(html);
       for (const part of all(document, 'main [data-live]:not([data-live] *)')) {
         const fresh = page.getElementById(part.id);
         if (fresh && !isInUse(part)) replace(part, fresh);
       }
     }
   } catch {
-    showProblem('The broker cannot be reached, so this page is out of date. Retrying.');
+    showProblem('The broker cannot be reached, so this page is out of date. Retrying.', stale);
   }
   setTimeout(refresh, REFRESH_MS);
 }
 
 function replace(part, fresh) {
   const scrolled = part.querySelector('.scroll')?.scrollLeft;
+  const focused = part.contains(document.activeElement) && document.activeElement;
   all(part, '[data-chart]').forEach(element => charts.get(element)?.());
   part.replaceWith(fresh);
   htmx.process(fresh);
   prepare(fresh);
   fresh.querySelector('.scroll')?.scrollTo(scrolled ?? 0, 0);
+  if (focused) counterpart(focused, part, fresh).focus({preventScroll: true});
+}
+
+/** The same link in the fresh part. If it is gone, the part takes the focus, and not another row's link. */
+function counterpart(link, part, fresh) {
+  const alike = root => all(root, 'a').filter(other => other.href === link.href);
+  return alike(fresh)[alike(part).indexOf(link)] ?? Object.assign(fresh, {tabIndex: -1});
 }
 
 if ('refresh' in document.body.dataset) setTimeout(refresh, REFRESH_MS);
@@ -250,25 +267,27 @@ async function stream(form, submitter) {
   const control = new AbortController();
   streams.set(form, control);
   form.setAttribute('aria-busy', 'true');
+  all(form, 'template[data-on-start]').forEach(template => update(template.innerHTML));
+  const area = form.querySelector('[data-problem]') ?? problem;
   try {
     for (let refusals = 0; ;) {
-      const {ok, status} = await post(form, submitter, control.signal);
+      const {ok, status} = await post(form, submitter, area, control.signal);
       if (!('poll' in form.dataset) || !(ok || status === TOO_MANY_REQUESTS)) break;
       // The polls of many tails collide now and then, which is worth a message only if it lasts.
       refusals = ok ? 0 : refusals + 1;
-      if (refusals < 5) problem.replaceChildren();
+      if (refusals < 5) area.replaceChildren();
       await pause(ok && form.querySelector('[data-behind]') ? 0 : POLL_MS, control.signal);
     }
   } catch {
-    if (!control.signal.aborted) showProblem('The connection to the broker was lost. Try again.');
+    if (!control.signal.aborted) showProblem('The connection to the broker was lost. Try again.', area);
   }
   if (streams.get(form) === control) form.removeAttribute('aria-busy');
 }
 
 /** Applies each update of the response. A NUL ends an update. */
-async function post(form, submitter, signal) {
+async function post(form, submitter, area, signal) {
   const body = new URLSearchParams(new FormData(form, submitter));
-  const response = await request(form.getAttribute('action'), {method: 'POST', body, signal});
+  const response = await request(form.getAttribute('action'), area, {method: 'POST', body, signal});
   const reader = response.ok && response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   for (let part; reader && !(part = await reader.read()).done && !signal.aborted;) {
@@ -311,9 +330,10 @@ async function toggleRow(row) {
   panel.replaceChildren();
   if (panel.hidden) return;
   try {
-    htmx.swap(panel, await load(button.dataset.expand) ?? problem.innerHTML, {swapStyle: 'innerHTML'});
+    const html = await load(button.dataset.expand, panel);
+    if (html) htmx.swap(panel, html, {swapStyle: 'innerHTML'});
   } catch {
-    panel.textContent = UNREACHABLE;
+    showProblem(UNREACHABLE, panel);
   }
 }
 

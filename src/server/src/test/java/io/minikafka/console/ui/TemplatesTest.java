@@ -48,7 +48,9 @@ class TemplatesTest {
                     .paged(URL))
             .add(dialog.at(URL, true));
 
-    String html = templates.render(new Layout(page, "/ui/", TEXT, true, true, TEXT, "1", Set.of()));
+    String html =
+        templates.render(
+            new Layout(page, "/ui/", TEXT, true, true, new Alert(Tone.GOOD, TEXT), "1", Set.of()));
 
     assertFalse(html.contains("<evil") || html.contains("\"'"), html);
     assertTrue(html.contains("<h1>&quot;&#39;&gt;&lt;evil&gt;{title}</h1>"), html);

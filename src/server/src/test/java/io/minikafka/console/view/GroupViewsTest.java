@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GroupViewsTest {
@@ -67,6 +68,33 @@ class GroupViewsTest {
     var request = new Request(Url.of(""), "", Map.of(), null, Access.UNRESTRICTED, false);
 
     assertTrue(ResetActions.offersUndo(request, described));
+  }
+
+  @Test
+  void groupsThatAreAboutEquallyFarBehindAreSortedByName() {
+    Stream<Lag> groups =
+        Stream.of(behind("c", 9_001), behind("a", 2_000), behind("b", 8_999), behind("d", 60_000));
+
+    assertEquals(
+        List.of("d", "b", "c", "a"),
+        Lag.furthestBehindFirst(groups).stream().map(Lag::name).toList());
+  }
+
+  @Test
+  void aGroupWithAnOfflinePartitionHasNotCaughtUp() {
+    var offline = PartitionLag.newBuilder().setOfflineReason("corrupt").build();
+    Lag unknown = Lag.of(Group.getDefaultInstance(), List.of(offline));
+
+    assertEquals(
+        "The lag in offline partitions is unknown.",
+        OverviewView.whyNoneIsBehind(List.of(unknown)));
+    assertEquals(
+        "Every group has caught up.", OverviewView.whyNoneIsBehind(List.of(behind("a", 0))));
+  }
+
+  private static Lag behind(String group, long ms) {
+    var partition = PartitionLag.newBuilder().setLagTime(Formats.toProto(Duration.ofMillis(ms)));
+    return Lag.of(Group.newBuilder().setName(group).build(), List.of(partition.build()));
   }
 
   private static PartitionLag partition(int number, int behindMinutes, int commitAgeMinutes) {

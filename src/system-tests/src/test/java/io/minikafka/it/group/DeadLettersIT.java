@@ -127,7 +127,7 @@ public class DeadLettersIT {
           .sees("Sent 1 dead letter back.");
       browser
           .press("Send all back")
-          .seesIn("dialog", "all dead letters")
+          .seesIn("dialog", "Send 2 dead letters back")
           .press("Send back")
           .sees("Sent 2 dead letters back.");
 
