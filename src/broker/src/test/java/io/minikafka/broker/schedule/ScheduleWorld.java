@@ -206,6 +206,9 @@ final class ScheduleWorld {
     }
     if (!hasFailures) {
       if (mayHaveUnmarkedCopies) {
+        // A pause would keep the refused jobs, and with them the copies that no mark covers.
+        catchUp(0);
+        operator.setPaused(false);
         catchUp(LATEST_DUE_MS);
       }
       var stopped = broker.schedules.stop();
