@@ -1,6 +1,7 @@
 package io.minikafka.console;
 
 import io.minikafka.console.http.Routes;
+import io.minikafka.console.jobs.JobRoutes;
 import io.minikafka.console.records.RecordRoutes;
 import io.minikafka.console.schemas.SchemaActions;
 import io.minikafka.console.schemas.SchemaViews;
@@ -36,7 +37,7 @@ final class Views {
     var routes = new Routes();
     return switch (section) {
       case "" -> routes.get("", OverviewView::show);
-      case "topics" -> RecordRoutes.addTo(topics(routes));
+      case "topics" -> JobRoutes.addTo(RecordRoutes.addTo(topics(routes)));
       case "schemas" ->
           routes
               .get("schemas", SchemaViews::list)

@@ -1,8 +1,8 @@
 /**
- * The web console under {@code /ui/}. {@code http} handles requests, {@code view}, {@code records}
- * and {@code security} have the pages and actions, and {@code ui} has the parts that they are made
- * of. {@code sso} is the client of an identity provider. All data comes from the gRPC admin
- * services, through {@link io.minikafka.frontend.grpc.LocalChannels}. A view asks {@code
+ * The web console under {@code /ui/}. {@code http} handles requests, {@code view}, {@code records},
+ * {@code jobs} and {@code security} have the pages and actions, and {@code ui} has the parts that
+ * they are made of. {@code sso} is the client of an identity provider. All data comes from the gRPC
+ * admin services, through {@link io.minikafka.frontend.grpc.LocalChannels}. A view asks {@code
  * Request.may} before it offers an action, and the services enforce the ACLs.
  *
  * <p>Each request runs on a virtual thread, which must never be interrupted: service methods run on

@@ -132,6 +132,11 @@ public final class ResendRun {
     return uncertain;
   }
 
+  /** The records of a schedule that were left out, because they are not waiting jobs. */
+  public long omittedJobs() {
+    return omittedJobs;
+  }
+
   /** For the records of a schedule that a copy has left out. */
   public static String describeOmitted(long count) {
     return "skipped %s of delivered, cancelled or replaced jobs"

@@ -119,16 +119,7 @@ abstract class JobChangeCommand extends ChangeCommand {
 
   private void changePage(ScheduleServiceListJobsResponse page) throws IOException {
     if (page.getJobsCount() > 0) {
-      var selection =
-          JobSelection.newBuilder()
-              .setEndOffset(page.getTransactionOpen() ? 0 : page.getEndOffset());
-      for (FoundRecord job : page.getJobsList()) {
-        selection
-            .addVersionsBuilder()
-            .setOffset(job.getOffset())
-            .setDueTimeMs(job.getTimestampMs());
-      }
-      send(selection.build(), dryRun).forEach(this::count);
+      send(JobVersions.of(page), dryRun).forEach(this::count);
     }
   }
 

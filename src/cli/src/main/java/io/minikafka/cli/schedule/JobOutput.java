@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** The text and JSON of jobs. */
-final class JobOutput {
+public final class JobOutput {
   private static final int MAX_VALUE_CHARS = 60;
 
   private JobOutput() {}
@@ -39,7 +39,7 @@ final class JobOutput {
   }
 
   /** What has become of a job, as a phrase that follows its key. */
-  static String describe(JobStatus job) {
+  public static String describe(JobStatus job) {
     String due = time(job.getVersion().getDueTimeMs());
     String cancelled = Formats.time(job.getCancelTime());
     return switch (job.getState()) {

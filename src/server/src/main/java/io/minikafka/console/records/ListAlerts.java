@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Collects what one search left out or could not decode. One thread. */
-final class ListAlerts {
+public final class ListAlerts {
   /** A topic with many partitions could have an alert for each. */
   private static final int MAX_SKIPPED = 5;
 
@@ -64,7 +64,14 @@ final class ListAlerts {
     }
     addUndecoded(notes, "keys", keyError);
     addUndecoded(notes, "values", valueError);
-    for (UnevaluatedRecords records : progress.getUnevaluatedList()) {
+    notes.addAll(unevaluated(progress.getUnevaluatedList()));
+    return notes;
+  }
+
+  /** The records for which the conditions had no result. */
+  public static List<Alert> unevaluated(List<UnevaluatedRecords> all) {
+    List<Alert> notes = new ArrayList<>();
+    for (UnevaluatedRecords records : all) {
       boolean usual = records.getReason() == UnevaluatedReason.UNEVALUATED_REASON_MISSING_FIELD;
       notes.add(new Alert(usual ? Tone.NEUTRAL : Tone.WARNING, Sentence.of(records.getMessage())));
     }

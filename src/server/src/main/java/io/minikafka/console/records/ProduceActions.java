@@ -8,10 +8,12 @@ import io.minikafka.admin.v1.RecordServiceProduceResponse;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Dialog;
+import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.ScheduleViews;
 import io.minikafka.console.view.Urls;
 import io.minikafka.serde.DeadLetters;
 import io.minikafka.serde.Role;
@@ -26,7 +28,7 @@ final class ProduceActions {
   /** With the address of a record, the form starts as a copy of it. */
   static Dialog askProduce(Request request) {
     Optional<FoundRecord> original = original(request);
-    Optional<String> origin = original.flatMap(ProduceActions::origin);
+    Optional<String> origin = original.flatMap(record -> origin(request, record));
     String topic = origin.orElse(request.name());
     var key = new FieldInput(Role.KEY, original);
     var value = new FieldInput(Role.VALUE, original);
@@ -45,9 +47,9 @@ final class ProduceActions {
       dialog.add(new Alert(Tone.WARNING, "Schemas are not available. " + valueSchema.problem()));
     }
     original.ifPresent(_ -> dialog.add(topicField(request, origin)));
+    dialog.add(key.text()).add(value.text());
+    DueTime.produceField(request, original).ifPresent(dialog::add);
     dialog
-        .add(key.text())
-        .add(value.text())
         .add(
             Field.lines("headers", "Headers")
                 .suggesting("One per line: name=value")
@@ -76,13 +78,20 @@ final class ProduceActions {
     return Optional.of(record);
   }
 
-  /** The topic that a dead-letter record came from. */
-  private static Optional<String> origin(FoundRecord record) {
+  /** The topic that a dead-letter record came from. A job would run there at once. */
+  private static Optional<String> origin(Request request, FoundRecord record) {
+    if (isSchedule(request)) {
+      return Optional.empty();
+    }
     return record.getHeadersList().reversed().stream()
         .filter(header -> DeadLetters.TOPIC_HEADERS.contains(header.getKey()))
         .map(header -> header.getValue().getText())
         .filter(topic -> !topic.isEmpty())
         .findFirst();
+  }
+
+  private static boolean isSchedule(Request request) {
+    return ScheduleViews.find(request, request.name()).isPresent();
   }
 
   private static Field topicField(Request request, Optional<String> origin) {
@@ -94,9 +103,12 @@ final class ProduceActions {
 
   /** Someone who came from a stuck group returns to the record, to skip it. */
   private static Url back(Request request) {
-    return request.query("group").isEmpty()
-        ? Urls.topic(request.name(), "/records")
-        : RecordAddress.of(request).url("/detail", request);
+    if (!request.query("group").isEmpty()) {
+      return RecordAddress.of(request).url("/detail", request);
+    }
+    return isSchedule(request)
+        ? ScheduleViews.home(request, request.name())
+        : Urls.topic(request.name(), "/records");
   }
 
   static Response produce(Request request) {
@@ -105,6 +117,8 @@ final class ProduceActions {
     produce.getRecordBuilder().addAllHeaders(HeaderLines.parse(request.field("headers")));
     new FieldInput(Role.KEY, original).addTo(produce, request);
     new FieldInput(Role.VALUE, original).addTo(produce, request);
+    DueTime.addTo(produce, request);
+    original.ifPresent(_ -> produce.setEditOf(RecordAddress.of(request).location()));
     List<String> warnings =
         request.isConfirmed()
             ? List.of()
@@ -125,10 +139,15 @@ final class ProduceActions {
     FoundRecord record = address.load(request);
     Dialog dialog =
         new Dialog("Resend offset " + address.offset(), address.url("/detail", request))
-            .text("Appends an exact copy of its key, value and headers, with the current time.");
+            .text(
+                "Appends an exact copy of its key, value and headers. "
+                    + DueTime.ofCopies(request));
+    if (isSchedule(request)) {
+      dialog.add(Facts.list("").add("Due time", RecordRow.time(record)));
+    }
     RecordDetail.uncommitted(record).ifPresent(dialog::add);
     return dialog
-        .add(topicField(request, origin(record)))
+        .add(topicField(request, origin(request, record)))
         .add(
             Field.text("to-partition", "Partition")
                 .explained("By default it keeps its partition; in another topic its key decides."))
@@ -137,13 +156,7 @@ final class ProduceActions {
 
   static Response resend(Request request) {
     RecordAddress from = RecordAddress.of(request);
-    var produce = to(request);
-    produce
-        .getResendBuilder()
-        .setTopic(from.topic())
-        .setPartition(from.partition())
-        .setOffset(from.offset());
-    return send(request, produce);
+    return send(request, to(request).setResend(from.location()));
   }
 
   private static RecordServiceProduceRequest.Builder to(Request request) {

@@ -2,6 +2,7 @@ package io.minikafka.console.records;
 
 import io.grpc.Status;
 import io.minikafka.admin.v1.FoundRecord;
+import io.minikafka.admin.v1.RecordLocation;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
@@ -36,6 +37,14 @@ record RecordAddress(String topic, int partition, long offset) {
   /** Keeps the formats that the visitor has chosen, and the group whose page led to the record. */
   Url url(String view, Request request) {
     return FieldFormats.of(request.url()).addTo(url(view)).with("group", request.query("group"));
+  }
+
+  RecordLocation location() {
+    return RecordLocation.newBuilder()
+        .setTopic(topic)
+        .setPartition(partition)
+        .setOffset(offset)
+        .build();
   }
 
   /** Finds just this record, whatever its transaction's outcome. */

@@ -9,6 +9,7 @@ import io.minikafka.admin.v1.SearchProgress;
 import io.minikafka.admin.v1.SearchRange;
 import io.minikafka.cli.recordjson.RangeList;
 import io.minikafka.console.http.Request;
+import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.EmptyState;
@@ -16,7 +17,9 @@ import io.minikafka.console.ui.Hidden;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.ScheduleViews;
 import io.minikafka.console.view.TopicViews;
 import io.minikafka.console.view.Urls;
 import java.io.IOException;
@@ -69,8 +72,15 @@ final class RecordList {
     if (RecordDetail.mayProduce(request)) {
       actions.add(Link.action("Produce", Urls.topic(topic, "/records/produce")));
     }
-    return TopicViews.page(request)
-        .add(SearchForm.of(query))
+    Page page = TopicViews.page(request);
+    if (ScheduleViews.find(request, topic).isPresent()) {
+      page.add(
+          new Alert(
+              Tone.NEUTRAL,
+              "These records include replaced, cancelled and delivered jobs.",
+              Link.to("Waiting jobs", Urls.topic(topic, "/jobs"))));
+    }
+    return page.add(SearchForm.of(query))
         .add(
             new Results(query.at(""), query.isLive(), LiveTail.MAX_ROWS, query.columns(), actions));
   }

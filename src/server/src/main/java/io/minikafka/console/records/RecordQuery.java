@@ -16,12 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The search that the parameters of a URL describe. */
-record RecordQuery(String topic, Url url) {
+public record RecordQuery(String topic, Url url) {
   /** A quoted string, a bracket or a comma. */
   private static final Pattern COLUMN_TOKEN =
       Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|[()\\[\\]{},]");
 
-  static RecordQuery of(Request request) {
+  public static RecordQuery of(Request request) {
     return new RecordQuery(request.name(), request.url());
   }
 
@@ -56,7 +56,7 @@ record RecordQuery(String topic, Url url) {
   }
 
   /** The expressions of the columns. A comma within brackets or quotes belongs to one of them. */
-  List<String> columns() {
+  public List<String> columns() {
     String text = url.get("columns");
     List<String> columns = new ArrayList<>();
     int start = 0;
@@ -89,8 +89,8 @@ record RecordQuery(String topic, Url url) {
     return new Url(Urls.topic(topic, "/records" + view).path(), url.query());
   }
 
-  /** The conditions and the start, without order and limits. */
-  RecordServiceSearchRequest.Builder request() {
+  /** The conditions on the content of a record, and the formats. */
+  public RecordServiceSearchRequest.Builder conditions() {
     var request =
         RecordServiceSearchRequest.newBuilder()
             .setTopic(topic)
@@ -98,6 +98,12 @@ record RecordQuery(String topic, Url url) {
             .setKeyFormat(formats().key())
             .setValueFormat(formats().value());
     addText(request, url.get("q"));
+    return request;
+  }
+
+  /** The conditions and the start, without order and limits. */
+  RecordServiceSearchRequest.Builder request() {
+    var request = conditions();
     partition().ifPresent(number -> request.addRangesBuilder().setPartition(number));
     if (isLive()) {
       return request.setFollow(true).setLastOffsets(0);

@@ -61,7 +61,7 @@ record RecordRow(
         Cell.bytes(found.getValue().getSizeBytes()).when(found.hasValue()));
   }
 
-  private static Column column(String name, FoundColumn found) {
+  static Column column(String name, FoundColumn found) {
     if (found.hasText()) {
       FieldText.Line line = FieldText.line(found.getText(), found.getTruncated());
       return new Column(name, line, line.text());

@@ -52,8 +52,10 @@ final class ResendActions {
   static Dialog ask(Request request) {
     return dialog(request, "Resend records of " + request.name())
         .text(
-            "Appends an exact copy of each committed record that the search %s, oldest first, with the current time."
-                .formatted(request.query(RESUME).isEmpty() ? "finds" : "has left"))
+            "Appends an exact copy of each committed record that the search %s, oldest first. %s"
+                .formatted(
+                    request.query(RESUME).isEmpty() ? "finds" : "has left",
+                    DueTime.ofCopies(request)))
         .add(Field.text("to-topic", "To topic").mandatory().filledWith(request.query("to-topic")))
         .add(
             Field.text("to-partition", "Partition")
@@ -100,6 +102,11 @@ final class ResendActions {
     String count = (more ? "at least " : "") + Counted.grouped(trial.sent(), "record");
     Dialog review = dialog(request, "Resend %s to %s?".formatted(count, resend.getTopic()));
     trial.notes().stream().map(Alert::warning).forEach(review::add);
+    if (trial.omittedJobs() > 0) {
+      review.text(
+          "This skips %s of delivered, cancelled or replaced jobs."
+              .formatted(Counted.grouped(trial.omittedJobs(), "record")));
+    }
     return review
         .text("The originals stay in %s. Copies cannot be taken back.".formatted(request.name()))
         .review(request.form())

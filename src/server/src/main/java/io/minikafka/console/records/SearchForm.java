@@ -4,6 +4,7 @@ import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.Urls;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,11 +13,35 @@ import java.util.stream.Stream;
  *
  * @param advanced folded away while all of them are empty
  */
-record SearchForm(
-    Url action, String text, List<Field> conditions, List<Field> scope, List<Field> advanced)
+public record SearchForm(
+    Url action,
+    boolean offersTail,
+    String text,
+    List<Field> conditions,
+    List<Field> scope,
+    List<Field> advanced)
     implements Block {
 
   static SearchForm of(RecordQuery query) {
+    List<Field> range =
+        List.of(
+            Field.select("start", "Start")
+                .option("", "Newest first")
+                .option("oldest", "Oldest first")
+                .option("offset", "From an offset")
+                .option("time", "From a time"),
+            Field.text("offset", "Offset").onlyIf("start", "offset"),
+            Field.time("time", "Time").onlyIf("start", "time"),
+            Field.time("until", "Before"),
+            Field.text("partition", "Partition").suggesting("All"));
+    return of(query, Urls.topic(query.topic(), "/records"), true, range);
+  }
+
+  /**
+   * @param range the fields that say where to search
+   */
+  public static SearchForm of(
+      RecordQuery query, Url action, boolean offersTail, List<Field> range) {
     List<Field> conditions =
         List.of(
             Field.select("in", "In")
@@ -29,18 +54,8 @@ record SearchForm(
                 .option("exact", "Equals")
                 .option("regex", "Regex")
                 .option("hex", "Hex bytes"));
-    List<Field> scope =
-        List.of(
-            Field.select("start", "Start")
-                .option("", "Newest first")
-                .option("oldest", "Oldest first")
-                .option("offset", "From an offset")
-                .option("time", "From a time"),
-            Field.text("offset", "Offset").onlyIf("start", "offset"),
-            Field.time("time", "Time").onlyIf("start", "time"),
-            Field.time("until", "Before"),
-            Field.text("partition", "Partition").suggesting("All"),
-            Field.checkbox("case", "Match case"));
+    List<Field> scope = new ArrayList<>(range);
+    scope.add(Field.checkbox("case", "Match case"));
     List<Field> advanced =
         List.of(
             Field.text("filter", "Field filter")
@@ -56,8 +71,7 @@ record SearchForm(
     Stream.of(conditions, scope, advanced)
         .flatMap(List::stream)
         .forEach(field -> field.filledWith(query.url().get(field.name())));
-    return new SearchForm(
-        Urls.topic(query.topic(), "/records"), query.url().get("q"), conditions, scope, advanced);
+    return new SearchForm(action, offersTail, query.url().get("q"), conditions, scope, advanced);
   }
 
   public boolean usesAdvanced() {

@@ -27,6 +27,7 @@ public final class Dialog implements Response {
   private String error = "";
   private String command = "";
   private String submit = "";
+  private String dismiss = "Cancel";
   private boolean dangerous;
   private boolean review;
   private @Nullable Url stream;
@@ -86,6 +87,12 @@ public final class Dialog implements Response {
     return submit(label);
   }
 
+  /** Renames the Cancel button, for an action that itself cancels something. */
+  public Dialog dismiss(String label) {
+    dismiss = label;
+    return this;
+  }
+
   /** Makes this the second step after a form, whose values it posts again. */
   public Dialog review(Map<String, String> values) {
     review = true;
@@ -130,6 +137,7 @@ public final class Dialog implements Response {
         Hidden.all(carried),
         command,
         submit,
+        dismiss,
         dangerous,
         review);
   }
@@ -156,6 +164,7 @@ public final class Dialog implements Response {
       List<Hidden> carried,
       String command,
       String submit,
+      String dismiss,
       boolean dangerous,
       boolean review)
       implements Block {

@@ -92,8 +92,7 @@ final class Attention {
           Link.to(TopicViews.mayRepair(request) ? "Repair" : "Details", Url.of("verify"));
       case PARTITIONS ->
           name.isEmpty() ? section("Topics") : Link.to("Partitions", Urls.topic(name, ""));
-      case SCHEDULES ->
-          name.isEmpty() ? section("Topics") : Link.to("Schedule", Urls.topic(name, ""));
+      case SCHEDULES -> name.isEmpty() ? section("Topics") : ScheduleViews.link(request, name);
       case DEAD_LETTERS ->
           name.isEmpty()
               ? section("Groups")

@@ -15,6 +15,7 @@ import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Sentence;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.text.LossAdvice;
@@ -75,6 +76,7 @@ public final class RepairActions {
         .text(
             "This removes %s from the log. The removed bytes (%s) are copied to the quarantine directory."
                 .formatted(lost(effect), Cell.bytes(effect.getSetAsideBytes()).label()))
+        .warnings(effect.getScheduleWarningsList())
         .command(
             new ShellCommand("log repair " + option + repair.getOffset(), repair.getTopic())
                 + " "
@@ -107,7 +109,16 @@ public final class RepairActions {
                 repair.getAction() == RepairAction.REPAIR_ACTION_CUT
                     && effect.getLost().getToOffset() > effect.getLost().getFromOffset();
             String advice = truncated ? " " + LossAdvice.TEXT : "";
-            result = new Alert(Tone.GOOD, "Repaired. Removed " + lost(effect) + "." + advice);
+            String done = "Repaired. Removed " + lost(effect) + "." + advice;
+            result =
+                effect.getScheduleWarningsCount() == 0
+                    ? new Alert(Tone.GOOD, done)
+                    : new Alert(
+                        Tone.WARNING,
+                        done
+                            + " "
+                            + Sentence.of(String.join("; ", effect.getScheduleWarningsList())),
+                        ScheduleViews.link(request, repair.getTopic()));
           } catch (StatusRuntimeException e) {
             result = new Alert(Tone.BAD, Problem.of(e).message());
           }

@@ -176,13 +176,26 @@ public final class RestoreViews {
                       true,
                       RestoreText.progress(message),
                       100 * message.getDownloadedBytes() / Math.max(1, message.getTotalBytes()),
-                      message.hasResult() ? alerts(message.getResult(), false) : List.of()));
+                      message.hasResult() ? results(request, message.getResult()) : List.of()));
             }
           } catch (StatusRuntimeException e) {
             page.send(
                 new Progress(true, "", 0, List.of(new Alert(Tone.BAD, Problem.of(e).message()))));
           }
         });
+  }
+
+  private static List<Alert> results(Request request, RestoredTopic result) {
+    List<Alert> alerts = alerts(result, false);
+    String name = result.getTopic().getName();
+    if (ScheduleViews.find(request, name).isPresent()) {
+      alerts.add(
+          new Alert(
+              Tone.NEUTRAL,
+              "Check which jobs wait in %s.".formatted(name),
+              ScheduleViews.link(request, name)));
+    }
+    return alerts;
   }
 
   private static List<Alert> alerts(RestoredTopic result, boolean dryRun) {

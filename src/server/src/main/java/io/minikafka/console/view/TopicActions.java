@@ -44,6 +44,10 @@ public final class TopicActions {
                 .explained(
                     "A group can have one active consumer per partition. You can add more later."))
         .add(
+            Field.text("target", "Schedule target (optional)")
+                .explained(
+                    "Makes it a schedule, which copies each record to this topic when it is due. A schedule has one partition."))
+        .add(
             Field.lines("settings", "Settings (optional)")
                 .explained("One per line, such as retention.ms=7d or cleanup.policy=compact."))
         .submit("Create topic");
@@ -56,6 +60,10 @@ public final class TopicActions {
             .setName(name)
             .setPartitionCount(
                 Request.smallNumber("The partition count", request.field("partitions")));
+    String target = Pasted.trim(request.field("target"));
+    if (!target.isEmpty()) {
+      create.putSettings(ScheduleViews.TARGET, target);
+    }
     for (String line : request.field("settings").lines().filter(one -> !one.isBlank()).toList()) {
       String[] parts = line.split("=", 2);
       if (parts.length < 2 || create.containsSettings(parts[0].strip())) {
@@ -77,8 +85,12 @@ public final class TopicActions {
             Field.text("value", "Value")
                 .filledWith(setting.getValue())
                 .explained(
-                    "Allowed: %s. Leave it empty to use the broker's default."
-                        .formatted(setting.getAllowed())))
+                    "Allowed: %s. Leave it empty to %s."
+                        .formatted(
+                            setting.getAllowed(),
+                            setting.getKey().equals(ScheduleViews.TARGET)
+                                ? "pause the schedule"
+                                : "use the broker's default")))
         .submit("Review");
   }
 
@@ -103,7 +115,8 @@ public final class TopicActions {
       update.setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
     }
     var command = new ShellCommand("topic alter", name);
-    if (value.isEmpty()) {
+    // A schedule cannot lose its target config.
+    if (value.isEmpty() && !key.equals(ScheduleViews.TARGET)) {
       update.addReset(key);
       command.option("--reset", key);
     } else {
@@ -115,7 +128,8 @@ public final class TopicActions {
     String after = TopicViews.readable(setting(request, response.getSettingsList()));
     Url settings = Urls.topic(name, "/settings");
     if (request.isConfirmed()) {
-      return new Response.Redirect(settings, "%s is now %s.".formatted(key, after))
+      return new Response.Redirect(
+              settings, "%s is now %s.".formatted(key, after.isEmpty() ? "empty" : after))
           .warning(response.getUndoWarning());
     }
     boolean deletes = response.getPreview().getLoweredSettingsCount() > 0;

@@ -37,13 +37,16 @@ import io.minikafka.console.ui.Region;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The list of topics, and the tabs of one topic. */
 public final class TopicViews {
@@ -108,14 +111,22 @@ public final class TopicViews {
         new Table<>("topics", topics)
             .text("Name", topic -> Urls.topicLink(topic.getName()))
             .text("Status", TopicViews::status)
-            .minor()
-            .number("Partitions", topic -> Cell.count(topic.getPartitionCount()))
-            .number("Segments", topic -> Cell.count(topic.getUsage().getSegmentCount()))
-            .minor()
-            .number("Offsets", topic -> Cell.count(topic.getUsage().getRecordCount()))
-            .minor()
-            .number("Size", topic -> Cell.bytes(topic.getUsage().getSizeBytes()))
-            .ifEmpty("Create one, or produce to one with a Kafka client.");
+            .minor();
+    Map<String, Schedule> schedules = ScheduleViews.all(request);
+
+    table.number("Partitions", topic -> Cell.count(topic.getPartitionCount()));
+    if (!schedules.isEmpty()) {
+      table
+          .minor()
+          .text("Schedule", topic -> scheduleState(request, schedules.get(topic.getName())));
+    }
+    table
+        .number("Segments", topic -> Cell.count(topic.getUsage().getSegmentCount()))
+        .minor()
+        .number("Offsets", topic -> Cell.count(topic.getUsage().getRecordCount()))
+        .minor()
+        .number("Size", topic -> Cell.bytes(topic.getUsage().getSizeBytes()))
+        .ifEmpty("Create one, or produce to one with a Kafka client.");
     if (topics.stream().anyMatch(topic -> topic.getUsage().getRemoteBytes() > 0)) {
       table.number("Local", TopicViews::localSize).minor();
     }
@@ -144,6 +155,12 @@ public final class TopicViews {
     }
   }
 
+  private static Cell scheduleState(Request request, @Nullable Schedule schedule) {
+    return schedule == null
+        ? Cell.NONE
+        : ScheduleViews.state(schedule).linkedTo(ScheduleViews.home(request, schedule.getTopic()));
+  }
+
   private static Cell localSize(Topic topic) {
     return Cell.bytes(topic.getUsage().getSizeBytes() - topic.getUsage().getRemoteBytes());
   }
@@ -166,7 +183,13 @@ public final class TopicViews {
   public static Page page(Request request) {
     String name = request.name();
     Page page = new Page(name).under("Topics", TOPICS).tab("Partitions", Urls.topic(name, ""));
+    Optional<Schedule> schedule = ScheduleViews.find(request, name);
+    if (schedule.isPresent()) {
+      page.badge(Cell.badge("schedule", Tone.NEUTRAL)).badge(ScheduleViews.state(schedule.get()));
+      ScheduleViews.action(request, schedule.get()).ifPresent(page::action);
+    }
     if (request.may(READ, TOPIC, name)) {
+      schedule.ifPresent(_ -> page.tab("Jobs", Urls.topic(name, "/jobs")));
       page.tab("Records", Urls.topic(name, "/records"));
     }
     page.tab("Groups", Urls.topic(name, "/groups"));
@@ -179,7 +202,7 @@ public final class TopicViews {
     if (request.hasBucket() && request.access().allowsCluster(ALTER)) {
       page.action(Link.button("Recovery points", RestoreViews.POINTS.with("topic", name)));
     }
-    if (request.may(ALTER, TOPIC, name)) {
+    if (schedule.isEmpty() && request.may(ALTER, TOPIC, name)) {
       page.action(Link.action("Add partitions", Urls.topic(name, "/add-partitions")));
     }
     if (request.may(DELETE, TOPIC, name)) {
@@ -211,9 +234,7 @@ public final class TopicViews {
                 .add("Retention", Cleanup.of(topic).retention())
                 .add("Cleanup", setting(topic, "cleanup.policy")))
         .add(Region.stack("problems", Alert.first(3, problems(partitions, mayRepair(request)))))
-        .add(
-            Region.stack(
-                "schedule", topic.hasSchedule() ? schedule(topic.getSchedule()) : List.of()))
+        .add(Region.stack("schedule", schedule(request)))
         .add(
             new Table<>("partitions", partitions)
                 .number("Partition", one -> Cell.id(one.getPartition()))
@@ -238,24 +259,15 @@ public final class TopicViews {
                 .paged(request.url()));
   }
 
-  private static List<Block> schedule(Schedule schedule) {
-    String target = schedule.getTargetTopic();
-    if (target.isEmpty()) {
-      return List.of(
-          new Alert(
-              Tone.NEUTRAL,
-              "This schedule is paused. Set schedule.target.topic to deliver its jobs."));
-    }
-    Facts facts =
-        Facts.list("Schedule")
-            .add("Target", Cell.text(target).linkedTo(Urls.topic(target, "")))
-            .add(
-                "Next job due",
-                Cell.time(schedule.getNextDueTime()).when(schedule.hasNextDueTime()))
-            .add("Lateness", Cell.duration(schedule.getLateness()));
-    return schedule.getBlockedReason().isEmpty()
-        ? List.of(facts)
-        : List.of(new Alert(Tone.BAD, "Jobs wait: " + schedule.getBlockedReason() + "."), facts);
+  private static List<Block> schedule(Request request) {
+    List<Block> blocks = new ArrayList<>();
+    ScheduleViews.find(request, request.name())
+        .ifPresent(
+            schedule -> {
+              blocks.addAll(ScheduleViews.problems(request, schedule));
+              blocks.add(ScheduleViews.describe(schedule, Facts.list("Schedule")));
+            });
+    return blocks;
   }
 
   private static List<Alert> problems(List<Partition> partitions, boolean mayRepair) {
@@ -364,8 +376,10 @@ public final class TopicViews {
 
   public static Page settings(Request request) {
     String name = request.name();
+    TopicServiceDescribeResponse topic = describe(request, name);
+    Page page = page(request);
     var table =
-        new Table<>("settings", describe(request, name).getSettingsList())
+        new Table<>("settings", topic.getSettingsList())
             .text("Setting", setting -> Cell.code(setting.getKey()))
             .text("Value", setting -> Cell.text(readable(setting)))
             .text(
@@ -382,8 +396,11 @@ public final class TopicViews {
       Url edit = Urls.topic(name, "/configure");
       table.actions(
           setting -> Cell.actions(Link.action("Edit", edit.with("key", setting.getKey()))));
+      if (topic.getPartitionsCount() == 1 && ScheduleViews.find(request, name).isEmpty()) {
+        page.action(Link.action("Convert to schedule", Urls.topic(name, "/jobs/convert")));
+      }
     }
-    return page(request).add(table.paged(request.url()));
+    return page.add(table.paged(request.url()));
   }
 
   static boolean isOwn(Setting setting) {

@@ -1,0 +1,86 @@
+package io.minikafka.console.jobs;
+
+import io.minikafka.admin.v1.JobSelection;
+import io.minikafka.admin.v1.JobState;
+import io.minikafka.admin.v1.JobStatus;
+import io.minikafka.admin.v1.Schedule;
+import io.minikafka.admin.v1.ScheduleServiceCancelJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceGrpc.ScheduleServiceBlockingStub;
+import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
+import io.minikafka.console.http.Request;
+import io.minikafka.console.ui.Dialog;
+import io.minikafka.console.ui.Url;
+import io.minikafka.security.Operation;
+import io.minikafka.security.ResourceType;
+import java.util.List;
+import java.util.Locale;
+
+/** What can be done to waiting jobs, and the words for it. */
+enum JobChange {
+  RUN("Run %s now?", "Made %s due now.", "Delivery cannot be taken back."),
+  CANCEL("Cancel %s?", "Cancelled %s.", "A cancelled job is never delivered.");
+
+  private final String question;
+  private final String result;
+  private final String effect;
+
+  /**
+   * @param before the states of the selected jobs; those that were waiting are changed
+   * @param warning why due jobs still wait; may be empty
+   */
+  record Outcome(List<JobStatus> before, String warning) {
+    long changed() {
+      return before.stream().filter(job -> job.getState() == JobState.JOB_STATE_WAITING).count();
+    }
+  }
+
+  JobChange(String question, String result, String effect) {
+    this.question = question;
+    this.result = result;
+    this.effect = effect;
+  }
+
+  /** The ACLs make a write to a schedule depend on its target too. */
+  static boolean isAllowed(Request request) {
+    return request.may(Operation.WRITE, ResourceType.TOPIC, request.name());
+  }
+
+  /** As in its address and its command. */
+  String verb() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Asks whether to change some jobs. */
+  Dialog confirmation(String jobs, Url origin, boolean several) {
+    var dialog = new Dialog(question.formatted(jobs), origin).text(effect);
+    String noun = several ? "jobs" : "job";
+    return this == RUN
+        ? dialog.destroy("Run now")
+        : dialog.destroy("Cancel " + noun).dismiss("Keep " + noun);
+  }
+
+  String result(String jobs) {
+    return result.formatted(jobs);
+  }
+
+  Outcome apply(
+      ScheduleServiceBlockingStub schedules,
+      String topic,
+      JobSelection jobs,
+      boolean validateOnly) {
+    if (this == CANCEL) {
+      var cancel = ScheduleServiceCancelJobsRequest.newBuilder().setTopic(topic).setSelection(jobs);
+      return new Outcome(
+          schedules.cancelJobs(cancel.setValidateOnly(validateOnly).build()).getJobsList(), "");
+    }
+    var run = ScheduleServiceRunJobsRequest.newBuilder().setTopic(topic).setSelection(jobs);
+    var response = schedules.runJobs(run.setValidateOnly(validateOnly).build());
+    return new Outcome(response.getJobsList(), warning(response.getSchedule()));
+  }
+
+  /** What a confirmation must say about the state of the schedule; may be empty. */
+  String warning(Schedule schedule) {
+    String reason = schedule.getBlockedReason();
+    return this == CANCEL || reason.isEmpty() ? "" : "Due jobs still wait: " + reason;
+  }
+}

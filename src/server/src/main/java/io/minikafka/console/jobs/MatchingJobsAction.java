@@ -1,0 +1,142 @@
+package io.minikafka.console.jobs;
+
+import io.grpc.StatusRuntimeException;
+import io.minikafka.Counted;
+import io.minikafka.admin.v1.ScheduleServiceGrpc;
+import io.minikafka.admin.v1.ScheduleServiceListJobsRequest;
+import io.minikafka.admin.v1.ScheduleServiceListJobsResponse;
+import io.minikafka.cli.schedule.JobVersions;
+import io.minikafka.console.http.Problem;
+import io.minikafka.console.http.Request;
+import io.minikafka.console.records.RecordCells;
+import io.minikafka.console.ui.Alert;
+import io.minikafka.console.ui.Dialog;
+import io.minikafka.console.ui.Link;
+import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Tone;
+import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.ScheduleViews;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Changes all jobs that match a search. The confirmation carries the offset at which its preview
+ * ended, so it leaves alone the jobs that were added or replaced since.
+ */
+record MatchingJobsAction(JobChange change) {
+  private static final int SHOWN_JOBS = 5;
+  private static final int COUNTED_JOBS = 1_000;
+  private static final int CALL_MINUTES = 2;
+  private static final String BEFORE = "before";
+  private static final String COUNT = "count";
+  private static final Progress PROGRESS = Progress.initial("job-progress", "Starting…");
+
+  String path() {
+    return "/%s-matches".formatted(change.verb());
+  }
+
+  Link link(JobQuery query) {
+    Url url = query.firstPage(path());
+    return change == JobChange.RUN
+        ? Link.action("Run matches", url)
+        : Link.action("Cancel matches", url).dangerous();
+  }
+
+  Dialog ask(Request request) {
+    JobQuery query = JobQuery.of(request);
+    Map<String, String> range = query.fixedRange();
+    var list = query.within(range).request(COUNTED_JOBS, RecordCells.PAYLOAD_BYTES);
+    list.getSearchBuilder().addAllColumns(query.search().columns());
+    var found = new FoundJobs();
+    ScheduleServiceGrpc.newBlockingStub(request.admin())
+        .withDeadline(Request.pageDeadline())
+        .listJobs(list.build())
+        .forEachRemaining(found::add);
+    int count = found.jobs().size();
+    if (count == 0) {
+      return new Dialog("No waiting job matches", query.at(""));
+    }
+    String jobs = (found.hasMore() ? "at least " : "") + Counted.grouped(count, "job");
+    Dialog dialog =
+        change
+            .confirmation(jobs + " of " + request.name(), query.at(""), count > 1)
+            .add(found.table("selected jobs", query.search()).first(SHOWN_JOBS))
+            .text("Jobs that are added or replaced after this preview are left alone.")
+            .carry(BEFORE, Long.toString(found.endOffset()))
+            .carry(COUNT, Integer.toString(count));
+    range.forEach(dialog::carry);
+    found.notes().forEach(dialog::add);
+    String warning = change.warning(ScheduleViews.require(request));
+    return warning.isEmpty() ? dialog : dialog.add(Alert.warning(warning));
+  }
+
+  Response start(Request request) {
+    JobQuery query = JobQuery.of(request);
+    var dialog = new Dialog("Jobs of " + request.name(), query.at("")).add(PROGRESS);
+    Stream.concat(Stream.of(BEFORE, COUNT), query.fixedRange().keySet().stream())
+        .forEach(name -> dialog.carry(name, request.field(name)));
+    return dialog.running(query.at(path() + "/run"));
+  }
+
+  Response run(Request request) {
+    var list =
+        JobQuery.of(request)
+            .within(request.form())
+            .request(0, 1)
+            .setBeforeOffset(Request.number("The offset", request.field(BEFORE)))
+            .build();
+    long previewed = Request.number("The count", request.field(COUNT));
+    return new Response.Updates(page -> run(request, list, previewed, page));
+  }
+
+  private void run(
+      Request request, ScheduleServiceListJobsRequest list, long previewed, Response.Sink page)
+      throws IOException {
+    var schedules = ScheduleServiceGrpc.newBlockingStub(request.admin());
+    var last = ScheduleServiceListJobsResponse.getDefaultInstance();
+    long changed = 0;
+    String warning = "";
+    List<Alert> results = new ArrayList<>();
+    try {
+      page.send(PROGRESS.running(PROGRESS.status()));
+      for (var responses = schedules.listJobs(list); responses.hasNext(); ) {
+        last = responses.next();
+        if (last.getJobsCount() > 0) {
+          var stub = schedules.withDeadlineAfter(CALL_MINUTES, TimeUnit.MINUTES);
+          JobChange.Outcome outcome =
+              change.apply(stub, request.name(), JobVersions.of(last), false);
+          changed += outcome.changed();
+          warning = outcome.warning();
+        }
+        page.send(PROGRESS.running(summary(changed) + " Closing this stops it."));
+      }
+      results.add(outcome(changed, previewed));
+    } catch (StatusRuntimeException e) {
+      String message = "%s Then it stopped; search again to see which jobs are left. %s";
+      results.add(
+          new Alert(Tone.BAD, message.formatted(summary(changed), Problem.of(e).message())));
+    }
+    results.addAll(FoundJobs.notes(last));
+    if (!warning.isEmpty()) {
+      results.add(Alert.warning(warning));
+    }
+    page.send(PROGRESS.done(results));
+  }
+
+  private Alert outcome(long changed, long previewed) {
+    return changed >= previewed
+        ? new Alert(Tone.GOOD, summary(changed))
+        : new Alert(
+            Tone.WARNING,
+            "%s %d of the %d in the preview had been delivered, cancelled or replaced since."
+                .formatted(summary(changed), previewed - changed, previewed));
+  }
+
+  private String summary(long changed) {
+    return change.result(Counted.grouped(changed, "job"));
+  }
+}

@@ -1,0 +1,90 @@
+package io.minikafka.console.jobs;
+
+import io.minikafka.admin.v1.FoundRecord;
+import io.minikafka.admin.v1.JobSelection;
+import io.minikafka.admin.v1.JobVersion;
+import io.minikafka.admin.v1.ScheduleServiceGrpc;
+import io.minikafka.cli.schedule.JobOutput;
+import io.minikafka.console.http.Request;
+import io.minikafka.console.records.RecordCells;
+import io.minikafka.console.records.RecordQuery;
+import io.minikafka.console.ui.Alert;
+import io.minikafka.console.ui.Cell;
+import io.minikafka.console.ui.Dialog;
+import io.minikafka.console.ui.Facts;
+import io.minikafka.console.ui.Link;
+import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Url;
+
+/** Changes the version of a job that the visitor has seen, and never one that has replaced it. */
+record SingleJobAction(JobChange change) {
+  private static final String OFFSET = "job-offset";
+  private static final String DUE = "job-due";
+  private static final String SETTLED = "settled";
+
+  String path() {
+    return "/" + change.verb();
+  }
+
+  Link link(JobQuery query, JobVersion job, long settledOffset) {
+    return Link.action(
+        change == JobChange.RUN ? "Run now" : "Cancel job",
+        query
+            .at(path())
+            .with(OFFSET, job.getOffset())
+            .with(DUE, job.getDueTimeMs())
+            .with(SETTLED, settledOffset));
+  }
+
+  Dialog ask(Request request) {
+    JobChange.Outcome preview = call(request, true);
+    if (preview.changed() == 0) {
+      return new Dialog("This job cannot be changed", list(request))
+          .text("The job %s.".formatted(JobOutput.describe(preview.before().getFirst())));
+    }
+    var cells = new RecordCells(RecordQuery.of(request));
+    FoundRecord job = cells.load(request, version(request).getOffset());
+    Dialog dialog =
+        change
+            .confirmation("this job", list(request), false)
+            .add(
+                Facts.list("")
+                    .add("Key", cells.key(job))
+                    .add("Due", Cell.time(job.getTimestamp()))
+                    .add("Value", cells.value(job)));
+    return preview.warning().isEmpty() ? dialog : dialog.add(Alert.warning(preview.warning()));
+  }
+
+  Response apply(Request request) {
+    JobChange.Outcome outcome = call(request, false);
+    return outcome.changed() > 0
+        ? new Response.Redirect(list(request), change.result("the job")).warning(outcome.warning())
+        : new Response.Redirect(list(request), "")
+            .warning(
+                "Nothing was changed: the job " + JobOutput.describe(outcome.before().getFirst()));
+  }
+
+  private JobChange.Outcome call(Request request, boolean validateOnly) {
+    var selection =
+        JobSelection.newBuilder()
+            .addVersions(version(request))
+            .setEndOffset(Request.number("The offset", request.query(SETTLED)));
+    return change.apply(
+        ScheduleServiceGrpc.newBlockingStub(request.admin()),
+        request.name(),
+        selection.build(),
+        validateOnly);
+  }
+
+  private static JobVersion version(Request request) {
+    return JobVersion.newBuilder()
+        .setOffset(Request.number("The offset", request.query(OFFSET)))
+        .setDueTimeMs(Request.number("The due time", request.query(DUE)))
+        .build();
+  }
+
+  /** The search and the page that led here. */
+  private static Url list(Request request) {
+    return JobQuery.of(request).at("").with(OFFSET, "").with(DUE, "").with(SETTLED, "");
+  }
+}
