@@ -60,7 +60,7 @@ public final class PrivateFiles {
       names =
           entries
               .map(entry -> entry.getFileName().toString())
-              .filter(name -> !name.equals("lost+found"))
+              .filter(name -> !SystemFiles.contains(name))
               .toList();
     }
     boolean isShared = (mode(directory) & STICKY) != 0 || !names.stream().allMatch(isOwn);

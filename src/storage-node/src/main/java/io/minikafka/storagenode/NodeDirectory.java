@@ -7,6 +7,7 @@ import static org.apache.bookkeeper.util.BookKeeperConstants.VERSION_FILENAME;
 
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.permissions.PrivateFiles;
+import io.minikafka.permissions.SystemFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.channels.FileChannel;
@@ -35,7 +36,7 @@ final class NodeDirectory {
 
   /** What may exist before the node has joined a cluster. */
   private static final Set<String> BEFORE_JOINING =
-      Set.of(LOCK, IDENTITY + ".tmp", "zookeeper", "tls", "lost+found", Consent.FILE);
+      Set.of(LOCK, IDENTITY + ".tmp", "zookeeper", "tls", Consent.FILE);
 
   private final NodeConfig config;
   private final Path root;
@@ -76,7 +77,9 @@ final class NodeDirectory {
 
   private void requireNoOtherFiles() throws IOException {
     List<String> others =
-        names(root).stream().filter(name -> !BEFORE_JOINING.contains(name)).toList();
+        names(root).stream()
+            .filter(name -> !BEFORE_JOINING.contains(name) && !SystemFiles.contains(name))
+            .toList();
     if (others.contains("checkpoint")) {
       throw new NodeFailure(
           "%s is the data directory of a single-node broker and was not touched; give the storage node an empty --data-dir",

@@ -10,6 +10,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.permissions.SystemFiles;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -35,9 +36,9 @@ public final class Restore {
   /** A file in an otherwise empty directory, whose broker has found its prefix's owner running. */
   public static final String COPY_MARK = "refused-as-copy";
 
-  /** What a new volume, or a restore that was killed at its very start, contains. */
+  /** What a restore that was killed at its very start leaves. */
   private static final Set<String> IGNORED =
-      Set.of("lost+found", "lock", "checkpoint.tmp", "bucket-cache", COPY_MARK);
+      Set.of("lock", "checkpoint.tmp", "bucket-cache", COPY_MARK);
 
   private final Disk disk;
   private final Path data;
@@ -134,7 +135,9 @@ public final class Restore {
   private void requireEmpty() throws IOException {
     boolean retry = isIncomplete();
     for (String name : disk.list(data)) {
-      if (!IGNORED.contains(name) && !(retry && (isExtracted(name) || name.equals("checkpoint")))) {
+      if (!IGNORED.contains(name)
+          && !SystemFiles.contains(name)
+          && !(retry && (isExtracted(name) || name.equals("checkpoint")))) {
         throw new IOException(
             "%s is not empty: it contains '%s'; nothing was changed"
                 .formatted(disk.replication().isPresent() ? "the cluster" : data, name));

@@ -2,6 +2,7 @@ package io.minikafka.log.file;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.disk.Disk;
+import io.minikafka.permissions.SystemFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -30,9 +31,11 @@ public final class UnrecognizedFiles {
     this.observer = observer;
   }
 
-  /** Reports a file without moving it. */
+  /** Reports a file without moving it, unless the operating system has put it there. */
   public void leave(Path stranger, String what) {
-    tell(stranger, what + "; left alone");
+    if (!SystemFiles.contains(String.valueOf(stranger.getFileName()))) {
+      tell(stranger, what + "; left alone");
+    }
   }
 
   /** Reports that one of the broker's own files is unreadable, and what happens instead. */
@@ -76,7 +79,7 @@ public final class UnrecognizedFiles {
         setAside(path, "belongs to no topic");
       } else if (topic.isPresent()) {
         lookThroughTopic(path);
-      } else if (!LogFiles.belongsInData(name) && !name.equals("lost+found")) {
+      } else if (!LogFiles.belongsInData(name)) {
         leave(path, "is not a recognized broker file");
       }
     }

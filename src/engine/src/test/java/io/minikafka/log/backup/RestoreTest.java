@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,7 +129,7 @@ class RestoreTest {
     SimDisk disk = volume(1);
     IOException refusal = assertThrows(IOException.class, () -> restore(disk, archive));
     assertTrue(refusal.getMessage().contains(message), refusal::getMessage);
-    assertEquals(List.of("lost+found"), disk.list(DATA));
+    assertEquals(Set.of("lost+found", ".DS_Store"), Set.copyOf(disk.list(DATA)));
     assertEquals(0, disk.openFiles());
   }
 
@@ -141,6 +142,7 @@ class RestoreTest {
   private static SimDisk volume(long seed) throws IOException {
     SimDisk disk = new SimDisk(seed);
     disk.createDirectories(DATA.resolve("lost+found"));
+    disk.createDirectories(DATA.resolve(".DS_Store"));
     return disk;
   }
 

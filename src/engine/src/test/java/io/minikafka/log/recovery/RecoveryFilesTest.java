@@ -253,6 +253,8 @@ class RecoveryFilesTest {
     Files.createDirectories(LogFiles.topic(data, gone).resolve("0"));
     Files.writeString(LogFiles.topic(data, gone).resolve("0").resolve("x"), "kept");
     Files.createDirectory(data.resolve("lost+found"));
+    Files.createFile(data.resolve(".DS_Store"));
+    Files.createFile(LogFiles.topic(data, WrittenLog.ID.topicId()).resolve(".DS_Store"));
     Files.createDirectory(data.resolve("1-1-1-1-1"));
     Files.createDirectory(LogFiles.topic(data, WrittenLog.ID.topicId()).resolve("007"));
     Files.createDirectory(LogFiles.topic(data, WrittenLog.ID.topicId()).resolve("-1"));
