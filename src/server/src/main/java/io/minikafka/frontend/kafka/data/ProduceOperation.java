@@ -27,6 +27,7 @@ import io.minikafka.partition.Durability;
 import io.minikafka.partition.ProducerSequence;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
 import io.minikafka.result.Result;
 import io.minikafka.text.Printable;
 import io.minikafka.time.LogRateLimiter;
@@ -85,7 +86,7 @@ final class ProduceOperation {
   /** The appends in flight, plus one until all have started. */
   private final AtomicInteger pending = new AtomicInteger(1);
 
-  private volatile Errors lastError = Errors.NONE;
+  private volatile boolean failed;
   private long bytes;
   private boolean compressed;
   private int validated;
@@ -287,7 +288,7 @@ final class ProduceOperation {
 
   private void fail(PartitionProduceResponse result, Errors error, @Nullable String message) {
     result.setErrorCode(call.noteError(error)).setErrorMessage(message);
-    lastError = error;
+    failed = true;
   }
 
   private void completeOne() {
@@ -297,12 +298,37 @@ final class ProduceOperation {
     if (acks != 0) {
       call.session().slowClientDetector().ifPresent(SlowClientDetector::onProduceResponse);
       call.respond(response);
-    } else if (lastError == Errors.NONE) {
+    } else if (!failed) {
       call.abandon();
     } else {
       // Closing is the only signal that such a producer gets. It then refreshes its metadata.
-      call.close(CloseReason.PRODUCE_FAILED, "Produce with acks=0 failed with " + lastError);
+      call.close(CloseReason.PRODUCE_FAILED, describeFailure());
     }
+  }
+
+  /** Names the first partition that failed, and the client, which is told nothing. */
+  private String describeFailure() {
+    for (TopicProduceResponse topic : response.responses()) {
+      for (PartitionProduceResponse result : topic.partitionResponses()) {
+        if (result.errorCode() != Errors.NONE.code()) {
+          String name =
+              call.version() >= TOPIC_IDS_SINCE
+                  ? broker
+                      .consumable(topic.topicId())
+                      .map(Topic::name)
+                      .orElse(topic.topicId().toString())
+                  : topic.name();
+          return Printable.of(
+              "Produce with acks=0 to %s-%d by client '%s' failed with %s"
+                  .formatted(
+                      Echo.of(name),
+                      result.index(),
+                      Echo.of(call.clientId()),
+                      Errors.forCode(result.errorCode())));
+        }
+      }
+    }
+    throw new IllegalStateException("no partition has failed");
   }
 
   /** The batch for one partition. */
