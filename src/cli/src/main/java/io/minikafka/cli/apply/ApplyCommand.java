@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -107,6 +108,7 @@ public final class ApplyCommand extends ChangeCommand {
     Set<String> present = new HashSet<>();
     List<String> errors = new ArrayList<>();
     for (YamlValue document : documents) {
+      rejectKubernetesResource(document);
       document.allowKeys(sections.keySet().toArray(String[]::new));
       for (YamlValue list : document.entries().values()) {
         Section section = sections.get(list.label());
@@ -120,6 +122,17 @@ public final class ApplyCommand extends ChangeCommand {
     prune.requireSections(name, present);
     sections.keySet().retainAll(present);
     return sections.values();
+  }
+
+  /** Users of Strimzi try the files that they have, so the error shows a topic in this format. */
+  private static void rejectKubernetesResource(YamlValue document) throws LineException {
+    Optional<YamlValue> kind = document.find("kind");
+    if (kind.isPresent() && document.find("apiVersion").isPresent()) {
+      throw kind.get()
+          .error(
+              "this is a Kubernetes resource (%s), which apply does not read; write a topic as: topics: [{name: orders, partitions: 3, config: {retention.ms: 7d}}]"
+                  .formatted(kind.get().text()));
+    }
   }
 
   private static void parseItems(Section section, YamlValue list, List<String> errors)

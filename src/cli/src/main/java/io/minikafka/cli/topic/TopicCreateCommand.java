@@ -3,15 +3,23 @@ package io.minikafka.cli.topic;
 import io.grpc.Status;
 import io.minikafka.Counted;
 import io.minikafka.Names;
+import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
+import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.text.Units;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -50,7 +58,7 @@ final class TopicCreateCommand extends ChangeCommand {
 
   @Option(
       names = "--if-not-exists",
-      description = "Succeed without changes if the topic already exists.")
+      description = "Succeed without changes if the topic exists, and warn of differences.")
   boolean ifNotExists;
 
   @Override
@@ -75,9 +83,53 @@ final class TopicCreateCommand extends ChangeCommand {
       if (!ifNotExists || e.code() != Status.Code.ALREADY_EXISTS) {
         throw e;
       }
-      print(admin.describeTopic(topic).getTopic(), true);
+      TopicServiceDescribeResponse existing = admin.describeTopic(topic);
+      print(existing.getTopic(), true);
+      new Warnings().print(err(), differences(request, existing));
     }
     return 0;
+  }
+
+  /** Compares only what the command line names, because the defaults are not a wish. */
+  private List<String> differences(
+      TopicServiceCreateRequest wanted, TopicServiceDescribeResponse existing) {
+    List<String> differences = new ArrayList<>();
+    int count = existing.getTopic().getPartitionCount();
+    if (count != partitions
+        && spec.commandLine().getParseResult().hasMatchedOption("--partitions")) {
+      differences.add(
+          "%s has %s, not %d".formatted(topic, Counted.of(count, "partition"), partitions));
+    }
+    if (existing.getSettingsCount() == 0 && !config.isEmpty()) {
+      differences.add(
+          "the configs of %s were not compared; that needs DESCRIBE_CONFIGS".formatted(topic));
+      return differences;
+    }
+    Map<String, String> actual =
+        existing.getSettingsList().stream()
+            .collect(Collectors.toMap(Setting::getKey, Setting::getValue));
+    new TreeMap<>(wanted.getSettingsMap())
+        .forEach(
+            (key, value) -> {
+              String now = actual.get(key);
+              if (now == null) {
+                differences.add("%s does not have %s=%s".formatted(topic, key, value));
+              } else if (!canonical(key, now).equals(canonical(key, value))) {
+                differences.add(
+                    "%s has %s=%s, not %s"
+                        .formatted(topic, key, Units.format(key, now), Units.format(key, value)));
+              }
+            });
+    return differences;
+  }
+
+  /** Ignores units, the order of a list, and the letter case of all but a topic's name. */
+  private static Set<String> canonical(String key, String value) {
+    String plain = Units.normalize(key, value.strip());
+    return Set.copyOf(
+        List.of(
+            (key.endsWith(".topic") ? plain : plain.toLowerCase(Locale.ROOT))
+                .split("\\s*,\\s*", -1)));
   }
 
   private void print(Topic result, boolean existed) {

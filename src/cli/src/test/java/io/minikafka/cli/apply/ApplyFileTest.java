@@ -29,6 +29,7 @@ class ApplyFileTest {
       ---/# nothing | is empty
       topics: | line 1: topics must be a list
       topic: [] | line 1: unknown key 'topic'
+      apiVersion: v1/kind: KafkaTopic | (KafkaTopic), which apply does not read; write a topic as: topics: [{name:
       topics: []/topics: [] | line 2: 'topics' is given twice
       topics:/- name: a/---/topics:/- name: a | line 5: 'a' is given twice, first on line 2
       topics:/- name: a/  partitions: 010 | line 3: partitions is '010'
