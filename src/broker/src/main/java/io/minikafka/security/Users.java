@@ -49,6 +49,18 @@ public final class Users {
   /** Computes a user's new credentials. A user without any does not exist. */
   private interface Change {
     Result<List<ScramCredential>> apply(List<ScramCredential> current);
+
+    /** The groups that the user must have before the change; empty accepts any. */
+    default Optional<Set<String>> expectedGroups() {
+      return Optional.empty();
+    }
+  }
+
+  private record Regrouping(String name, Optional<Set<String>> expectedGroups) implements Change {
+    @Override
+    public Result<List<ScramCredential>> apply(List<ScramCredential> current) {
+      return current.isEmpty() ? unknown(name) : Result.done(current);
+    }
   }
 
   /** Decides whether a successful change closes the user's connections. */
@@ -145,6 +157,18 @@ public final class Users {
    */
   public CompletableFuture<Result<String>> setGroups(
       Caller caller, String name, Set<String> groups, boolean validateOnly) {
+    return setGroups(caller, name, Optional.empty(), groups, validateOnly);
+  }
+
+  /**
+   * @param expected the groups that a preview showed; empty accepts any
+   */
+  public CompletableFuture<Result<String>> setGroups(
+      Caller caller,
+      String name,
+      Optional<Set<String>> expected,
+      Set<String> groups,
+      boolean validateOnly) {
     return change(
         caller,
         AuditAction.USER_SET_GROUPS,
@@ -153,7 +177,7 @@ public final class Users {
         groups,
         validateOnly,
         Connections.KEEP,
-        current -> current.isEmpty() ? unknown(name) : Result.done(current));
+        new Regrouping(name, expected));
   }
 
   /**
@@ -431,6 +455,10 @@ public final class Users {
 
   private static Result<List<User>> apply(
       List<User> users, String name, @Nullable Set<String> groups, Change change) {
+    if (change.expectedGroups().filter(shown -> !shown.equals(groupsIn(users, name))).isPresent()) {
+      return Result.refused(
+          Refusal.sincePreview("The groups of user '%s' have changed".formatted(name)));
+    }
     Map<String, User> byName = new TreeMap<>();
     users.forEach(user -> byName.put(user.name(), user));
     User current = byName.remove(name);

@@ -5,6 +5,7 @@ import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupResult.FetchedOffset;
+import io.minikafka.result.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,6 +30,9 @@ final class DeletionRules {
         delete.partitions().isEmpty()
             ? group.offsets.fetchAll()
             : group.offsets.fetch(delete.partitions());
+    if (Checks.refused(context, delete.ticket(), check(group, previous, delete.expectedDigest()))) {
+      return;
+    }
     if (!delete.validateOnly()) {
       group.offsets.select(delete.partitions()).stream()
           .filter(id -> group.offsets.stored(id).isPresent())
@@ -44,10 +48,22 @@ final class DeletionRules {
     }
     Group group = found.get();
     List<FetchedOffset> previous = group.offsets.fetchAll();
+    if (Checks.refused(context, delete.ticket(), check(group, previous, delete.expectedDigest()))) {
+      return;
+    }
     if (!delete.validateOnly()) {
       group.delete(context);
     }
     context.answer(delete.ticket(), new GroupResult.OffsetsSet(group.generation(), previous));
+  }
+
+  private static Optional<GroupResult.Refused> check(
+      Group group, List<FetchedOffset> offsets, String expectedDigest) {
+    if (expectedDigest.isEmpty() || expectedDigest.equals(OffsetsDigest.of(offsets))) {
+      return Optional.empty();
+    }
+    var moved = Refusal.sincePreview("the offsets of group %s have moved".formatted(group.name));
+    return Checks.refuse(moved.error(), moved.message());
   }
 
   void on(GroupEvent.Sweep sweep) {

@@ -75,10 +75,20 @@ public sealed interface GroupEvent {
    * Drops commits of a group without members; no partitions: all.
    *
    * @param validateOnly only says what would be answered
+   * @param expectedDigest the {@link OffsetsDigest} of a preview; empty accepts any offsets
    */
   record DeleteOffsets(
-      long ticket, String group, List<PartitionId> partitions, boolean validateOnly)
+      long ticket,
+      String group,
+      List<PartitionId> partitions,
+      boolean validateOnly,
+      String expectedDigest)
       implements GroupEvent {
+    public DeleteOffsets(
+        long ticket, String group, List<PartitionId> partitions, boolean validateOnly) {
+      this(ticket, group, partitions, validateOnly, "");
+    }
+
     public DeleteOffsets {
       partitions = List.copyOf(partitions);
     }
@@ -88,8 +98,14 @@ public sealed interface GroupEvent {
    * Drops a group without members, with its commits.
    *
    * @param validateOnly only says what would be answered
+   * @param expectedDigest as for {@link DeleteOffsets}
    */
-  record DeleteGroup(long ticket, String group, boolean validateOnly) implements GroupEvent {}
+  record DeleteGroup(long ticket, String group, boolean validateOnly, String expectedDigest)
+      implements GroupEvent {
+    public DeleteGroup(long ticket, String group, boolean validateOnly) {
+      this(ticket, group, validateOnly, "");
+    }
+  }
 
   /** A request for a transactional id. */
   record Transactional(long ticket, String id, TransactionRequest request) implements GroupEvent {}

@@ -64,7 +64,7 @@ public enum BrokerError {
 
   // Offset resets.
   UNKNOWN_PLAN,
-  /** The state has changed since the plan or the reset was made. */
+  /** The state has changed since the preview, the plan or the reset. */
   STATE_MOVED,
   NOTHING_TO_UNDO,
   /** The caller cancelled the request for a plan. */

@@ -37,6 +37,15 @@ public record Refusal(BrokerError error, String message, List<FieldError> fields
     return new Refusal(error, message, List.of());
   }
 
+  /**
+   * Refuses a confirmed change, because it would no longer do what its preview showed.
+   *
+   * @param what has happened, as in "group g was reset again"
+   */
+  public static Refusal sincePreview(String what) {
+    return of(BrokerError.STATE_MOVED, what + " since the preview; nothing was changed");
+  }
+
   public static Refusal unknownTopic(String name) {
     return of(BrokerError.UNKNOWN_TOPIC, "there is no topic '%s'".formatted(Echo.of(name)));
   }

@@ -445,7 +445,7 @@ public final class Topics {
   /** Changes a topic's settings atomically. */
   public CompletableFuture<Result<TopicEntry>> alter(
       String name, List<SettingChange> settings, boolean validateOnly) {
-    return alter(name, settings, Optional.empty(), validateOnly, _ -> {});
+    return alter(name, TopicPrecondition.NONE, settings, Optional.empty(), validateOnly, _ -> {});
   }
 
   /**
@@ -455,6 +455,7 @@ public final class Topics {
    */
   public CompletableFuture<Result<TopicEntry>> alter(
       String name,
+      TopicPrecondition expected,
       List<SettingChange> settings,
       Optional<UUID> convertible,
       boolean validateOnly,
@@ -463,8 +464,20 @@ public final class Topics {
         name,
         running -> {
           topic(name).map(Topic::entry).ifPresent(before);
-          return running.alter(name, settings, convertible, validateOnly);
+          return check(name, expected)
+              .compose(_ -> running.alter(name, settings, convertible, validateOnly));
         });
+  }
+
+  /** Call it inside the change. An unknown topic passes, because the change reports that itself. */
+  private Result<String> check(String name, TopicPrecondition expected) {
+    return topic(name)
+        .map(Topic::entry)
+        .flatMap(
+            entry ->
+                expected.checkId(entry).or(() -> expected.checkSettings(effectiveSettings(entry))))
+        .map(Result::<String>refused)
+        .orElse(Result.done(name));
   }
 
   /**
@@ -489,14 +502,18 @@ public final class Topics {
    */
   public CompletableFuture<Result<TopicEntry>> addPartitions(
       String name, long partitions, boolean validateOnly) {
-    return addPartitions(name, partitions, validateOnly, _ -> {});
+    return addPartitions(name, TopicPrecondition.NONE, partitions, validateOnly, _ -> {});
   }
 
   /**
    * @param before receives the topic's entry as it was before the change
    */
   public CompletableFuture<Result<TopicEntry>> addPartitions(
-      String name, long partitions, boolean validateOnly, Consumer<TopicEntry> before) {
+      String name,
+      TopicPrecondition expected,
+      long partitions,
+      boolean validateOnly,
+      Consumer<TopicEntry> before) {
     return Names.partitionCountError(partitions)
         .map(
             error ->
@@ -508,7 +525,9 @@ public final class Topics {
                     name,
                     running -> {
                       topic(name).map(Topic::entry).ifPresent(before);
-                      return running.addPartitions(name, (int) partitions, validateOnly);
+                      return check(name, expected)
+                          .compose(
+                              _ -> running.addPartitions(name, (int) partitions, validateOnly));
                     }));
   }
 
@@ -517,8 +536,16 @@ public final class Topics {
    * cannot be deleted, the call still succeeds and the next startup retries.
    */
   public CompletableFuture<Result<TopicEntry>> delete(String name, boolean validateOnly) {
+    return delete(name, TopicPrecondition.NONE, validateOnly);
+  }
+
+  public CompletableFuture<Result<TopicEntry>> delete(
+      String name, TopicPrecondition expected, boolean validateOnly) {
     return finishDeletion(
-        change(name, running -> running.delete(name, validateOnly)), validateOnly);
+        change(
+            name,
+            running -> check(name, expected).compose(_ -> running.delete(name, validateOnly))),
+        validateOnly);
   }
 
   /** Deletes the non-internal topic with this id, and never a later topic of the same name. */

@@ -7,6 +7,7 @@ import io.minikafka.registry.SubjectAccess.Action;
 import io.minikafka.registry.format.Incompatibility;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.text.Printable;
 import java.time.InstantSource;
@@ -239,6 +240,13 @@ public final class RegistryWrites {
 
   /** Returns the numbers of the deleted versions. */
   public List<Integer> deleteSubject(String subject, boolean permanent) {
+    return deleteSubject(subject, permanent, List.of());
+  }
+
+  /**
+   * @param expected the versions that a preview showed; empty accepts any
+   */
+  public List<Integer> deleteSubject(String subject, boolean permanent, List<Integer> expected) {
     reads.require(Action.DELETE, subject);
     reads.requireSubject(subject, Scope.ALL);
     List<VersionEntry> live = index.versions(subject, Scope.LIVE);
@@ -248,7 +256,14 @@ public final class RegistryWrites {
               : RegistryError.SUBJECT_SOFT_DELETED)
           .exception("Subject '%s' %s".formatted(Echo.of(subject), wrongStep(permanent)));
     }
-    return delete(subject, permanent ? index.versions(subject) : live, permanent);
+    List<VersionEntry> versions = permanent ? index.versions(subject) : live;
+    if (!expected.isEmpty()
+        && !versions.stream().allMatch(one -> expected.contains(one.number()))) {
+      throw RegistryError.NOT_PERMITTED.exception(
+          Refusal.sincePreview("Subject '%s' has gained a version".formatted(Echo.of(subject)))
+              .message());
+    }
+    return delete(subject, versions, permanent);
   }
 
   private static String wrongStep(boolean permanent) {

@@ -5,6 +5,9 @@
  * admin services, through {@link io.minikafka.frontend.grpc.LocalChannels}. A view asks {@code
  * Request.may} before it offers an action, and the services enforce the ACLs.
  *
+ * <p>A confirmation does what its dialog showed, or is refused: the dialog carries a precondition
+ * or the whole call ({@code Dialog.previewed}), and {@code Submissions} ignores a repeat.
+ *
  * <p>Each request runs on a virtual thread, which must never be interrupted: service methods run on
  * it too. Only {@link io.minikafka.console.ConsoleRoutes} is loaded before the first request.
  *

@@ -12,6 +12,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.suite.Slow;
 import io.minikafka.topic.SettingChange;
+import io.minikafka.topic.TopicPrecondition;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,8 @@ class RestoreFailuresTest extends UndoRig {
     produce("t", "b", 2);
     bucketIs(MemoryBucket.Fault.UNAVAILABLE);
     List<String> warnings = new CopyOnWriteArrayList<>();
-    RefusedException.orThrow(topics().delete(Caller.BROKER, "t", false, warnings::add).join());
+    RefusedException.orThrow(
+        topics().delete(Caller.BROKER, "t", TopicPrecondition.NONE, false, warnings::add).join());
     assertTrue(warnings.getFirst().contains("may lack the newest records"), warnings::toString);
     assertRefused(UNDELETE, BrokerError.BUCKET_UNAVAILABLE, "");
 

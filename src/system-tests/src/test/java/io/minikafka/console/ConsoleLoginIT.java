@@ -68,16 +68,7 @@ class ConsoleLoginIT {
     admin = visitor("admin");
     // Early, so that it has a history by the time a test needs one.
     admin.change("/ui/topics/~create", "name", "hidden", "partitions", "1");
-    admin.change(
-        "/ui/groups/reset?group=g",
-        "step",
-        "confirm",
-        "force",
-        "on",
-        "to",
-        "latest",
-        "topic",
-        "hidden");
+    admin.reviewAndChange("/ui/groups/reset?group=g", "to", "latest", "topic", "hidden");
     browser = new Browser(dir, broker.httpPort());
   }
 

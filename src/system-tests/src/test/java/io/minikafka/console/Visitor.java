@@ -9,9 +9,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /** Uses the console over plain HTTP, to check statuses and headers. It follows no redirects. */
 public final class Visitor implements AutoCloseable {
@@ -57,6 +60,17 @@ public final class Visitor implements AutoCloseable {
   public void change(String path, String... fields) {
     HttpResponse<String> response = post(path, fields);
     assertEquals(303, response.statusCode(), response::body);
+  }
+
+  /** Posts a form, and confirms its review with the hidden fields that it has. */
+  public void reviewAndChange(String path, String... fields) {
+    List<String> confirmation = new ArrayList<>(List.of(fields));
+    Pattern.compile("type=\"hidden\" name=\"([^\"]*)\" value=\"([^\"&]*)\"")
+        .matcher(post(path, fields).body())
+        .results()
+        .forEach(hidden -> confirmation.addAll(List.of(hidden.group(1), hidden.group(2))));
+    confirmation.addAll(List.of("step", "confirm"));
+    change(path, confirmation.toArray(String[]::new));
   }
 
   private HttpResponse<String> send(HttpRequest.Builder request) {

@@ -77,8 +77,21 @@ public final class DeadLetterQueues {
   public record RedriveRequest(
       String group, List<LetterRange> ranges, boolean appendMissing, boolean validateOnly) {}
 
-  /** The numbers of letters whose original returned, whose copy was appended, and that stay. */
-  public record Redriven(int originals, int copies, int missing, List<LetterRange> remaining) {}
+  /**
+   * The numbers of letters whose original returned, whose copy was appended, and that stay.
+   *
+   * @param scope for a validation, the ranges of this page and the remaining ones, with fixed ends
+   */
+  public record Redriven(
+      int originals,
+      int copies,
+      int missing,
+      List<LetterRange> remaining,
+      List<LetterRange> scope) {
+    public Redriven(int originals, int copies, int missing, List<LetterRange> remaining) {
+      this(originals, copies, missing, remaining, List.of());
+    }
+  }
 
   /** {@code commits} is empty for a group that has not started. */
   private record GroupState(
@@ -296,7 +309,10 @@ public final class DeadLetterQueues {
             Math.clamp(letters.originals + failed.records(), 0, Integer.MAX_VALUE),
             letters.copies,
             Math.clamp(letters.missing + failed.missing(), 0, Integer.MAX_VALUE),
-            letters.remaining);
+            letters.remaining,
+            request.validateOnly
+                ? Stream.concat(letters.scope.stream(), failed.spans().stream()).toList()
+                : List.of());
     return request.validateOnly
         ? CompletableFuture.completedFuture(Result.done(counts))
         : failed
@@ -351,7 +367,8 @@ public final class DeadLetterQueues {
             page.letters().size() - plan.missing.size(),
             plan.copies.size(),
             plan.missing.size() - plan.copies.size(),
-            page.remaining());
+            page.remaining(),
+            Stream.concat(page.scanned().stream(), page.remaining().stream()).toList());
     if (request.validateOnly || counts.originals + counts.copies == 0) {
       return CompletableFuture.completedFuture(Result.done(counts));
     }

@@ -25,8 +25,10 @@ import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.text.Printable;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -100,6 +102,27 @@ record FailedRedrive(List<Part> parts) {
 
   long records() {
     return parts.stream().mapToLong(Part::records).sum();
+  }
+
+  /** One range per partition, from its first failed record to its last. */
+  List<LetterRange> spans() {
+    Map<PartitionId, LetterRange> spans = new LinkedHashMap<>();
+    for (Part part : parts) {
+      spans.merge(
+          part.id(),
+          new LetterRange(
+              part.target.topic().name(),
+              part.target.number(),
+              part.offsets.first(),
+              part.offsets.end()),
+          (a, b) ->
+              new LetterRange(
+                  a.topic(),
+                  a.partition(),
+                  Math.min(a.from(), b.from()),
+                  Math.max(a.to(), b.to())));
+    }
+    return List.copyOf(spans.values());
   }
 
   /** The records that compaction has removed. */

@@ -26,6 +26,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.serde.ClientHash;
 import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -198,6 +199,17 @@ public final class LogAdministration {
       RepairAction action,
       long offset,
       boolean validateOnly) {
+    return repair(caller, topic, TopicPrecondition.NONE, partition, action, offset, validateOnly);
+  }
+
+  public CompletableFuture<Result<Repair>> repair(
+      Caller caller,
+      String topic,
+      TopicPrecondition expected,
+      int partition,
+      RepairAction action,
+      long offset,
+      boolean validateOnly) {
     return dependencies.audit.change(
         caller,
         AuditAction.TOPIC_REPAIR,
@@ -208,7 +220,10 @@ public final class LogAdministration {
               case Result.Refused<Target>(Refusal refusal) -> now(Result.refused(refusal));
               case Result.Done<Target>(Target target) -> {
                 CompletableFuture<Result<Repair>> answer =
-                    repairs.repair(target, action, offset, validateOnly);
+                    expected
+                        .checkId(target.topic().entry())
+                        .map(Result::<Repair>refusedFuture)
+                        .orElseGet(() -> repairs.repair(target, action, offset, validateOnly));
                 yield validateOnly
                     ? answer
                     : answer

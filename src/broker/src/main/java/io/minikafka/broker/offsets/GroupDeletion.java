@@ -5,6 +5,7 @@ import io.minikafka.audit.AuditAction;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupEvent;
+import io.minikafka.group.OffsetsDigest;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
@@ -28,6 +29,11 @@ public final class GroupDeletion {
   private final Coordinator coordinator;
   private final Audit audit;
 
+  /**
+   * @param digest a later call can require it, and is then refused if the offsets have moved
+   */
+  public record Deleted(List<CommittedPartition> offsets, String digest) {}
+
   public GroupDeletion(Topics topics, Coordinator coordinator, Audit audit) {
     this.audit = audit;
     this.topics = topics;
@@ -37,17 +43,18 @@ public final class GroupDeletion {
   /**
    * Deletes a group and all its committed offsets.
    *
+   * @param expectedDigest that of a preview, here and below; empty accepts any offsets
    * @return the deleted offsets
    */
-  public CompletableFuture<Result<List<CommittedPartition>>> group(
-      Caller caller, String group, boolean validateOnly) {
+  public CompletableFuture<Result<Deleted>> group(
+      Caller caller, String group, String expectedDigest, boolean validateOnly) {
     return delete(
         caller,
         AuditAction.GROUP_DELETE,
         group,
         "group '%s' was deleted".formatted(Echo.of(group)),
         validateOnly,
-        ticket -> new GroupEvent.DeleteGroup(ticket, group, validateOnly));
+        ticket -> new GroupEvent.DeleteGroup(ticket, group, validateOnly, expectedDigest));
   }
 
   /**
@@ -56,8 +63,12 @@ public final class GroupDeletion {
    * @param partitions must not be empty
    * @return the deleted offsets; partitions without a commit are left out
    */
-  public CompletableFuture<Result<List<CommittedPartition>>> offsets(
-      Caller caller, String group, List<PartitionSelection> partitions, boolean validateOnly) {
+  public CompletableFuture<Result<Deleted>> offsets(
+      Caller caller,
+      String group,
+      List<PartitionSelection> partitions,
+      String expectedDigest,
+      boolean validateOnly) {
     if (partitions.isEmpty()) {
       return Result.refusedFuture(
           Refusal.invalid("partitions", "At least one partition is required"));
@@ -73,10 +84,12 @@ public final class GroupDeletion {
                     group,
                     what,
                     validateOnly,
-                    ticket -> new GroupEvent.DeleteOffsets(ticket, group, ids, validateOnly)));
+                    ticket ->
+                        new GroupEvent.DeleteOffsets(
+                            ticket, group, ids, validateOnly, expectedDigest)));
   }
 
-  private CompletableFuture<Result<List<CommittedPartition>>> delete(
+  private CompletableFuture<Result<Deleted>> delete(
       Caller caller,
       AuditAction action,
       String group,
@@ -95,8 +108,8 @@ public final class GroupDeletion {
                     result ->
                         result.map(
                             set -> {
-                              var deleted =
-                                  deleted(caller, what, validateOnly, (GroupResult.OffsetsSet) set);
+                              var offsets = (GroupResult.OffsetsSet) set;
+                              var deleted = deleted(caller, what, validateOnly, offsets);
                               if (action == AuditAction.GROUP_DELETE || !deleted.isEmpty()) {
                                 change.applied(
                                     draft ->
@@ -108,7 +121,7 @@ public final class GroupDeletion {
                                                         one.topic() + "-" + one.partition(),
                                                         one.offset())));
                               }
-                              return deleted;
+                              return new Deleted(deleted, OffsetsDigest.of(offsets.previous()));
                             })));
   }
 

@@ -2,9 +2,12 @@ package io.minikafka.broker.offsets;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
+import io.minikafka.group.GroupEvent;
 import io.minikafka.group.admin.AdminEvent.OffsetChange;
 import io.minikafka.group.result.GroupSummary;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -38,6 +41,28 @@ public record OffsetPlan(
     changes = List.copyOf(changes);
     topics = Map.copyOf(topics);
     warnings = List.copyOf(warnings);
+  }
+
+  /** The same plan, with each offset that has expired since raised to the start of its log. */
+  OffsetPlan raisedTo(GroupEvent.LogStarts starts) {
+    List<OffsetChange> raised = new ArrayList<>();
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    for (OffsetChange change : changes) {
+      long offset = Math.max(change.offset(), starts.start(change.partition()).orElse(0));
+      offsets.put(name(change.partition()), offset);
+      raised.add(
+          new OffsetChange(
+              change.partition(), change.expected(), offset, change.epoch(), change.metadata()));
+    }
+    List<PartitionReset> effects =
+        partitions.stream()
+            .map(
+                one ->
+                    one.raisedTo(
+                        offsets.getOrDefault(new TopicPartition(one.topic(), one.partition()), 0L)))
+            .toList();
+    return new OffsetPlan(
+        token, expiresAt, group, state, generation, members, effects, raised, topics, warnings);
   }
 
   /** Names a partition of {@link #changes}, even if its topic has been deleted. */

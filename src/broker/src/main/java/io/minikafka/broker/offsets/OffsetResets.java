@@ -41,8 +41,9 @@ import java.util.function.Supplier;
  * number and size. A plan can be applied once. Applying it fails with {@link
  * BrokerError#UNKNOWN_PLAN} if the plan is no longer kept, and with {@link BrokerError#STATE_MOVED}
  * if it is outdated: the group's generation or an affected commit has changed, a topic was deleted,
- * or a new offset is now outside its log. A plan that was refused because the group is in use, or
- * because the broker could not write, can be applied again.
+ * or a new offset is now beyond the end of its log. An offset that has expired is raised to the log
+ * start. A plan that was refused because the group is in use, or because the broker could not
+ * write, can be applied again.
  *
  * <p>For example, a plan moves a partition from offset 500 back to 100. If a consumer commits 520
  * in the meantime, the plan is refused and the operator must plan again.
@@ -157,7 +158,7 @@ public final class OffsetResets {
     if (found.isEmpty()) {
       return Result.refusedFuture(unknownPlan());
     }
-    OffsetPlan plan = found.get();
+    OffsetPlan plan = found.get().raisedTo(coordinator.logStarts());
     Optional<Refusal> deletedTopic = checkTopicsExist(plan);
     if (deletedTopic.isPresent()) {
       plans.drop(plan);
@@ -255,6 +256,11 @@ public final class OffsetResets {
    */
   public CompletableFuture<Result<UndoneReset>> undo(
       Caller caller, String group, boolean force, boolean validateOnly) {
+    return undo(caller, group, OptionalLong.empty(), force, validateOnly);
+  }
+
+  private CompletableFuture<Result<UndoneReset>> undo(
+      Caller caller, String group, OptionalLong resetAtMs, boolean force, boolean validateOnly) {
     return audit.change(
         caller,
         AuditAction.GROUP_UNDO_RESET,
@@ -265,7 +271,7 @@ public final class OffsetResets {
                 .ask(
                     ticket ->
                         new AdminEvent.UndoReset(
-                            ticket, group, force, validateOnly, coordinator.logEnds()))
+                            ticket, group, force, validateOnly, coordinator.logEnds(), resetAtMs))
                 .thenApply(
                     reply ->
                         reply.map(
@@ -278,13 +284,22 @@ public final class OffsetResets {
                                     change))));
   }
 
-  /** Undoes the last reset if the caller may read all of its topics. */
+  /**
+   * Undoes the last reset if the caller may read all of its topics.
+   *
+   * @param resetAtMs the time of the reset that a preview showed; empty accepts any
+   */
   public CompletableFuture<Result<UndoneReset>> undo(
-      Access access, Caller caller, String group, boolean force, boolean validateOnly) {
+      Access access,
+      Caller caller,
+      String group,
+      OptionalLong resetAtMs,
+      boolean force,
+      boolean validateOnly) {
     if (access.isUnrestricted()) {
-      return undo(caller, group, force, validateOnly);
+      return undo(caller, group, resetAtMs, force, validateOnly);
     }
-    return undo(caller, group, force, true)
+    return undo(caller, group, resetAtMs, force, true)
         .thenApply(
             trial ->
                 trial.flatMap(
@@ -293,7 +308,16 @@ public final class OffsetResets {
                                 access, reset.partitions().stream().map(PartitionReset::topic))
                             .map(Result::<UndoneReset>refused)
                             .orElse(trial)))
-        .thenCompose(allowed -> allowed.compose(_ -> undo(caller, group, force, validateOnly)));
+        .thenCompose(
+            allowed ->
+                allowed.compose(
+                    reset ->
+                        undo(
+                            caller,
+                            group,
+                            OptionalLong.of(reset.resetAt().toEpochMilli()),
+                            force,
+                            validateOnly)));
   }
 
   private UndoneReset undone(

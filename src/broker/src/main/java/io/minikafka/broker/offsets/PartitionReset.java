@@ -44,4 +44,19 @@ public record PartitionReset(
   public boolean isChange() {
     return !newOffset.equals(oldOffset) || replayed > 0;
   }
+
+  PartitionReset raisedTo(long logStart) {
+    long expired = logStart - newOffset.orElse(logStart);
+    return expired <= 0
+        ? this
+        : new PartitionReset(
+            topic,
+            partition,
+            oldOffset,
+            OptionalLong.of(logStart),
+            Math.max(0, replayed - expired),
+            skipped,
+            Clamp.TO_LOG_START,
+            warnings);
+  }
 }

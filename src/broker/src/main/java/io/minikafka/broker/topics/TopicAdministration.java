@@ -24,6 +24,7 @@ import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.TopicSettings;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
@@ -219,6 +220,11 @@ public final class TopicAdministration {
     return topic.partitions().stream().map(PartitionDescription::of).toList();
   }
 
+  /** Empty if there is no such topic. */
+  public Optional<UUID> idOf(String name) {
+    return topics.topic(name).map(Topic::id);
+  }
+
   public Result<TopicDescription> describe(String name) {
     return new Locator(topics).topic(name).map(this::describe);
   }
@@ -242,25 +248,30 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<TopicDescription>> delete(
       Caller caller, String name, boolean validateOnly) {
-    return delete(caller, name, validateOnly, _ -> {});
+    return delete(caller, name, TopicPrecondition.NONE, validateOnly, _ -> {});
   }
 
   /**
    * @param warnings told, here and below, if the history cannot undo the change in full
    */
   public CompletableFuture<Result<TopicDescription>> delete(
-      Caller caller, String name, boolean validateOnly, Consumer<String> warnings) {
+      Caller caller,
+      String name,
+      TopicPrecondition expected,
+      boolean validateOnly,
+      Consumer<String> warnings) {
     return audit.change(
         caller,
         AuditAction.TOPIC_DELETE,
         name,
         validateOnly,
-        change -> delete(caller, name, validateOnly, warnings, change));
+        change -> delete(caller, name, expected, validateOnly, warnings, change));
   }
 
   private CompletableFuture<Result<TopicDescription>> delete(
       Caller caller,
       String name,
+      TopicPrecondition expected,
       boolean validateOnly,
       Consumer<String> warnings,
       Audit.Change change) {
@@ -272,11 +283,17 @@ public final class TopicAdministration {
         () ->
             topics
                 .topic(name)
-                .filter(_ -> hasHistory() && !validateOnly)
+                .filter(
+                    topic ->
+                        hasHistory() && !validateOnly && expected.checkId(topic.entry()).isEmpty())
                 .map(topic -> captureAndDelete(caller, topic, warnings, change))
                 .orElseGet(
                     () ->
-                        deleted(caller, validateOnly, change, topics.delete(name, validateOnly))));
+                        deleted(
+                            caller,
+                            validateOnly,
+                            change,
+                            topics.delete(name, expected, validateOnly))));
   }
 
   private CompletableFuture<Result<TopicDescription>> captureAndDelete(
@@ -421,7 +438,8 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<TopicDescription>> updateConfig(
       Caller caller, String name, List<SettingChange> changes, boolean validateOnly) {
-    return updateConfig(caller, name, changes, false, validateOnly, _ -> {});
+    return updateConfig(
+        caller, name, TopicPrecondition.NONE, changes, false, validateOnly, _ -> {});
   }
 
   /**
@@ -430,14 +448,15 @@ public final class TopicAdministration {
   public CompletableFuture<Result<TopicDescription>> updateConfig(
       Caller caller,
       String name,
+      TopicPrecondition expected,
       List<SettingChange> changes,
       boolean mayConvert,
       boolean validateOnly,
       Consumer<String> warnings) {
     if (validateOnly || !hasHistory()) {
-      return alter(caller, name, changes, mayConvert, validateOnly);
+      return alter(caller, name, expected, changes, mayConvert, validateOnly);
     }
-    return alter(caller, name, changes, mayConvert, true)
+    return alter(caller, name, expected, changes, mayConvert, true)
         .thenCompose(
             valid ->
                 valid.compose(
@@ -448,12 +467,14 @@ public final class TopicAdministration {
                                 topics.topic(name).stream().toList(),
                                 _ -> topics.settings(changed.entry()),
                                 warnings)
-                            .thenCompose(_ -> alter(caller, name, changes, mayConvert, false))));
+                            .thenCompose(
+                                _ -> alter(caller, name, expected, changes, mayConvert, false))));
   }
 
   private CompletableFuture<Result<TopicDescription>> alter(
       Caller caller,
       String name,
+      TopicPrecondition expected,
       List<SettingChange> changes,
       boolean mayConvert,
       boolean validateOnly) {
@@ -468,24 +489,31 @@ public final class TopicAdministration {
                 .compose(
                     _ ->
                         mayConvert
-                            ? alterOrConvert(name, changes, validateOnly, before)
-                            : topics.alter(name, changes, Optional.empty(), validateOnly, before)));
+                            ? alterOrConvert(name, expected, changes, validateOnly, before)
+                            : topics.alter(
+                                name, expected, changes, Optional.empty(), validateOnly, before)));
   }
 
   /** The configs are validated first, because the check of a conversion reads the whole log. */
   private CompletableFuture<Result<TopicEntry>> alterOrConvert(
-      String name, List<SettingChange> changes, boolean validateOnly, Consumer<TopicEntry> before) {
+      String name,
+      TopicPrecondition expected,
+      List<SettingChange> changes,
+      boolean validateOnly,
+      Consumer<TopicEntry> before) {
     Optional<Topic> topic = topics.topic(name).filter(one -> becomesSchedule(one, changes));
     if (topic.isEmpty() || conversion.isEmpty()) {
-      return topics.alter(name, changes, Optional.empty(), validateOnly, before);
+      return topics.alter(name, expected, changes, Optional.empty(), validateOnly, before);
     }
     return topics
-        .alter(name, changes, topic.map(Topic::id), true, _ -> {})
+        .alter(name, expected, changes, topic.map(Topic::id), true, _ -> {})
         .thenCompose(valid -> valid.compose(_ -> conversion.orElseThrow().check(topic.get())))
         .thenCompose(
             checked ->
                 checked.compose(
-                    id -> topics.alter(name, changes, Optional.of(id), validateOnly, before)));
+                    id ->
+                        topics.alter(
+                            name, expected, changes, Optional.of(id), validateOnly, before)));
   }
 
   private static boolean becomesSchedule(Topic topic, List<SettingChange> changes) {
@@ -500,13 +528,22 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<TopicDescription>> addPartitions(
       Caller caller, String name, long partitions, boolean validateOnly) {
+    return addPartitions(caller, name, TopicPrecondition.NONE, partitions, validateOnly);
+  }
+
+  public CompletableFuture<Result<TopicDescription>> addPartitions(
+      Caller caller,
+      String name,
+      TopicPrecondition expected,
+      long partitions,
+      boolean validateOnly) {
     return modify(
         caller,
         AuditAction.TOPIC_ADD_PARTITIONS,
         "expanded",
         name,
         validateOnly,
-        before -> topics.addPartitions(name, partitions, validateOnly, before));
+        before -> topics.addPartitions(name, expected, partitions, validateOnly, before));
   }
 
   /**
@@ -550,12 +587,13 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<List<LogStart>>> deleteRecords(
       Caller caller, String name, List<LogStart> starts, boolean validateOnly) {
-    return deleteRecords(caller, name, starts, validateOnly, _ -> {});
+    return deleteRecords(caller, name, TopicPrecondition.NONE, starts, validateOnly, _ -> {});
   }
 
   public CompletableFuture<Result<List<LogStart>>> deleteRecords(
       Caller caller,
       String name,
+      TopicPrecondition expected,
       List<LogStart> starts,
       boolean validateOnly,
       Consumer<String> warnings) {
@@ -564,12 +602,13 @@ public final class TopicAdministration {
         AuditAction.TOPIC_DELETE_RECORDS,
         name,
         validateOnly,
-        change -> deleteRecords(caller, name, starts, validateOnly, warnings, change));
+        change -> deleteRecords(caller, name, expected, starts, validateOnly, warnings, change));
   }
 
   private CompletableFuture<Result<List<LogStart>>> deleteRecords(
       Caller caller,
       String name,
+      TopicPrecondition expected,
       List<LogStart> starts,
       boolean validateOnly,
       Consumer<String> warnings,
@@ -580,6 +619,10 @@ public final class TopicAdministration {
           Optional<Topic> topic = topics.topic(name);
           if (topic.isEmpty()) {
             return now(Result.refused(Refusal.unknownTopic(name)));
+          }
+          Optional<Refusal> replaced = expected.checkId(topic.get().entry());
+          if (replaced.isPresent()) {
+            return Result.refusedFuture(replaced.get());
           }
           Map<String, Long> before = TopicChangeEvents.logStarts(topic.get(), starts);
           CompletableFuture<Result<List<LogStart>>> answer =

@@ -27,6 +27,7 @@ import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicPrecondition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -177,7 +178,12 @@ final class ScheduleWorld {
     }
     var converted =
         broker.topics.alter(
-            "later", List.of(TO_SCHEDULE), Optional.of(ordinary.id()), false, _ -> {});
+            "later",
+            TopicPrecondition.NONE,
+            List.of(TO_SCHEDULE),
+            Optional.of(ordinary.id()),
+            false,
+            _ -> {});
     for (int i = 0; i < 20; i++) {
       writeOrStep();
     }

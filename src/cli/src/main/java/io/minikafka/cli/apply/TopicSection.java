@@ -83,15 +83,15 @@ final class TopicSection implements Section {
             topic.item, () -> create(plan, topic, nameIsAccepted ? validated : new HashMap<>()));
         continue;
       }
-      plan.check(topic.item, () -> configure(plan, topic));
+      plan.check(topic.item, () -> configure(plan, topic, current.getId()));
       int count = topic.partitions.orElse(current.getPartitionCount());
       if (count != current.getPartitionCount()) {
         plan.check(topic.item.get("partitions"), () -> addPartitions(plan, current, count));
       }
     }
-    for (String name :
-        plan.toPrune("topics", "topic", List.copyOf(existing.keySet()), topic -> topic)) {
-      plan.checkPruning(() -> delete(plan, name));
+    for (Topic topic :
+        plan.toPrune("topics", "topic", List.copyOf(existing.values()), Topic::getName)) {
+      plan.checkPruning(() -> delete(plan, topic.getName(), topic.getId()));
     }
   }
 
@@ -121,7 +121,7 @@ final class TopicSection implements Section {
         new Step(Step.Action.CREATE, "topic", topic.name, validated.get(unnamed), create::send));
   }
 
-  private void configure(Plan plan, Declared topic) throws IOException {
+  private void configure(Plan plan, Declared topic, String id) throws IOException {
     Configs before = configs(topic.name);
     if (before.own().equals(topic.configs.values())) {
       return;
@@ -131,6 +131,7 @@ final class TopicSection implements Section {
     // Sends every value: the broker reports effective ones, which may differ from those it stores.
     var request =
         TopicServiceUpdateConfigRequest.newBuilder()
+            .setExpectedTopicId(id)
             .setName(topic.name)
             .putAllSet(topic.configs.values())
             .setAllowScheduleConversion(converts)
@@ -176,6 +177,7 @@ final class TopicSection implements Section {
   private void addPartitions(Plan plan, Topic topic, int count) throws IOException {
     var request =
         TopicServiceAddPartitionsRequest.newBuilder()
+            .setExpectedTopicId(topic.getId())
             .setName(topic.getName())
             .setPartitionCount(count);
     Step.Call call =
@@ -186,8 +188,8 @@ final class TopicSection implements Section {
         new Step(Step.Action.UPDATE, "topic", topic.getName(), List.of(change), call));
   }
 
-  private void delete(Plan plan, String name) throws IOException {
-    var request = TopicServiceDeleteRequest.newBuilder().setName(name);
+  private void delete(Plan plan, String name, String id) throws IOException {
+    var request = TopicServiceDeleteRequest.newBuilder().setName(name).setExpectedTopicId(id);
     Step.Call call =
         validate -> {
           var response = admin.call(stub -> stub.delete(request.setValidateOnly(validate).build()));

@@ -1,7 +1,6 @@
 package io.minikafka.cli.group;
 
 import io.minikafka.Counted;
-import io.minikafka.admin.v1.CommittedPartition;
 import io.minikafka.admin.v1.GroupServiceDeleteOffsetsRequest;
 import io.minikafka.admin.v1.TopicPartitions;
 import io.minikafka.cli.option.PartitionsConverter;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
     name = "delete-offsets",
@@ -24,6 +24,9 @@ import picocli.CommandLine.Option;
       "  minikafka group delete-offsets invoices --topic orders:0,3 --yes"
     })
 final class GroupDeleteOffsetsCommand extends GroupDeletion {
+  @Parameters(paramLabel = "GROUP", description = "Group name.")
+  String name = "";
+
   @Option(
       names = "--topic",
       required = true,
@@ -33,23 +36,30 @@ final class GroupDeleteOffsetsCommand extends GroupDeletion {
   List<TopicPartitions> topics = new ArrayList<>();
 
   @Override
-  List<CommittedPartition> delete(boolean validateOnly) throws IOException {
+  List<String> groups() {
+    return List.of(name);
+  }
+
+  @Override
+  Offsets delete(String group, String expectedDigest, boolean validateOnly) throws IOException {
     GroupServiceDeleteOffsetsRequest request =
         GroupServiceDeleteOffsetsRequest.newBuilder()
             .setGroup(group)
             .addAllPartitions(topics)
+            .setExpectedOffsetsDigest(expectedDigest)
             .setValidateOnly(validateOnly)
             .build();
-    return admin.groups(stub -> stub.deleteOffsets(request)).getOffsetsList();
+    var response = admin.groups(stub -> stub.deleteOffsets(request));
+    return new Offsets(group, response.getOffsetsList(), response.getOffsetsDigest());
   }
 
   @Override
   String action() {
-    return "delete these offsets of group %s".formatted(group);
+    return "delete these offsets of group %s".formatted(name);
   }
 
   @Override
-  String inWords(List<CommittedPartition> deleted) {
-    return "%s of group %s".formatted(Counted.of(deleted.size(), "offset"), group);
+  String inWords(Offsets deleted) {
+    return "%s of group %s".formatted(Counted.of(deleted.list().size(), "offset"), name);
   }
 }

@@ -7,62 +7,81 @@ import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.StandardOutput;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
-/** What the commands that delete of a group have in common: show, ask, delete, tell. */
+/** Deletes groups or some of their offsets, after one preview and one confirmation. */
 abstract class GroupDeletion extends ChangeCommand {
-  @Parameters(paramLabel = "GROUP", description = "Group name.")
-  String group = "";
-
   @Mixin ConsentOption consent;
+
+  /**
+   * @param digest identifies the offsets to the broker
+   */
+  record Offsets(String group, List<CommittedPartition> list, String digest) {}
 
   GroupDeletion() {}
 
+  abstract List<String> groups();
+
   /**
-   * Makes the call.
-   *
-   * @return what goes
+   * @param expectedDigest that of the preview, or empty for the preview itself
    */
-  abstract List<CommittedPartition> delete(boolean validateOnly) throws IOException;
+  abstract Offsets delete(String group, String expectedDigest, boolean validateOnly)
+      throws IOException;
 
   abstract String action();
 
   /** What follows "deleted". */
-  abstract String inWords(List<CommittedPartition> deleted);
+  abstract String inWords(Offsets deleted);
 
   @Override
   public final Integer call() throws IOException {
-    List<CommittedPartition> offsets = deleteIdle(true);
-    output
-        .forPeople(spec, !dryRun && !consent.yes)
-        .ifPresent(to -> ResetOutput.committed(to, offsets));
+    List<Offsets> previews = new ArrayList<>();
+    for (String group : groups()) {
+      previews.add(deleteIdle(group, "", true));
+    }
+    for (Offsets preview : previews) {
+      output
+          .forPeople(spec, !dryRun && !consent.yes)
+          .ifPresent(
+              to -> {
+                if (previews.size() > 1) {
+                  to.println("group %s:".formatted(preview.group));
+                }
+                ResetOutput.committed(to, preview.list);
+              });
+      if (dryRun) {
+        tell(preview);
+      }
+    }
     if (dryRun) {
-      tell(offsets);
       return 0;
     }
     if (!consent.isGiven(spec, action())) {
       return 1;
     }
-    tellForSure(deleteIdle(false));
+    for (Offsets preview : previews) {
+      tellForSure(deleteIdle(preview.group, preview.digest, false));
+    }
     return 0;
   }
 
-  private List<CommittedPartition> deleteIdle(boolean validateOnly) throws IOException {
+  private Offsets deleteIdle(String group, String expectedDigest, boolean validateOnly)
+      throws IOException {
     try {
-      return delete(validateOnly);
+      return delete(group, expectedDigest, validateOnly);
     } catch (CallFailedException e) {
       throw e.hint(CallFailedException.GROUP_IN_USE, "stop the members first");
     }
   }
 
-  private void tell(List<CommittedPartition> deleted) {
+  private void tell(Offsets deleted) {
     printResult(json(deleted), (dryRun ? "would delete " : "deleted ") + inWords(deleted));
   }
 
-  /** What is gone is known to nobody else. */
-  private void tellForSure(List<CommittedPartition> deleted) {
+  /** The output is the only copy of the offsets, so it goes to standard error if it fails. */
+  private void tellForSure(Offsets deleted) {
     tell(deleted);
     if (!output.isJson()) {
       return;
@@ -74,10 +93,10 @@ abstract class GroupDeletion extends ChangeCommand {
     }
   }
 
-  private JsonObject json(List<CommittedPartition> deleted) {
+  private JsonObject json(Offsets deleted) {
     return new JsonObject()
-        .put("group", group)
+        .put("group", deleted.group)
         .put("dryRun", dryRun)
-        .putAll(ResetOutput.committed(deleted));
+        .putAll(ResetOutput.committed(deleted.list));
   }
 }

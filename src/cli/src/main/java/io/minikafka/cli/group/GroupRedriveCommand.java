@@ -51,7 +51,10 @@ final class GroupRedriveCommand extends ChangeCommand {
 
   @Mixin ConsentOption consent;
 
-  private record Counts(long redriven, long appended, long missing) {
+  /**
+   * @param scope the ranges that a validation has counted
+   */
+  private record Counts(long redriven, long appended, long missing, List<DeadLetterRange> scope) {
     long sent() {
       return redriven + appended;
     }
@@ -66,7 +69,8 @@ final class GroupRedriveCommand extends ChangeCommand {
       if (!consent.isGiven(spec, "send " + inWords(counts))) {
         return 1;
       }
-      counts = redrive(ranges, false);
+      // Letters that arrived during the prompt were not counted, so they stay.
+      counts = redrive(ranges.isEmpty() ? counts.scope : ranges, false);
     }
     printResult(
         new JsonObject()
@@ -114,7 +118,7 @@ final class GroupRedriveCommand extends ChangeCommand {
             .addAllRanges(ranges)
             .setAppendMissing(appendMissing)
             .setValidateOnly(validateOnly);
-    var counts = new Counts(0, 0, 0);
+    var counts = new Counts(0, 0, 0, List.of());
     try {
       do {
         var page = admin.groups(stub -> stub.redriveDeadLetters(request.build()));
@@ -122,7 +126,8 @@ final class GroupRedriveCommand extends ChangeCommand {
             new Counts(
                 counts.redriven + page.getRedrivenCount(),
                 counts.appended + page.getAppendedCount(),
-                counts.missing + page.getMissingCount());
+                counts.missing + page.getMissingCount(),
+                counts.scope.isEmpty() ? page.getScopeList() : counts.scope);
         request.clearRanges().addAllRanges(page.getRemainingList());
       } while (request.getRangesCount() > 0);
     } catch (IOException e) {

@@ -41,7 +41,7 @@ final class GroupUndoCommand extends ChangeCommand {
 
   @Override
   public Integer call() throws IOException {
-    GroupServiceUndoOffsetResetResponse trial = undo(true);
+    GroupServiceUndoOffsetResetResponse trial = undo(request().setValidateOnly(true));
 
     output
         .forPeople(spec, !dryRun && !consent.yes)
@@ -58,7 +58,8 @@ final class GroupUndoCommand extends ChangeCommand {
     if (!consent.isGiven(spec, "undo that reset of group %s".formatted(group))) {
       return 1;
     }
-    GroupServiceUndoOffsetResetResponse done = undo(false);
+    GroupServiceUndoOffsetResetResponse done =
+        undo(request().setExpectedResetAt(trial.getResetAt()));
     printResult(
         json(done),
         done.getGroupGone()
@@ -67,21 +68,22 @@ final class GroupUndoCommand extends ChangeCommand {
     return 0;
   }
 
-  private GroupServiceUndoOffsetResetResponse undo(boolean trial) throws IOException {
-    GroupServiceUndoOffsetResetRequest request =
-        GroupServiceUndoOffsetResetRequest.newBuilder()
-            .setGroup(group)
-            .setForce(force)
-            .setValidateOnly(trial)
-            .build();
+  private GroupServiceUndoOffsetResetRequest.Builder request() {
+    return GroupServiceUndoOffsetResetRequest.newBuilder().setGroup(group).setForce(force);
+  }
+
+  private GroupServiceUndoOffsetResetResponse undo(
+      GroupServiceUndoOffsetResetRequest.Builder request) throws IOException {
     try {
-      return admin.groups(stub -> stub.undoOffsetReset(request));
+      return admin.groups(stub -> stub.undoOffsetReset(request.build()));
     } catch (CallFailedException e) {
+      String instead =
+          "nothing was undone; use %s instead"
+              .formatted(new ShellCommand("group reset", group).option("--to-offset", "N"));
       throw e.hint(CallFailedException.GROUP_IN_USE, "use --force to undo anyway")
           .hint(
               CallFailedException.STATE_MOVED,
-              "nothing was undone; use %s instead"
-                  .formatted(new ShellCommand("group reset", group).option("--to-offset", "N")));
+              request.getValidateOnly() ? instead : "run the command again for a new preview");
     }
   }
 

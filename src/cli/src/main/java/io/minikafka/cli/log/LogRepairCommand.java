@@ -59,6 +59,9 @@ final class LogRepairCommand extends ChangeCommand {
 
   @Mixin ConsentOption consent;
 
+  /** The ID of the topic that the preview showed. */
+  private String topicId = "";
+
   @Override
   public Integer call() throws IOException {
     if (dryRun) {
@@ -66,7 +69,9 @@ final class LogRepairCommand extends ChangeCommand {
       return 0;
     }
     if (!consent.yes) {
-      List<String> plan = describe(ask(true), true);
+      LogServiceRepairPartitionResponse validated = ask(true);
+      topicId = validated.getTopicId();
+      List<String> plan = describe(validated, true);
       output.forPeople(spec, true).ifPresent(to -> plan.forEach(to::println));
     }
     if (!consent.isGiven(spec, "apply this repair")) {
@@ -86,6 +91,7 @@ final class LogRepairCommand extends ChangeCommand {
     LogServiceRepairPartitionRequest request =
         LogServiceRepairPartitionRequest.newBuilder()
             .setTopic(of.topic)
+            .setExpectedTopicId(topicId)
             .setPartition(of.partition)
             .setAction(
                 skip == null ? RepairAction.REPAIR_ACTION_CUT : RepairAction.REPAIR_ACTION_SKIP)

@@ -31,10 +31,13 @@ final class SchemaDeleteCommand extends ChangeCommand {
 
   @Mixin ConsentOption consent;
 
+  private List<Integer> shown = List.of();
+
   @Override
   public Integer call() throws IOException {
     if (!dryRun && !consent.yes) {
-      String found = inWords(delete(true));
+      shown = delete(true);
+      String found = inWords(shown);
       output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + found));
       if (!consent.isGiven(
           spec, "delete " + found + (permanent ? ", whose records may become unreadable" : ""))) {
@@ -59,6 +62,7 @@ final class SchemaDeleteCommand extends ChangeCommand {
                 .setSubject(given.subject)
                 .setVersion(given.version)
                 .setPermanent(permanent)
+                .addAllExpectedVersions(shown)
                 .setValidateOnly(validateOnly));
   }
 

@@ -29,8 +29,9 @@ final class AclDeleteCommand extends AclChangeCommand {
     List<Acl> chosen = all ? AclListCommand.list(admin, principal) : acls();
     boolean previews = !dryRun && !consent.yes;
     if (previews) {
-      List<Acl> found = delete(chosen, true);
-      if (!confirm(found, warnings(found), "delete " + Counted.of(found.size(), "ACL"))) {
+      // Only those that exist now are shown, so only they are deleted.
+      chosen = delete(chosen, true);
+      if (!confirm(chosen, warnings(chosen), "delete " + Counted.of(chosen.size(), "ACL"))) {
         return 1;
       }
     }

@@ -67,6 +67,7 @@ final class UserSetGroupsCommand extends ChangeCommand {
             .filter(user -> user.getName().equals(name))
             .flatMap(user -> user.getGroupsList().stream())
             .toList();
+    change.getExpectedGroupsBuilder().addAllNames(current);
     List<String> denied =
         AclListCommand.list(admin, null).stream()
             .filter(Acl::getDeny)

@@ -61,6 +61,9 @@ final class TopicAlterCommand extends ChangeCommand {
 
   private final Warnings warnings = new Warnings();
 
+  /** The ID of the topic that the preview showed. */
+  private String topicId = "";
+
   @Override
   public Integer call() throws IOException {
     Map<String, String> set = KeyValues.parse(config, spec);
@@ -88,7 +91,9 @@ final class TopicAlterCommand extends ChangeCommand {
     if (!dryRun && !consent.yes && !confirm(request)) {
       return 1;
     }
-    TopicServiceUpdateConfigResponse answer = admin.call(stub -> stub.updateConfig(request));
+    TopicServiceUpdateConfigResponse answer =
+        admin.call(
+            stub -> stub.updateConfig(request.toBuilder().setExpectedTopicId(topicId).build()));
     RestoreText.warn(err(), answer.getUndoWarning());
     warnings.print(err(), answer.getScheduleWarningsList());
     if (output.isJson()) {
@@ -110,6 +115,7 @@ final class TopicAlterCommand extends ChangeCommand {
     if (consent.asks() && loss.isPossible()) {
       var validation = change.toBuilder().setValidateOnly(true).build();
       var validated = admin.call(stub -> stub.updateConfig(validation));
+      topicId = validated.getTopic().getId();
       printSettings(validation, validated);
       warnings.print(err(), validated.getScheduleWarningsList());
       loss.print(out());

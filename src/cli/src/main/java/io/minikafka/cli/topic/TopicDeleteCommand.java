@@ -6,13 +6,15 @@ import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "delete",
-    description = "Delete a topic and all its records.",
+    description = "Delete topics and all their records.",
     footer = {
       "",
       "Shows what will be deleted and asks for confirmation.",
@@ -20,11 +22,11 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  minikafka topic delete access",
-      "  minikafka topic delete access --yes"
+      "  minikafka topic delete test-1 test-2 --yes"
     })
 final class TopicDeleteCommand extends ChangeCommand {
-  @Parameters(paramLabel = "TOPIC", description = "Topic name.")
-  String topic = "";
+  @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Topic names.")
+  List<String> topics = new ArrayList<>();
 
   @Mixin ConsentOption consent;
 
@@ -32,37 +34,60 @@ final class TopicDeleteCommand extends ChangeCommand {
 
   @Override
   public Integer call() throws IOException {
-    if (!dryRun && !consent.yes) {
-      Topic found = delete(true);
-      output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + inWords(found)));
-      if (consent.asks()) {
-        RecordLoss loss = RecordLoss.of(admin, request(true));
-        loss.print(out());
-        loss.checkUndo(out());
-      }
+    List<TopicServiceDeleteRequest> requests =
+        topics.stream()
+            .distinct()
+            .map(name -> TopicServiceDeleteRequest.newBuilder().setName(name).build())
+            .toList();
+    if (!dryRun && (!consent.yes || requests.size() > 1)) {
+      requests = preview(requests);
     }
-    if (!dryRun && !consent.isGiven(spec, "delete %s and all its records".formatted(topic))) {
+    String action =
+        requests.size() == 1
+            ? "delete %s and all its records".formatted(topics.getFirst())
+            : "delete %d topics and all their records".formatted(requests.size());
+    if (!dryRun && !consent.isGiven(spec, action)) {
       return 1;
     }
-    Topic deleted = delete(dryRun);
-    printResult(
-        TopicJson.topic(deleted).put("dryRun", dryRun),
-        dryRun ? "would delete " + inWords(deleted) : "deleted " + deleted.getName());
-    if (dryRun && output.isTextOnTerminal()) {
-      RecordLoss.of(admin, request(true)).print(out());
+    for (TopicServiceDeleteRequest request : requests) {
+      Topic deleted = delete(request, dryRun);
+      printResult(
+          TopicJson.topic(deleted).put("dryRun", dryRun),
+          dryRun ? "would delete " + inWords(deleted) : "deleted " + deleted.getName());
+      if (dryRun && output.isTextOnTerminal()) {
+        RecordLoss.of(admin, request).print(out());
+      }
     }
     return 0;
   }
 
-  private TopicServiceDeleteRequest request(boolean validateOnly) {
-    return TopicServiceDeleteRequest.newBuilder()
-        .setName(topic)
-        .setValidateOnly(validateOnly)
-        .build();
+  /** Validates every deletion before the first is made, and ties each to its topic's ID. */
+  private List<TopicServiceDeleteRequest> preview(List<TopicServiceDeleteRequest> requests)
+      throws IOException {
+    List<TopicServiceDeleteRequest> validated = new ArrayList<>();
+    List<RecordLoss> losses = new ArrayList<>();
+    for (TopicServiceDeleteRequest request : requests) {
+      Topic found = delete(request, true);
+      validated.add(request.toBuilder().setExpectedTopicId(found.getId()).build());
+      if (!consent.yes) {
+        output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + inWords(found)));
+      }
+      if (consent.asks()) {
+        losses.add(RecordLoss.of(admin, validated.getLast()));
+        losses.getLast().print(out());
+      }
+    }
+    losses.removeIf(RecordLoss::isZero);
+    if (!losses.isEmpty()) {
+      // One recovery point covers every topic.
+      losses.getFirst().checkUndo(out());
+    }
+    return validated;
   }
 
-  private Topic delete(boolean validateOnly) throws IOException {
-    var response = admin.call(stub -> stub.delete(request(validateOnly)));
+  private Topic delete(TopicServiceDeleteRequest request, boolean validateOnly) throws IOException {
+    var response =
+        admin.call(stub -> stub.delete(request.toBuilder().setValidateOnly(validateOnly).build()));
     RestoreText.warn(err(), response.getUndoWarning());
     warnings.print(err(), response.getScheduleWarningsList());
     return response.getTopic();

@@ -40,6 +40,9 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
 
   private final Warnings warnings = new Warnings();
 
+  /** The ID of the topic that the preview showed. */
+  private String topicId = "";
+
   @Override
   public Integer call() throws IOException {
     if (!dryRun && !consent.yes && !confirm()) {
@@ -71,6 +74,7 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
     // Resolves -1 now, so that the records that arrive during the prompt are kept.
     var validated = admin.call(stub -> stub.deleteRecords(request(true)));
     before = validated.getResults(0).getLogStartOffset();
+    topicId = validated.getTopicId();
     warnings.print(err(), validated.getScheduleWarningsList());
     RecordLoss loss = RecordLoss.of(admin, request(true));
     if (consent.asks()) {
@@ -87,6 +91,7 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
   private TopicServiceDeleteRecordsRequest request(boolean validateOnly) {
     return TopicServiceDeleteRecordsRequest.newBuilder()
         .setName(of.topic)
+        .setExpectedTopicId(topicId)
         .addTargets(
             DeleteRecordsTarget.newBuilder().setPartition(of.partition).setBeforeOffset(before))
         .setValidateOnly(validateOnly)

@@ -62,10 +62,20 @@ public sealed interface AdminEvent extends GroupEvent.ProtocolEvent {
    * Atomically restores the offsets that the group's last reset replaced. Works once per reset.
    *
    * @param force also while the group has members, as for {@link SetOffsets}
+   * @param resetAtMs the time of the reset that a preview showed; empty accepts any
    */
   public record UndoReset(
-      long ticket, String group, boolean force, boolean validateOnly, LogEnds ends)
-      implements AdminEvent {}
+      long ticket,
+      String group,
+      boolean force,
+      boolean validateOnly,
+      LogEnds ends,
+      OptionalLong resetAtMs)
+      implements AdminEvent {
+    public UndoReset(long ticket, String group, boolean force, boolean validateOnly, LogEnds ends) {
+      this(ticket, group, force, validateOnly, ends, OptionalLong.empty());
+    }
+  }
 
   /**
    * Changes the configs of a group atomically. The group need not exist.

@@ -18,6 +18,7 @@ import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.group.result.GroupResult.UndoneOffset;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -202,7 +203,7 @@ final class ResetRules {
                         partition,
                         reset.offset(),
                         reset.previous().filter(CommittedOffset::isPosition))));
-    long resetAtMs = group.offsets.resets().values().iterator().next().resetAtMs();
+    long resetAtMs = resetAtMs(group);
     long generation = generationAfter(group, 1);
     boolean deleted = deletesGroup(group);
     if (!undo.validateOnly()) {
@@ -216,6 +217,10 @@ final class ResetRules {
         undo.ticket(), new GroupResult.Undone(generation, resetAtMs, List.copyOf(undone), deleted));
   }
 
+  private static long resetAtMs(Group group) {
+    return group.offsets.resets().values().iterator().next().resetAtMs();
+  }
+
   private Optional<Refused> check(Group group, AdminEvent.UndoReset undo) {
     Optional<Refused> used = undo.force() ? Optional.empty() : offsets.checkIdle(group.name);
     if (used.isPresent()) {
@@ -225,6 +230,10 @@ final class ResetRules {
       return Checks.refuse(
           BrokerError.NOTHING_TO_UNDO,
           "group %s was not reset, or the reset was undone".formatted(group.name));
+    }
+    if (undo.resetAtMs().isPresent() && undo.resetAtMs().getAsLong() != resetAtMs(group)) {
+      return moved(
+          Refusal.sincePreview("group %s was reset again".formatted(group.name)).message());
     }
     for (var entry : group.offsets.resets().entrySet()) {
       PartitionId partition = entry.getKey();

@@ -55,6 +55,7 @@ public final class Console {
   private final AllowedHosts hosts;
   private final Logins logins;
   private final Assets assets = new Assets();
+  private final Submissions submissions = new Submissions();
   private final Responder.Shared shared;
 
   /**
@@ -180,10 +181,9 @@ public final class Console {
       Optional<byte[]> body;
       try (var _ = renders.acquire()) {
         response =
-            match
-                .route()
-                .view()
-                .apply(new Request(url, match.name(), form, admin, access, hasBucket));
+            submissions.run(
+                new Request(url, match.name(), form, admin, access, hasBucket),
+                match.route().view());
         body = responder.render(response, url);
       }
       if (body.isPresent()) {

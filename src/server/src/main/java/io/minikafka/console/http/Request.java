@@ -2,6 +2,8 @@ package io.minikafka.console.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.Status;
@@ -13,6 +15,7 @@ import io.minikafka.security.Operation;
 import io.minikafka.security.ResourceType;
 import io.minikafka.text.Units;
 import java.net.URLDecoder;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +54,18 @@ public record Request(
   /** Whether the visitor has confirmed a {@link Dialog#review}. */
   public boolean isConfirmed() {
     return field(Dialog.STEP).equals(Dialog.CONFIRM);
+  }
+
+  /** The call that the confirmed dialog showed; see {@link Dialog#previewed}. */
+  public <M> M previewed(Parser<M> parser) {
+    try {
+      if (!field(Dialog.PREVIEWED).isEmpty()) {
+        return parser.parseFrom(Base64.getUrlDecoder().decode(field(Dialog.PREVIEWED)));
+      }
+    } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
+      // Reported below.
+    }
+    throw invalid("The form lacks its preview. Review the change again.");
   }
 
   /** For a streaming call that a page waits for. Unary calls have this deadline by default. */

@@ -128,16 +128,16 @@ final class FieldInput {
     types.stream().skip(1).forEach(type -> select.option(LATEST + ":" + type, type + version));
   }
 
-  /** Plain text in a topic with a schema is what has to be corrected, so it starts as JSON. */
-  private String initialFormat(String forText) {
+  /** A stored field starts in the format that keeps its bytes, even if its topic has a schema. */
+  private String initialFormat(String forNewRecord) {
     if (original.isEmpty()) {
-      return record.isPresent() && !isKey ? "null" : forText;
+      return record.isPresent() && !isKey ? "null" : forNewRecord;
     }
     RecordField field = original.get();
     if (isDecoded(field)) {
       return SAME;
     }
-    return isKey && field.getSizeBytes() == 0 ? "empty" : isText(field) ? forText : HEX;
+    return isKey && field.getSizeBytes() == 0 ? "empty" : isText(field) ? TEXT : HEX;
   }
 
   /** Shown only for another subject. */

@@ -14,6 +14,7 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.ScheduleViews;
+import io.minikafka.console.view.ShownTopic;
 import io.minikafka.console.view.Urls;
 import io.minikafka.serde.DeadLetters;
 import io.minikafka.serde.Role;
@@ -136,6 +137,7 @@ final class ProduceActions {
 
   static Dialog askResend(Request request) {
     RecordAddress address = RecordAddress.of(request);
+    String topicId = ShownTopic.id(request, address.topic());
     FoundRecord record = address.load(request);
     Dialog dialog =
         new Dialog("Resend offset " + address.offset(), address.url("/detail", request))
@@ -151,11 +153,13 @@ final class ProduceActions {
         .add(
             Field.text("to-partition", "Partition")
                 .explained("By default it keeps its partition; in another topic its key decides."))
+        .carry(ShownTopic.FIELD, topicId)
         .submit("Resend");
   }
 
   static Response resend(Request request) {
     RecordAddress from = RecordAddress.of(request);
+    ShownTopic.require(request, from.topic());
     return send(request, to(request).setResend(from.location()));
   }
 

@@ -2,8 +2,13 @@ package io.minikafka.console.records;
 
 import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
+import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceResendRequest;
+import io.minikafka.admin.v1.RecordServiceSearchRequest;
+import io.minikafka.admin.v1.SearchRange;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.cli.recordjson.RangeList;
 import io.minikafka.cli.recordjson.ResendRun;
 import io.minikafka.console.http.Problem;
@@ -16,6 +21,7 @@ import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.ShownTopic;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,15 +90,21 @@ final class ResendActions {
   }
 
   static Response review(Request request) {
-    var resend = resend(request);
     if (request.isConfirmed()) {
+      var resend = request.previewed(RecordServiceResendRequest.parser());
       return dialog(request, "Resend records to " + resend.getTopic())
           .add(new Progress(false, "Starting…", List.of()))
           .carry("to-topic", request.field("to-topic"))
-          .carry("to-partition", request.field("to-partition"))
+          .carry(ShownTopic.FIELD, request.field(ShownTopic.FIELD))
+          .previewed(resend)
           .running(query(request).at("/resend-matches/run"));
     }
-    var trial = new ResendRun(resend.setValidateOnly(true).build());
+    var resend = resend(request);
+    var topic =
+        TopicServiceGrpc.newBlockingStub(request.admin())
+            .describe(TopicServiceDescribeRequest.newBuilder().setName(request.name()).build());
+    fixEnds(resend.getSearchBuilder(), topic.getPartitionsList());
+    var trial = new ResendRun(resend.clone().setValidateOnly(true).build());
     var records = RecordServiceGrpc.newBlockingStub(request.admin());
     long startNanos = System.nanoTime();
     boolean more = true;
@@ -110,11 +122,28 @@ final class ResendActions {
     return review
         .text("The originals stay in %s. Copies cannot be taken back.".formatted(request.name()))
         .review(request.form())
+        .carry(ShownTopic.FIELD, topic.getTopic().getId())
+        .previewed(resend.build())
         .destroy("Resend");
   }
 
+  /** Ends the search where the partitions end now, so that it finds only what was counted. */
+  private static void fixEnds(
+      RecordServiceSearchRequest.Builder search, List<Partition> partitions) {
+    if (search.getRangesCount() == 0) {
+      partitions.forEach(one -> search.addRangesBuilder().setPartition(one.getPartition()));
+    }
+    for (SearchRange.Builder range : search.getRangesBuilderList()) {
+      if (!range.hasToOffset() && range.getPartition() < partitions.size()) {
+        long from = range.hasFromOffset() ? range.getFromOffset() : search.getFromOffset();
+        range.setToOffset(Math.max(from, partitions.get(range.getPartition()).getHighWatermark()));
+      }
+    }
+  }
+
   static Response run(Request request) {
-    var run = new ResendRun(resend(request).build());
+    ShownTopic.require(request, request.name());
+    var run = new ResendRun(request.previewed(RecordServiceResendRequest.parser()));
     return new Response.Updates(page -> run(request, run, page));
   }
 

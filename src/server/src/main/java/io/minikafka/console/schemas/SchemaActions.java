@@ -195,16 +195,21 @@ public final class SchemaActions {
   }
 
   public static Dialog askDelete(Request request) {
-    int version =
-        SchemaViews.describe(request, Request.smallNumber("The version", request.query("version")))
-            .getVersion();
+    var shown =
+        SchemaViews.describe(request, Request.smallNumber("The version", request.query("version")));
+    int version = shown.getVersion();
+    var delete =
+        SchemaServiceDeleteRequest.newBuilder()
+            .setSubject(request.query("subject"))
+            .addAllExpectedVersions(shown.getVersionsList());
     return new Dialog("Delete from %s?".formatted(request.query("subject")), origin(request))
         .add(
             Field.select("versions", "Delete")
                 .option(Integer.toString(version), "Version " + version)
-                .option("0", "All versions"))
+                .option("0", "All versions (%d)".formatted(shown.getVersionsCount())))
         .text(
             "Records with a deleted schema still decode. New schemas are no longer checked against it.")
+        .previewed(delete.build())
         .destroy("Delete schema");
   }
 
@@ -213,8 +218,7 @@ public final class SchemaActions {
     var deleted =
         service(request)
             .delete(
-                SchemaServiceDeleteRequest.newBuilder()
-                    .setSubject(subject)
+                request.previewed(SchemaServiceDeleteRequest.parser()).toBuilder()
                     .setVersion(Request.smallNumber("The version", request.field("versions")))
                     .build());
     return new Response.Redirect(

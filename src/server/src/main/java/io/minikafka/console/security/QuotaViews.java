@@ -19,6 +19,7 @@ import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.text.Units;
+import java.util.function.Predicate;
 
 /** Lists, sets and deletes byte-rate quotas. An empty user name stands for the default. */
 public final class QuotaViews {
@@ -73,7 +74,7 @@ public final class QuotaViews {
   }
 
   public static Dialog askSet(Request request) {
-    String hint = "Bytes per second, such as 10MiB. Leave it empty to remove this rate.";
+
     return new Dialog("Set a quota", QUOTAS)
         .add(
             Field.text("user", "User")
@@ -83,9 +84,19 @@ public final class QuotaViews {
         .add(
             Field.text("produce", "Produce rate")
                 .filledWith(request.query("produce"))
-                .explained(hint))
-        .add(Field.text("fetch", "Fetch rate").filledWith(request.query("fetch")).explained(hint))
+                .explained(hint(request, "produce")))
+        .add(
+            Field.text("fetch", "Fetch rate")
+                .filledWith(request.query("fetch"))
+                .explained(hint(request, "fetch")))
         .submit("Set quota");
+  }
+
+  private static String hint(Request request, String rate) {
+    return "Bytes per second, such as 10MiB. "
+        + (request.query(rate).isEmpty()
+            ? "If it is empty, this rate stays as it is."
+            : "Clear it to remove this rate.");
   }
 
   public static Response set(Request request) {
@@ -96,10 +107,25 @@ public final class QuotaViews {
     }
     String typed = UserNames.parse(request.field("user"));
     String user = typed.equals(DEFAULT) ? "" : typed;
-    QuotaServiceSetResponse response = set(request, change(user, produce, fetch));
+    QuotaServiceSetResponse response = set(request, edited(request, change(user, produce, fetch)));
     return new Response.Redirect(QUOTAS, "Set " + name(user) + ".")
         .warning(response.getQuota().getWarning())
         .warnings(response.getWarningsList());
+  }
+
+  /** Keeps a rate whose field is untouched, because the form may not show its current value. */
+  private static QuotaServiceSetRequest.Builder edited(
+      Request request, QuotaServiceSetRequest.Builder change) {
+    boolean sameUser = change.getUser().equals(request.query("user"));
+    Predicate<String> untouched =
+        rate -> request.field(rate).strip().equals(sameUser ? request.query(rate) : "");
+    if (untouched.test("produce")) {
+      change.clearProduceBytesPerSecond();
+    }
+    if (untouched.test("fetch")) {
+      change.clearFetchBytesPerSecond();
+    }
+    return change;
   }
 
   /** Rejects 0, which could be meant as either blocked or unlimited. */

@@ -101,18 +101,20 @@ public final class UserViews {
     return new Dialog("Set the groups of " + name, USERS)
         .text("The change applies to open connections at once.")
         .add(groups().filledWith(String.join(", ", groups)))
+        .carry("shown", String.join(",", groups))
         .submit("Set groups");
   }
 
   public static Response setGroups(Request request) {
     String name = request.query("user");
-    var _ =
-        users(request)
-            .setGroups(
-                UserServiceSetGroupsRequest.newBuilder()
-                    .setName(name)
-                    .addAllGroups(UserNames.groups(request.field("groups")))
-                    .build());
+    var change =
+        UserServiceSetGroupsRequest.newBuilder()
+            .setName(name)
+            .addAllGroups(UserNames.groups(request.field("groups")));
+    if (request.form().containsKey("shown")) {
+      change.getExpectedGroupsBuilder().addAllNames(UserNames.groups(request.field("shown")));
+    }
+    var _ = users(request).setGroups(change.build());
     return new Response.Redirect(USERS, "Changed the groups of " + name + ".");
   }
 

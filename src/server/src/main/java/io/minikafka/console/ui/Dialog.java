@@ -1,10 +1,13 @@
 package io.minikafka.console.ui;
 
+import com.google.protobuf.MessageLite;
 import io.minikafka.text.Printable;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +20,12 @@ public final class Dialog implements Response {
 
   public static final String CONFIRM = "confirm";
   public static final String EDIT = "edit";
+
+  /** The field with a random ID, by which the console recognizes a repeated submission. */
+  public static final String SUBMISSION = "submission";
+
+  /** The field of {@link #previewed}. */
+  public static final String PREVIEWED = "previewed";
 
   private static final int MAX_WARNINGS = 3;
 
@@ -38,6 +47,7 @@ public final class Dialog implements Response {
   public Dialog(String title, Url origin) {
     this.title = Printable.of(title);
     this.origin = origin;
+    carried.put(SUBMISSION, UUID.randomUUID().toString());
   }
 
   public Dialog text(String text) {
@@ -104,6 +114,14 @@ public final class Dialog implements Response {
   public Dialog carry(String name, String value) {
     carried.put(name, value);
     return this;
+  }
+
+  /**
+   * Carries the call that does what this dialog shows. Its offsets and times must be fixed, so that
+   * the confirmation does not also affect what has arrived since.
+   */
+  public Dialog previewed(MessageLite call) {
+    return carry(PREVIEWED, Base64.getUrlEncoder().encodeToString(call.toByteArray()));
   }
 
   /** Restores what the visitor had entered. */

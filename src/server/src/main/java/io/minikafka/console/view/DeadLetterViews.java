@@ -12,6 +12,7 @@ import io.minikafka.admin.v1.DroppedRange;
 import io.minikafka.admin.v1.GroupServiceListDeadLettersRequest;
 import io.minikafka.admin.v1.GroupServiceListDeadLettersResponse;
 import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersRequest;
+import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersResponse;
 import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -40,11 +41,6 @@ public final class DeadLetterViews {
   private static final long PAGING_S = 3;
 
   private DeadLetterViews() {}
-
-  /**
-   * @param more whether the time ran out before the last page
-   */
-  private record Redriven(long sent, long missing, boolean more) {}
 
   public static Page show(Request request) {
     String group = request.query("group");
@@ -239,10 +235,23 @@ public final class DeadLetterViews {
                         + ":"
                         + one.getFromOffset());
     var command = new ShellCommand("group redrive", group);
+    var redrive = GroupServiceRedriveDeadLettersRequest.newBuilder().setGroup(group);
+    chosen(request).ifPresent(redrive::addRanges);
+    String letters = letter.map("dead letter "::concat).orElse("");
+    if (letter.isEmpty()) {
+      var found = send(request, redrive.clone().setValidateOnly(true));
+      long count = (long) found.getRedrivenCount() + found.getMissingCount();
+      if (count == 0 && found.getRemainingCount() == 0) {
+        return new Dialog("Send dead letters back", Urls.group(group, "dead-letters"))
+            .text("Group %s has no dead letters to send back.".formatted(group));
+      }
+      redrive.addAllRanges(found.getScopeList());
+      letters =
+          (found.getRemainingCount() > 0 ? "at least " : "")
+              + Counted.grouped(count, "dead letter");
+    }
     return new Dialog(
-            "Send %s back to group %s?"
-                .formatted(
-                    letter.map("dead letter "::concat).orElseGet(() -> countAll(request)), group),
+            "Send %s back to group %s?".formatted(letters, group),
             Urls.group(group, "dead-letters"))
         .text(
             "Only this group receives the original records again, with all their attempts. Each letter is sent back once.")
@@ -250,45 +259,43 @@ public final class DeadLetterViews {
             Field.checkbox("append", "Append a copy if the original is gone")
                 .explained("Every group that reads the topic receives that copy."))
         .command(letter.map(one -> command.option("--letter", one)).orElse(command))
+        .previewed(redrive.build())
         .submit("Send back");
   }
 
-  private static String countAll(Request request) {
-    Redriven found = redrive(request, true);
-    return (found.more ? "at least " : "")
-        + Counted.grouped(found.sent + found.missing, "dead letter");
-  }
-
   public static Response redrive(Request request) {
-    Redriven done = redrive(request, false);
+    var redrive = request.previewed(GroupServiceRedriveDeadLettersRequest.parser()).toBuilder();
+    var done = send(request, redrive.setAppendMissing(!request.field("append").isEmpty()));
+    long sent = (long) done.getRedrivenCount() + done.getAppendedCount();
     return new Response.Redirect(
             Urls.group(request.query("group"), "dead-letters"),
-            "Sent %s back.".formatted(Counted.grouped(done.sent, "dead letter")),
-            done.sent == 0 ? Tone.NEUTRAL : Tone.GOOD)
+            "Sent %s back.".formatted(Counted.grouped(sent, "dead letter")),
+            sent == 0 ? Tone.NEUTRAL : Tone.GOOD)
         .warning(
-            done.missing == 0
+            done.getMissingCount() == 0
                 ? ""
                 : "Kept %s whose original is gone."
-                    .formatted(Counted.grouped(done.missing, "letter")))
-        .warning(done.more ? "More remain: repeat this, or run minikafka group redrive." : "");
+                    .formatted(Counted.grouped(done.getMissingCount(), "letter")))
+        .warning(
+            done.getRemainingCount() > 0
+                ? "More remain: repeat this, or run minikafka group redrive."
+                : "");
   }
 
-  private static Redriven redrive(Request request, boolean validateOnly) {
-    var redrive =
-        GroupServiceRedriveDeadLettersRequest.newBuilder()
-            .setGroup(request.query("group"))
-            .setValidateOnly(validateOnly)
-            .setAppendMissing(!request.field("append").isEmpty());
-    chosen(request).ifPresent(redrive::addRanges);
+  /** Returns the sums of the pages that fit into a request, with the scope of the first. */
+  private static GroupServiceRedriveDeadLettersResponse send(
+      Request request, GroupServiceRedriveDeadLettersRequest.Builder redrive) {
     Deadline deadline = Deadline.after(PAGING_S, TimeUnit.SECONDS);
-    long sent = 0;
-    long missing = 0;
-    do {
+    var all = GroupViews.groups(request).redriveDeadLetters(redrive.build()).toBuilder();
+    while (all.getRemainingCount() > 0 && !deadline.isExpired()) {
+      redrive.clearRanges().addAllRanges(all.getRemainingList());
       var page = GroupViews.groups(request).redriveDeadLetters(redrive.build());
-      sent += page.getRedrivenCount() + page.getAppendedCount();
-      missing += page.getMissingCount();
-      redrive.clearRanges().addAllRanges(page.getRemainingList());
-    } while (redrive.getRangesCount() > 0 && !deadline.isExpired());
-    return new Redriven(sent, missing, redrive.getRangesCount() > 0);
+      all.setRedrivenCount(all.getRedrivenCount() + page.getRedrivenCount())
+          .setAppendedCount(all.getAppendedCount() + page.getAppendedCount())
+          .setMissingCount(all.getMissingCount() + page.getMissingCount())
+          .clearRemaining()
+          .addAllRemaining(page.getRemainingList());
+    }
+    return all.build();
   }
 }

@@ -11,6 +11,7 @@ import io.minikafka.Counted;
 import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupServiceDeleteRequest;
+import io.minikafka.admin.v1.GroupServiceDeleteResponse;
 import io.minikafka.admin.v1.GroupServiceDescribeRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.GroupServiceGrpc;
@@ -411,22 +412,26 @@ public final class GroupViews {
 
   public static Dialog askDelete(Request request) {
     String name = request.query("group");
+    GroupServiceDeleteResponse validated = delete(request, true);
     return new Dialog("Delete group " + name + "?", Urls.group(name, "lag"))
         .text(
             "This deletes %s. Its consumers then start where their reset policy says. It cannot be undone."
-                .formatted(Counted.grouped(delete(request, true), "committed offset")))
+                .formatted(Counted.grouped(validated.getOffsetsCount(), "committed offset")))
         .command(new ShellCommand("group delete", name))
+        .carry("offsets", validated.getOffsetsDigest())
         .destroy("Delete group");
   }
 
   public static Response delete(Request request) {
-    delete(request, false);
+    var _ = delete(request, false);
     return new Response.Redirect(GROUPS, "Deleted group " + request.query("group") + ".");
   }
 
-  /** Returns the number of committed offsets. */
-  private static int delete(Request request, boolean validateOnly) {
+  private static GroupServiceDeleteResponse delete(Request request, boolean validateOnly) {
     var delete = GroupServiceDeleteRequest.newBuilder().setGroup(request.query("group"));
-    return groups(request).delete(delete.setValidateOnly(validateOnly).build()).getOffsetsCount();
+    if (!validateOnly) {
+      delete.setExpectedOffsetsDigest(request.field("offsets"));
+    }
+    return groups(request).delete(delete.setValidateOnly(validateOnly).build());
   }
 }

@@ -57,6 +57,7 @@ public final class RepairActions {
     boolean cut = request.field("method").equals("cut");
     return LogServiceRepairPartitionRequest.newBuilder()
         .setTopic(request.query("topic"))
+        .setExpectedTopicId(request.field(ShownTopic.FIELD))
         .setPartition(Request.smallNumber("The partition", request.query("partition")))
         .setOffset(Request.number("The offset", request.query("offset")))
         .setAction(cut ? RepairAction.REPAIR_ACTION_CUT : RepairAction.REPAIR_ACTION_SKIP);
@@ -67,6 +68,7 @@ public final class RepairActions {
       return new Dialog("Repair " + partition(request), VERIFY)
           .add(new Progress(false, null))
           .carry("method", request.field("method"))
+          .carry(ShownTopic.FIELD, request.field(ShownTopic.FIELD))
           .running(new Url(Url.of("verify/repair/run").path(), request.url().query()));
     }
     var repair = repair(request).setValidateOnly(true).build();
@@ -76,12 +78,17 @@ public final class RepairActions {
         .text(
             "This removes %s from the log. The removed bytes (%s) are copied to the quarantine directory."
                 .formatted(lost(effect), Cell.bytes(effect.getSetAsideBytes()).label()))
+        .text(
+            repair.getAction() == RepairAction.REPAIR_ACTION_CUT
+                ? "Records that arrive before you confirm are removed too."
+                : "")
         .warnings(effect.getScheduleWarningsList())
         .command(
             new ShellCommand("log repair " + option + repair.getOffset(), repair.getTopic())
                 + " "
                 + repair.getPartition())
         .review(request.form())
+        .carry(ShownTopic.FIELD, effect.getTopicId())
         .destroy("Repair");
   }
 

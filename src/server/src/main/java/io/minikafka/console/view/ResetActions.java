@@ -12,6 +12,7 @@ import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.OffsetClamp;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.PartitionReset;
@@ -96,7 +97,7 @@ public final class ResetActions {
             .text(effect(partitions) + " You can undo this until the group commits again.")
             .text(
                 plan.getMembersCount() > 0
-                    ? "The group is running, so the offsets are computed again when you confirm."
+                    ? "The group is running. It moves to these new offsets, even if it commits before you confirm."
                     : "");
     dialog.warnings(
         Stream.concat(
@@ -104,12 +105,32 @@ public final class ResetActions {
                 partitions.stream().flatMap(one -> one.getWarningsList().stream()))
             .distinct()
             .toList());
+    if (plan.getMembersCount() > 0) {
+      dialog.previewed(toNewOffsets(wanted, partitions));
+    }
     return withForce(dialog.add(table(partitions)), plan.getMembersCount(), command)
         .review(request.form())
         .carry("token", plan.getToken())
         .carry(
             "time", wanted.hasTimestamp() ? Formats.instant(wanted.getTimestamp()).toString() : "")
         .destroy("Reset offsets");
+  }
+
+  /** The same reset with the plan's offsets as its target, if the plan has any. */
+  private static GroupServicePlanOffsetResetRequest toNewOffsets(
+      GroupServicePlanOffsetResetRequest wanted, List<PartitionReset> partitions) {
+    var fixed = GroupServicePlanOffsetResetRequest.newBuilder().setGroup(wanted.getGroup());
+    partitions.stream()
+        .filter(PartitionReset::hasNewOffset)
+        .forEach(
+            one ->
+                fixed
+                    .getOffsetsBuilder()
+                    .addOffsetsBuilder()
+                    .setTopic(one.getTopic())
+                    .setPartition(one.getPartition())
+                    .setOffset(one.getNewOffset()));
+    return fixed.hasOffsets() ? fixed.build() : wanted;
   }
 
   /** Also adds the options to the command. */
@@ -228,7 +249,9 @@ public final class ResetActions {
     // A running group has usually committed since the preview, which invalidates that plan.
     String token =
         force
-            ? groups.planOffsetReset(wanted(request, new ShellCommand("", ""))).getToken()
+            ? groups
+                .planOffsetReset(request.previewed(GroupServicePlanOffsetResetRequest.parser()))
+                .getToken()
             : request.field("token");
     var applied =
         groups.applyOffsetReset(
@@ -266,27 +289,33 @@ public final class ResetActions {
     }
   }
 
-  private static List<PartitionReset> previewUndo(Request request, String group) {
+  private static GroupServiceUndoOffsetResetResponse previewUndo(Request request, String group) {
     var undo = GroupServiceUndoOffsetResetRequest.newBuilder().setGroup(group);
     return GroupViews.groups(request)
-        .undoOffsetReset(undo.setForce(true).setValidateOnly(true).build())
-        .getPartitionsList();
+        .undoOffsetReset(undo.setForce(true).setValidateOnly(true).build());
   }
 
   public static Dialog askUndo(Request request) {
     String group = request.query("group");
-    List<PartitionReset> partitions = previewUndo(request, group);
+    GroupServiceUndoOffsetResetResponse preview = previewUndo(request, group);
+    List<PartitionReset> partitions = preview.getPartitionsList();
+    var undo =
+        GroupServiceUndoOffsetResetRequest.newBuilder()
+            .setGroup(group)
+            .setExpectedResetAt(preview.getResetAt());
     Dialog dialog =
         new Dialog("Undo the last reset of " + group + "?", Urls.group(group, "lag"))
             .text(effect(partitions))
             .add(table(partitions));
     int members = GroupViews.describe(request).getMembersCount();
-    return withForce(dialog, members, new ShellCommand("group undo", group)).destroy("Undo reset");
+    return withForce(dialog, members, new ShellCommand("group undo", group))
+        .previewed(undo.build())
+        .destroy("Undo reset");
   }
 
   public static Response undo(Request request) {
     String group = request.query("group");
-    var undo = GroupServiceUndoOffsetResetRequest.newBuilder().setGroup(group);
+    var undo = request.previewed(GroupServiceUndoOffsetResetRequest.parser()).toBuilder();
     var undone =
         GroupViews.groups(request)
             .undoOffsetReset(undo.setForce(!request.field("force").isEmpty()).build());

@@ -55,6 +55,7 @@ public final class SkipActions {
     String group = request.query("group");
     GroupServiceDescribeResponse described = GroupViews.describe(request);
     PartitionLag lag = position(request, described);
+    String topicId = ShownTopic.id(request, lag.getTopic());
     long committed = Lag.position(lag);
     long from =
         request.query("offset").isEmpty()
@@ -93,6 +94,7 @@ public final class SkipActions {
     return ResetActions.withForce(dialog, members, command)
         .carry("committed", lag.hasCommittedOffset() ? Long.toString(committed) : "")
         .carry("record", Long.toString(record.getOffset()))
+        .carry(ShownTopic.FIELD, topicId)
         .destroy("Skip record");
   }
 
@@ -187,6 +189,7 @@ public final class SkipActions {
     wanted.setOffset(record + 1).addPartitionsBuilder().setTopic(topic).addPartitions(partition);
     var groups = GroupViews.groups(request);
     var plan = groups.planOffsetReset(wanted.build());
+    ShownTopic.require(request, topic);
     var reset = plan.getPartitions(0);
     String committed = reset.hasOldOffset() ? Long.toString(reset.getOldOffset()) : "";
     if (!committed.equals(request.field("committed"))) {

@@ -113,6 +113,10 @@ public final class TopicActions {
             .setValidateOnly(!request.isConfirmed());
     if (!request.isConfirmed()) {
       update.setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
+    } else if (request.form().containsKey("shown")) {
+      update
+          .setExpectedTopicId(request.field(ShownTopic.FIELD))
+          .putExpectedSettings(key, request.field("shown"));
     }
     var command = new ShellCommand("topic alter", name);
     // A schedule cannot lose its target config.
@@ -142,6 +146,8 @@ public final class TopicActions {
         .warnings(response.getScheduleWarningsList())
         .command(command)
         .review(request.form())
+        .carry(ShownTopic.FIELD, response.getTopic().getId())
+        .carry("shown", before.getValue())
         .submit("Change setting");
   }
 
@@ -164,10 +170,11 @@ public final class TopicActions {
       throw Request.invalid(
           "It already has %s. Enter the new total.".formatted(Counted.grouped(total, "partition")));
     }
-    var _ =
+    var response =
         topics(request)
             .addPartitions(
                 TopicServiceAddPartitionsRequest.newBuilder()
+                    .setExpectedTopicId(request.field(ShownTopic.FIELD))
                     .setName(name)
                     .setPartitionCount(total)
                     .setValidateOnly(!request.isConfirmed())
@@ -180,6 +187,7 @@ public final class TopicActions {
                 "Keys will map to different partitions, so a key's old and new records may be read out of order. Partitions cannot be removed.")
             .command(new ShellCommand("topic alter", name).option("--partitions", total))
             .review(request.form())
+            .carry(ShownTopic.FIELD, response.getTopic().getId())
             .submit("Add partitions");
   }
 
@@ -191,21 +199,38 @@ public final class TopicActions {
   }
 
   public static Response deleteRecords(Request request) {
+    return request.isConfirmed() ? applyRecordDeletion(request) : reviewRecordDeletion(request);
+  }
+
+  private static Response applyRecordDeletion(Request request) {
+    var response =
+        topics(request).deleteRecords(request.previewed(TopicServiceDeleteRecordsRequest.parser()));
+    return new Response.Redirect(
+            Urls.topic(request.name(), ""), "Deleted " + request.field("count") + ".")
+        .warning(response.getUndoWarning());
+  }
+
+  private static Dialog reviewRecordDeletion(Request request) {
     String name = request.name();
     long before =
         request.field("before").isBlank()
             ? -1
             : Request.number("The offset", request.field("before"));
     long end = before < 0 ? Long.MAX_VALUE : before;
-    List<Partition> all = TopicViews.count(request, end).getPartitionsList();
+    var described = TopicViews.count(request, end);
+    List<Partition> all = described.getPartitionsList();
     List<Partition> partitions = chosen(request, all);
     var delete =
         TopicServiceDeleteRecordsRequest.newBuilder()
             .setName(name)
-            .setValidateOnly(!request.isConfirmed());
+            .setExpectedTopicId(described.getTopic().getId());
     partitions.forEach(
-        one -> delete.addTargetsBuilder().setPartition(one.getPartition()).setBeforeOffset(before));
-    var response = topics(request).deleteRecords(delete.build());
+        one ->
+            delete
+                .addTargetsBuilder()
+                .setPartition(one.getPartition())
+                .setBeforeOffset(before < 0 ? one.getHighWatermark() : before));
+    var response = topics(request).deleteRecords(delete.clone().setValidateOnly(true).build());
     var results = response.getResultsList();
     if (results.stream()
         .allMatch(
@@ -215,23 +240,21 @@ public final class TopicActions {
               .formatted(before < 0 ? "" : " before offset " + before));
     }
     RecordCount records = RecordCount.before(end, partitions);
-    if (request.isConfirmed()) {
-      return new Response.Redirect(Urls.topic(name, ""), "Deleted " + records + ".")
-          .warning(response.getUndoWarning());
-    }
     String command =
         "minikafka " + new ShellCommand("topic delete-records --before " + before, name);
     return new Dialog("Delete %s of %s?".formatted(records, name), Urls.topic(name, ""))
         .text(
             "They are in %s. Without a bucket, this cannot be undone."
                 .formatted(Counted.grouped(partitions.size(), "partition")))
-        .text(before < 0 ? "Records that arrive before you confirm are deleted too." : "")
+        .text(before < 0 ? "Records that arrive from now on are kept." : "")
         .warnings(response.getScheduleWarningsList())
         .script(
             partitions.size() == 1
                 ? command + " " + partitions.getFirst().getPartition()
                 : "for p in $(seq 0 %d); do %s $p; done".formatted(partitions.size() - 1, command))
         .review(request.form())
+        .previewed(delete.build())
+        .carry("count", records.toString())
         .destroy("Delete records");
   }
 
@@ -262,6 +285,7 @@ public final class TopicActions {
                         : "It cannot be undone."))
         .warnings(preview.getScheduleWarningsList())
         .command(new ShellCommand("topic delete", name))
+        .carry(ShownTopic.FIELD, preview.getTopic().getId())
         .destroy("Delete topic");
   }
 
@@ -273,6 +297,9 @@ public final class TopicActions {
 
   private static TopicServiceDeleteResponse delete(Request request, boolean validateOnly) {
     var delete = TopicServiceDeleteRequest.newBuilder().setName(request.name());
+    if (!validateOnly) {
+      delete.setExpectedTopicId(request.field(ShownTopic.FIELD));
+    }
     return topics(request).delete(delete.setValidateOnly(validateOnly).build());
   }
 }

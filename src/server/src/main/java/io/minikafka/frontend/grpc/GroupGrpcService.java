@@ -102,12 +102,21 @@ public class GroupGrpcService implements GroupService {
   private Uni<GroupServiceDeleteResponse> delete(GroupServiceDeleteRequest request, Access access) {
     return calls.ask(
         (controls, caller) ->
-            controls.deletions().group(caller, request.getGroup(), request.getValidateOnly()),
+            controls
+                .deletions()
+                .group(
+                    caller,
+                    request.getGroup(),
+                    request.getExpectedOffsetsDigest(),
+                    request.getValidateOnly()),
         deleted ->
             GroupServiceDeleteResponse.newBuilder()
+                .setOffsetsDigest(deleted.digest())
                 .addAllOffsets(
                     GroupChangeMessages.committed(
-                        deleted.stream().filter(one -> access.seesTopic(one.topic())).toList()))
+                        deleted.offsets().stream()
+                            .filter(one -> access.seesTopic(one.topic()))
+                            .toList()))
                 .build());
   }
 
@@ -122,10 +131,12 @@ public class GroupGrpcService implements GroupService {
                     caller,
                     request.getGroup(),
                     GroupChangeMessages.selections(request.getPartitionsList()),
+                    request.getExpectedOffsetsDigest(),
                     request.getValidateOnly()),
         deleted ->
             GroupServiceDeleteOffsetsResponse.newBuilder()
-                .addAllOffsets(GroupChangeMessages.committed(deleted))
+                .setOffsetsDigest(deleted.digest())
+                .addAllOffsets(GroupChangeMessages.committed(deleted.offsets()))
                 .build());
   }
 
@@ -166,6 +177,7 @@ public class GroupGrpcService implements GroupService {
                     controls.security().access(caller),
                     caller,
                     request.getGroup(),
+                    GroupChangeMessages.expectedResetAtMs(request),
                     request.getForce(),
                     request.getValidateOnly()),
         GroupChangeMessages::undone);

@@ -22,6 +22,7 @@ import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.frontend.grpc.convert.TailMessages;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.topic.TopicPrecondition;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
@@ -113,10 +114,12 @@ public class LogGrpcService implements LogService {
   @Override
   public Uni<LogServiceRepairPartitionResponse> repairPartition(
       LogServiceRepairPartitionRequest request) {
+    var topicId = new StringBuilder();
     List<String> warnings = new ArrayList<>();
     return calls.ask(
         (controls, caller) -> {
           warnings.addAll(controls.topics().scheduleWarnings(caller).ofRepair(request.getTopic()));
+          controls.topics().idOf(request.getTopic()).ifPresent(topicId::append);
           return LogMessages.action(request.getAction())
               .map(
                   action ->
@@ -125,6 +128,7 @@ public class LogGrpcService implements LogService {
                           .repair(
                               caller,
                               request.getTopic(),
+                              TopicPrecondition.ofId(request.getExpectedTopicId()),
                               request.getPartition(),
                               action,
                               request.getOffset(),
@@ -138,7 +142,10 @@ public class LogGrpcService implements LogService {
                                   .formatted(request.getActionValue()))));
         },
         repair ->
-            LogMessages.repaired(repair).toBuilder().addAllScheduleWarnings(warnings).build());
+            LogMessages.repaired(repair).toBuilder()
+                .setTopicId(topicId.toString())
+                .addAllScheduleWarnings(warnings)
+                .build());
   }
 
   @Override

@@ -99,7 +99,8 @@ final class RegistryCalls {
     return SchemaServiceDeleteResponse.newBuilder()
         .addAllVersions(
             request.getVersion() == 0
-                ? writes.deleteSubject(request.getSubject(), request.getPermanent())
+                ? writes.deleteSubject(
+                    request.getSubject(), request.getPermanent(), request.getExpectedVersionsList())
                 : List.of(
                     writes.deleteVersion(
                         request.getSubject(), request.getVersion(), request.getPermanent())))

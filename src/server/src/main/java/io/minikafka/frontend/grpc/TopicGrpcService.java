@@ -42,6 +42,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.TopicPrecondition;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
@@ -203,7 +204,11 @@ public class TopicGrpcService implements TopicService {
           restorable.set(topics.hasHistory());
           scheduleWarnings.addAll(topics.scheduleWarnings(caller).ofDeletion(request.getName()));
           return topics.delete(
-              caller, request.getName(), request.getValidateOnly(), warning::append);
+              caller,
+              request.getName(),
+              TopicPrecondition.ofId(request.getExpectedTopicId()),
+              request.getValidateOnly(),
+              warning::append);
         },
         field -> field,
         topic ->
@@ -233,6 +238,8 @@ public class TopicGrpcService implements TopicService {
                 .updateConfig(
                     caller,
                     request.getName(),
+                    new TopicPrecondition(
+                        request.getExpectedTopicId(), request.getExpectedSettingsMap()),
                     TopicMessages.changes(request),
                     request.getAllowScheduleConversion(),
                     request.getValidateOnly(),
@@ -255,7 +262,11 @@ public class TopicGrpcService implements TopicService {
     return ask(
         (topics, caller) ->
             topics.addPartitions(
-                caller, request.getName(), request.getPartitionCount(), request.getValidateOnly()),
+                caller,
+                request.getName(),
+                TopicPrecondition.ofId(request.getExpectedTopicId()),
+                request.getPartitionCount(),
+                request.getValidateOnly()),
         field -> path(field, ""),
         topic ->
             TopicServiceAddPartitionsResponse.newBuilder()
@@ -269,6 +280,7 @@ public class TopicGrpcService implements TopicService {
     var warning = new StringBuilder();
 
     List<String> scheduleWarnings = new ArrayList<>();
+    var topicId = new StringBuilder();
     List<LogStart> starts =
         request.getTargetsList().stream()
             .map(target -> new LogStart(target.getPartition(), target.getBeforeOffset()))
@@ -282,12 +294,19 @@ public class TopicGrpcService implements TopicService {
         (topics, caller) -> {
           scheduleWarnings.addAll(
               topics.scheduleWarnings(caller).ofRecordDeletion(request.getName()));
+          topics.idOf(request.getName()).ifPresent(topicId::append);
           return topics.deleteRecords(
-              caller, request.getName(), starts, request.getValidateOnly(), warning::append);
+              caller,
+              request.getName(),
+              TopicPrecondition.ofId(request.getExpectedTopicId()),
+              starts,
+              request.getValidateOnly(),
+              warning::append);
         },
         field -> field.equals("offset") ? "targets.before_offset" : "targets",
         done ->
             TopicServiceDeleteRecordsResponse.newBuilder()
+                .setTopicId(topicId.toString())
                 .setUndoWarning(warning.toString())
                 .addAllScheduleWarnings(scheduleWarnings)
                 .addAllResults(done.stream().map(TopicMessages::result).toList())

@@ -20,6 +20,7 @@ import io.minikafka.security.User;
 import io.minikafka.security.Users;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,9 @@ public class UserGrpcService implements UserService {
                 .setGroups(
                     caller,
                     request.getName(),
+                    request.hasExpectedGroups()
+                        ? Optional.of(Set.copyOf(request.getExpectedGroups().getNamesList()))
+                        : Optional.empty(),
                     Set.copyOf(request.getGroupsList()),
                     request.getValidateOnly()),
         _ -> UserServiceSetGroupsResponse.getDefaultInstance());

@@ -82,6 +82,24 @@ class DeadLetterQueuesTest {
   }
 
   @Test
+  void theScopeOfAValidationLeavesLaterLettersAlone() throws Exception {
+    start("group.dead-letter-auto-create", "true");
+    produce("a", "b");
+    work("g", 2, AcknowledgeType.REJECT);
+    await(() -> queues().written() == 2 && lag("g") == 0);
+    var validation = new DeadLetterQueues.RedriveRequest("g", List.of(), false, true);
+    List<LetterRange> scope = value(queues().redrive(Caller.BROKER, validation)).scope();
+    produce("later");
+    work("g", 1, AcknowledgeType.REJECT);
+    await(() -> queues().written() == 3 && lag("g") == 0);
+
+    var confirmed = new DeadLetterQueues.RedriveRequest("g", scope, false, false);
+
+    assertEquals(2, value(queues().redrive(Caller.BROKER, confirmed)).originals());
+    assertEquals(1, value(queues().redrive(Caller.BROKER, validation)).originals());
+  }
+
+  @Test
   void lettersReturnOnceAndOnlyToTheirGroup() throws Exception {
     start("group.dead-letter-auto-create", "true", "audit.enabled", "true");
     configure("other");

@@ -180,7 +180,8 @@ class DefaultQueueTest {
     broker.createTopic("jobs", 1, "cleanup.policy", "compact", "max.compaction.lag.ms", "60000");
     reject("old", "new");
     assertEquals(
-        new Redriven(2, 0, 0, List.of()), value(queues().redrive(Caller.BROKER, request(true))));
+        new Redriven(2, 0, 0, List.of(), List.of(new LetterRange("jobs", 0, 0, 2))),
+        value(queues().redrive(Caller.BROKER, request(true))));
     broker.moveClock(120_000);
     await(() -> value(queues().redrive(Caller.BROKER, request(true))).missing() == 1);
     assertEquals(new Redriven(1, 0, 1, List.of()), redrive());

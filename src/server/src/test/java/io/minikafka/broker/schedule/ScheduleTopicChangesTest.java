@@ -25,6 +25,7 @@ import io.minikafka.result.Result;
 import io.minikafka.security.TestAcls;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -215,7 +216,10 @@ class ScheduleTopicChangesTest {
 
   private Result<TopicDescription> change(
       String name, List<SettingChange> changes, boolean validateOnly) {
-    return topics().updateConfig(Caller.BROKER, name, changes, true, validateOnly, _ -> {}).join();
+    return topics()
+        .updateConfig(
+            Caller.BROKER, name, TopicPrecondition.NONE, changes, true, validateOnly, _ -> {})
+        .join();
   }
 
   private Result<TopicDescription> convert(String name, boolean validateOnly) {

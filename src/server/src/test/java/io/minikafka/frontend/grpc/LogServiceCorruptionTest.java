@@ -164,6 +164,7 @@ class LogServiceCorruptionTest {
     LogServiceRepairPartitionResponse plan = repaired(REPAIR_ACTION_SKIP, true);
     assertEquals(
         LogServiceRepairPartitionResponse.newBuilder()
+            .setTopicId(broker.topic(HarmedLog.NAME).orElseThrow().id().toString())
             .setRange(damage)
             .setLost(OffsetRange.newBuilder().setFromOffset(15).setToOffset(20))
             .setLogEndOffset(40)

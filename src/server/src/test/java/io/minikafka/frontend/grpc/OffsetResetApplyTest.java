@@ -286,14 +286,12 @@ class OffsetResetApplyTest extends GroupChangesBench {
   }
 
   @Test
-  void logStartThatPassedTheNewOffsetIsNamedInTheRefusal() throws IOException {
+  void offsetThatExpiredAfterPlanningIsRaisedToTheLogStart() throws IOException {
     String token = plan(reset("g", "a")).getToken();
     store("a", 1).force();
     store("a", 1).trimTo(1);
-    Refusal refusal = refused(() -> apply(token));
-    assertEquals("STATE_MOVED", refusal.reason());
-    assertEquals("the log of a-1 starts at 1 now, above 0", refusal.message());
-    assertEquals(Map.of(), committed("g"));
+    assertEquals(1, apply(token).getPartitions(1).getNewOffset());
+    assertEquals(Map.of("a-0", "0", "a-1", "1", "a-2", "0"), committed("g"));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.minikafka.it.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Prompts, warnings and output on a pseudo-terminal, against a broker with authentication. */
 class ConfirmationIT {
@@ -110,6 +113,69 @@ class ConfirmationIT {
     script("user set-groups eve --none --yes");
     script("user set-password eve --yes" + newPassword);
     assertEquals(1, WarmCommands.run(as("eve", "topic list").split(" ", -1)).exitCode());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          topic delete %s                        | topic delete %s --yes; topic create %s      | created again
+          topic delete-records %s 0 --before -1  | topic delete %s --yes; topic create %s      | created again
+          topic alter %s --config retention.ms=7 | topic delete %s --yes; topic create %s      | created again
+          group undo %s                          | group reset %s --to-offset 9 --yes          | reset again
+          group delete %s                        | group reset %s --to-offset 9 --yes          | have moved
+          """)
+  void aConfirmationIsRefusedIfItsPreviewIsOutdated(String line, String meanwhile, String reason)
+      throws Exception {
+    String name = "outdated-" + String.join("-", List.of(line.split(" ", -1)).subList(0, 2));
+    create(name);
+    script("group reset %s --topic %s --to-offset 5 --yes".formatted(name, name));
+    String screen =
+        terminal(
+            1,
+            as("admin", line.replace("%s", name)),
+            () -> {
+              for (String other : meanwhile.replace("%s", name).split("; ", -1)) {
+                script(other);
+              }
+              return "y";
+            });
+    assertShows(screen, reason + " since the preview; nothing was changed");
+    script("topic delete " + name + " --yes");
+  }
+
+  @Test
+  void severalNamesShareOnePreviewAndOneConfirmation() throws Exception {
+    for (String name : List.of("m1", "m2")) {
+      create(name);
+      script("group reset %s --topic %s --to-offset 5 --yes".formatted(name, name));
+    }
+    for (String kind : List.of("group", "topic")) {
+      refused(kind + " delete m1 m2 m1", "delete 2 " + kind + "s");
+      String mistyped = as("admin", kind + " delete m1 m3 --yes");
+      assertEquals(1, WarmCommands.run(mistyped.split(" ", -1)).exitCode());
+
+      String screen = terminal(0, as("admin", kind + " delete m1 m2"), () -> "y");
+
+      assertShows(screen.substring(0, screen.indexOf(PROMPT)), "m1", "m2");
+      assertEquals(screen.indexOf(PROMPT), screen.lastIndexOf(PROMPT));
+      assertFalse(script(kind + " list").matches("(?s).*\\bm[12]\\b.*"));
+    }
+  }
+
+  @Test
+  void creatingAnExistingTopicNamesTheDifferences() throws Exception {
+    script(
+        "topic create same --partitions 2 --config retention.ms=1d --config cleanup.policy=compact,delete");
+    String again = "topic create same --if-not-exists --config ";
+    assertEquals(
+        "",
+        run(as("admin", again + "retention.ms=24h --config cleanup.policy=Delete,compact")).err());
+    assertEquals(
+        "warning: same has 2 partitions, not 3\nwarning: same has retention.ms=1d, not 2d\n",
+        run(as("admin", again + "retention.ms=2d --partitions 3")).err());
+    script("topic delete same --yes");
   }
 
   @Test

@@ -34,7 +34,7 @@ public final class DeadLetterMessages {
     return GroupServiceListDeadLettersResponse.newBuilder()
         .setTopic(listing.topic())
         .addAllLetters(listing.page().letters().stream().map(DeadLetterMessages::letter).toList())
-        .addAllRemaining(remaining(listing.page().remaining()))
+        .addAllRemaining(messages(listing.page().remaining()))
         .setWaitingRecords(listing.waiting())
         .setBlockedReason(listing.problem().orElse(""))
         .addAllDropped(listing.dropped().stream().map(DeadLetterMessages::dropped).toList())
@@ -48,15 +48,17 @@ public final class DeadLetterMessages {
         .setRedrivenCount(redriven.originals())
         .setAppendedCount(redriven.copies())
         .setMissingCount(redriven.missing())
-        .addAllRemaining(remaining(redriven.remaining()))
+        .addAllRemaining(messages(redriven.remaining()))
+        .addAllScope(messages(redriven.scope()))
         .build();
   }
 
-  private static List<DeadLetterRange> remaining(List<LetterRange> ranges) {
+  private static List<DeadLetterRange> messages(List<LetterRange> ranges) {
     return ranges.stream()
         .map(
             one ->
                 DeadLetterRange.newBuilder()
+                    .setTopic(one.topic())
                     .setPartition(one.partition())
                     .setFromOffset(one.from())
                     .setToOffset(one.to())

@@ -2,9 +2,11 @@ package io.minikafka.frontend.grpc.convert;
 
 import static io.minikafka.frontend.grpc.convert.BrokerMessages.timestamp;
 
+import com.google.protobuf.Timestamp;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
+import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.GroupSetting;
 import io.minikafka.admin.v1.GroupState;
@@ -22,6 +24,7 @@ import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.result.GroupSummary;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Converts changes to groups and their offsets to and from gRPC messages. Stateless. */
 public final class GroupChangeMessages {
@@ -74,6 +77,13 @@ public final class GroupChangeMessages {
         .addAllPartitions(resets(reset.partitions()))
         .setChangedPartitionCount(reset.changed())
         .build();
+  }
+
+  public static OptionalLong expectedResetAtMs(GroupServiceUndoOffsetResetRequest request) {
+    Timestamp at = request.getExpectedResetAt();
+    return request.hasExpectedResetAt()
+        ? OptionalLong.of(at.getSeconds() * 1000 + at.getNanos() / 1_000_000)
+        : OptionalLong.empty();
   }
 
   public static GroupServiceUndoOffsetResetResponse undone(UndoneReset reset) {

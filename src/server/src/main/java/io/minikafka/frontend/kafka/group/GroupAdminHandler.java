@@ -125,7 +125,7 @@ final class GroupAdminHandler {
     return broker
         .controls()
         .deletions()
-        .group(call.caller(), name, false)
+        .group(call.caller(), name, "", false)
         .thenApply(
             result ->
                 result instanceof Result.Refused<?>(var why)

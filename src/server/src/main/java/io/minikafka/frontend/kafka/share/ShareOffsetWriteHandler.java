@@ -5,6 +5,7 @@ import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.offsets.CommittedPartition;
+import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.PartitionOffset;
 import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
@@ -157,7 +158,8 @@ record ShareOffsetWriteHandler(KafkaBroker broker) {
                             : broker
                                 .controls()
                                 .deletions()
-                                .offsets(call.caller(), group, topics, false)));
+                                .offsets(call.caller(), group, topics, "", false)
+                                .thenApply(result -> result.map(GroupDeletion.Deleted::offsets))));
   }
 
   private static DeleteShareGroupOffsetsResponseData markUnused(
