@@ -220,7 +220,7 @@ class ConsoleLoginIT {
               "ALTER TOPIC hidden: topics/hidden/add-partitions",
               "DELETE CLUSTER *: topics/hidden/delete",
               "DELETE TOPIC hidden: topics/hidden/delete-records",
-              "ALTER_CONFIGS TOPIC hidden: topics/hidden/configure",
+              "ALTER_CONFIGS TOPIC hidden: topics/hidden/configure, topics/hidden/jobs/convert",
               "READ GROUP g: ",
               "READ TOPIC hidden: groups/reset, groups/undo",
               "DELETE GROUP g: groups/delete",
