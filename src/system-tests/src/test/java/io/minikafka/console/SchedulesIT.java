@@ -167,6 +167,29 @@ class SchedulesIT {
   }
 
   @Test
+  void aConfirmationLeavesALaterScheduleOfTheSameNameAlone() {
+    createSchedule("again", order(1, 1));
+    browser.open("/ui/topics/again/jobs/cancel-matches?q=order").sees("Cancel 1 job of again?");
+    deleteTopic("again");
+    createTopic("again", TARGET, "again.out");
+    append("again", order(2, 1));
+    browser.press("Cancel job").await("its result", () -> browser.count(".alert") > 0);
+    assertEquals(List.of(order(2, 1)), waiting("again"));
+  }
+
+  @Test
+  void aConversionLeavesALaterTopicOfTheSameNameAlone() {
+    createTopic("twice.out");
+    createTopic("twice");
+    browser.open("/ui/topics/twice/jobs/convert").fill("target", "twice.out").press("Review");
+    browser.sees("cannot be undone");
+    deleteTopic("twice");
+    createTopic("twice");
+    browser.press("Convert").seesIn(".alert.bad", "twice");
+    browser.open("/ui/topics/twice/settings").sees("Convert to schedule");
+  }
+
+  @Test
   void aPauseWithOverdueJobsIsNamedUntilItEnds() throws Exception {
     createSchedule("held");
     browser.open("/ui/topics/held/jobs").sees("No waiting jobs").press("Pause");
@@ -341,7 +364,7 @@ class SchedulesIT {
   }
 
   private static void screenshot(String name) throws Exception {
-    browser.script("document.querySelector('#job-results')?.scrollIntoView()");
+
     browser.screenshotWithPhone(name);
   }
 

@@ -13,6 +13,7 @@ import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.view.ScheduleViews;
+import io.minikafka.console.view.ShownTopic;
 import io.minikafka.console.view.Urls;
 import io.minikafka.text.Pasted;
 
@@ -38,7 +39,9 @@ final class ConvertAction {
     if (ScheduleViews.find(request, name).isPresent()) {
       throw Request.invalid(name + " is a schedule already. Change its target under Settings.");
     }
-    if (!request.isConfirmed()) {
+    if (request.isConfirmed()) {
+      update.setExpectedTopicId(request.field(ShownTopic.FIELD));
+    } else {
       update.setValidateOnly(true).setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
     }
     var response = TopicServiceGrpc.newBlockingStub(request.admin()).updateConfig(update.build());
@@ -54,6 +57,7 @@ final class ConvertAction {
             new ShellCommand("topic alter", name)
                 .option("--config", ScheduleViews.TARGET + "=" + target))
         .review(request.form())
+        .carry(ShownTopic.FIELD, response.getTopic().getId())
         .destroy("Convert");
   }
 

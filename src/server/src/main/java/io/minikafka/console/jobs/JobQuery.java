@@ -13,10 +13,7 @@ import io.minikafka.console.records.SearchForm;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.Urls;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -73,27 +70,7 @@ record JobQuery(RecordQuery search) {
     return at("").with(AFTER_OFFSET, job.getOffset()).with(AFTER_DUE, job.getTimestampMs());
   }
 
-  /** The range as instants, because a time such as +1h selects more jobs with every moment. */
-  Map<String, String> fixedRange() {
-    Map<String, String> range = new HashMap<>();
-    for (String name : List.of(FROM, UNTIL)) {
-      range.put(name, DueTime.parse(get(name)).map(Instant::toString).orElse(""));
-    }
-    return range;
-  }
-
-  /** Replaces the range with a {@link #fixedRange} among these values. */
-  JobQuery within(Map<String, String> values) {
-    Url url = search.url();
-    for (String name : List.of(FROM, UNTIL)) {
-      url = url.with(name, values.getOrDefault(name, get(name)));
-    }
-    return new JobQuery(new RecordQuery(search.topic(), url));
-  }
-
-  /**
-   * @param maxJobs 0 for all
-   */
+  /** A time such as +1h becomes an instant here, so a repeated request selects no further jobs. */
   ScheduleServiceListJobsRequest.Builder request(int maxJobs, int payloadBytes) {
     var conditions = search.conditions().setMaxRecords(maxJobs).setMaxPayloadBytes(payloadBytes);
     DueTime.parse(get(FROM)).map(Formats::toProto).ifPresent(conditions::setFromTime);

@@ -16,22 +16,21 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.ScheduleViews;
+import io.minikafka.console.view.ShownTopic;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
- * Changes all jobs that match a search. The confirmation carries the offset at which its preview
- * ended, so it leaves alone the jobs that were added or replaced since.
+ * Changes all jobs that match a search. The confirmation carries the times of its preview, and the
+ * offset at which that ended. So it leaves alone the jobs that were added or replaced since.
  */
 record MatchingJobsAction(JobChange change) {
   private static final int SHOWN_JOBS = 5;
   private static final int COUNTED_JOBS = 1_000;
   private static final int CALL_MINUTES = 2;
-  private static final String BEFORE = "before";
+
   private static final String COUNT = "count";
   private static final Progress PROGRESS = Progress.initial("job-progress", "Starting…");
 
@@ -48,8 +47,8 @@ record MatchingJobsAction(JobChange change) {
 
   Dialog ask(Request request) {
     JobQuery query = JobQuery.of(request);
-    Map<String, String> range = query.fixedRange();
-    var list = query.within(range).request(COUNTED_JOBS, RecordCells.PAYLOAD_BYTES);
+    String topicId = ShownTopic.id(request, request.name());
+    var list = query.request(COUNTED_JOBS, RecordCells.PAYLOAD_BYTES);
     list.getSearchBuilder().addAllColumns(query.search().columns());
     var found = new FoundJobs();
     ScheduleServiceGrpc.newBlockingStub(request.admin())
@@ -60,35 +59,42 @@ record MatchingJobsAction(JobChange change) {
     if (count == 0) {
       return new Dialog("No waiting job matches", query.at(""));
     }
+    list.setBeforeOffset(found.endOffset())
+        .getSearchBuilder()
+        .clearColumns()
+        .clearMaxRecords()
+        .setMaxPayloadBytes(1);
     String jobs = (found.hasMore() ? "at least " : "") + Counted.grouped(count, "job");
     Dialog dialog =
         change
             .confirmation(jobs + " of " + request.name(), query.at(""), count > 1)
             .add(found.table("selected jobs", query.search()).first(SHOWN_JOBS))
             .text("Jobs that are added or replaced after this preview are left alone.")
-            .carry(BEFORE, Long.toString(found.endOffset()))
+            .previewed(list.build())
+            .carry(ShownTopic.FIELD, topicId)
             .carry(COUNT, Integer.toString(count));
-    range.forEach(dialog::carry);
+
     found.notes().forEach(dialog::add);
     String warning = change.warning(ScheduleViews.require(request));
     return warning.isEmpty() ? dialog : dialog.add(Alert.warning(warning));
   }
 
   Response start(Request request) {
+    ShownTopic.require(request, request.name());
     JobQuery query = JobQuery.of(request);
-    var dialog = new Dialog("Jobs of " + request.name(), query.at("")).add(PROGRESS);
-    Stream.concat(Stream.of(BEFORE, COUNT), query.fixedRange().keySet().stream())
-        .forEach(name -> dialog.carry(name, request.field(name)));
-    return dialog.running(query.at(path() + "/run"));
+    return new Dialog("Jobs of " + request.name(), query.at(""))
+        .add(PROGRESS)
+        .previewed(selection(request))
+        .carry(COUNT, request.field(COUNT))
+        .running(query.at(path() + "/run"));
+  }
+
+  private static ScheduleServiceListJobsRequest selection(Request request) {
+    return request.previewed(ScheduleServiceListJobsRequest.parser());
   }
 
   Response run(Request request) {
-    var list =
-        JobQuery.of(request)
-            .within(request.form())
-            .request(0, 1)
-            .setBeforeOffset(Request.number("The offset", request.field(BEFORE)))
-            .build();
+    ScheduleServiceListJobsRequest list = selection(request);
     long previewed = Request.number("The count", request.field(COUNT));
     return new Response.Updates(page -> run(request, list, previewed, page));
   }
