@@ -112,9 +112,12 @@ public final class Checks {
         ids.stream().map(id -> id.substring(0, Math.min(id.length(), NAMED_CHARS))).toList();
     return refuse(
         BrokerError.GROUP_IN_USE,
-        "group %s has %s: %s"
+        "group %s has %s: %s%s"
             .formatted(
-                group.name, Counted.of(ids.size(), "member"), Listing.of(shortIds, NAMED_MEMBERS)));
+                group.name,
+                Counted.of(ids.size(), "member"),
+                Listing.of(shortIds, NAMED_MEMBERS),
+                group.lingeringMembers().map(" (%s)"::formatted).orElse("")));
   }
 
   /** Answers the request if there is something against it. */

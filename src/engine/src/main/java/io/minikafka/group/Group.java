@@ -8,6 +8,7 @@ import io.minikafka.result.CoordinatorError;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -136,6 +137,11 @@ public abstract class Group extends Timed {
 
   /** The sorted ids of the members that make {@link #isInUse} true. */
   protected abstract List<String> memberIds();
+
+  /** Explains why members that have stopped cleanly may still be in the group. */
+  protected Optional<String> lingeringMembers() {
+    return Optional.empty();
+  }
 
   protected abstract List<MemberView> describeMembers(long nowMs);
 

@@ -18,6 +18,7 @@ import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.Worker;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -68,6 +69,17 @@ class JobQueuesTest {
     rig.advanceMs(0);
     assertEquals("late", waiting.job().orElseThrow().value());
     assertEquals(generation, rig.describe().orElseThrow().summary().generation());
+  }
+
+  @Test
+  void refusedDeletionSaysWhenAStoppedWorkerLeaves() {
+    assertEquals(Optional.empty(), rig.take());
+
+    var refused =
+        (Result.Refused<?>) rig.ask(ticket -> new GroupEvent.DeleteGroup(ticket, "g", false));
+    assertEquals(
+        "group g has 1 member: http:ann:t (HTTP workers leave 45 s after their last request or lock)",
+        refused.refusal().message());
   }
 
   @Test

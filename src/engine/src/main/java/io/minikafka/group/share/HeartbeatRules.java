@@ -69,7 +69,8 @@ final class HeartbeatRules {
    * none: each change of it would be written to the offsets log.
    */
   Optional<GroupResult.Refused> join(String member, String topic) {
-    var join = new Heartbeat(member, Heartbeat.JOIN, null, "http", "", List.of(topic));
+    var join =
+        new Heartbeat(member, Heartbeat.JOIN, null, ShareMember.HTTP_CLIENT, "", List.of(topic));
     return Checks.groupName(table, name)
         .or(
             () ->

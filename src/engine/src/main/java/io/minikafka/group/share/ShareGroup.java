@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -233,6 +234,15 @@ final class ShareGroup extends Group {
   @Override
   public boolean isInUse() {
     return !members.isEmpty();
+  }
+
+  @Override
+  protected Optional<String> lingeringMembers() {
+    return members().stream().anyMatch(member -> member.clientId().equals(ShareMember.HTTP_CLIENT))
+        ? Optional.of(
+            "HTTP workers leave %d s after their last request or lock"
+                .formatted(table.config(name).shareSessionMs() / 1000))
+        : Optional.empty();
   }
 
   @Override

@@ -11,6 +11,9 @@ import java.util.List;
  */
 public record ShareMember(
     String id, String rack, String clientId, String host, List<String> topics) {
+  /** The client ID of a member that stands for HTTP workers. */
+  static final String HTTP_CLIENT = "http";
+
   public ShareMember {
     topics = List.copyOf(topics);
   }
