@@ -38,7 +38,7 @@ paths:
           schema: {type: boolean, default: false}
         - name: header
           in: query
-          description: Further HTTP headers to keep. Credentials and cookies are never kept.
+          description: Further HTTP headers to keep. Credentials and cookies are refused.
           schema: {type: array, items: {type: string}}
         - name: Minikafka-Headers
           in: header
@@ -72,7 +72,7 @@ paths:
     post:
       operationId: next
       summary: Lock the next job
-      description: Needs read on the group and the topic. Creates the share group.
+      description: Needs read on the group and the topic. Creates the share group. Refuses a schedule; name its target.
       parameters:
         - {name: group, in: path, required: true, schema: {type: string}}
         - $ref: "#/components/parameters/topic"

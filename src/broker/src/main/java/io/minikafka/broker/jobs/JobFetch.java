@@ -122,8 +122,19 @@ final class JobFetch<H> {
     return data.topics()
         .topic(topic)
         .filter(found -> !found.isInternal())
-        .map(Result::done)
+        .map(this::checkNotSchedule)
         .orElseGet(() -> Result.refused(Refusal.unknownTopic(topic)));
+  }
+
+  /** A schedule's own records include the jobs that are cancelled or not due yet. */
+  private Result<Topic> checkNotSchedule(Topic found) {
+    Optional<String> target = found.entry().own().scheduleTarget();
+    return target.isEmpty()
+        ? Result.done(found)
+        : Result.refused(
+            BrokerError.INVALID_REQUEST,
+            "Topic '%s' is a schedule; take its due jobs from its target '%s'"
+                .formatted(topic, target.get()));
   }
 
   private void fetchFrom(Topic found) {

@@ -1,10 +1,12 @@
 package io.minikafka.frontend.jobs;
 
+import io.minikafka.broker.HttpUse;
 import io.minikafka.frontend.grpc.BrokerAccess;
 import io.minikafka.frontend.grpc.http.JobPaths;
 import io.minikafka.net.http.HttpSettings;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 
@@ -23,36 +25,34 @@ public final class JobAdmission {
   private final BrokerAccess broker;
   private final JobObserver observer;
   private final Semaphore places;
+  private final int reservedPlaces;
 
   public JobAdmission(BrokerAccess broker, HttpSettings settings, JobObserver observer) {
     this.broker = broker;
     this.observer = observer;
     this.places = new Semaphore(settings.maxConnections() / 2);
+    this.reservedPlaces = places.availablePermits() / 32;
   }
 
   public void install(Router router) {
-    router.route().order(LIMIT_ORDER).handler(this::limit);
-    router
-        .route()
-        .order(MEASURE_ORDER)
-        .handler(
-            routing -> {
-              if (JobPaths.contains(routing.normalizedPath())) {
-                measure(routing);
-              }
-              routing.next();
-            });
+    JobRoutes.onJobPaths(router, LIMIT_ORDER, this::limit);
+    JobRoutes.onJobPaths(
+        router,
+        MEASURE_ORDER,
+        (routing, route) -> {
+          measure(routing, route);
+          routing.next();
+        });
   }
 
-  private void limit(RoutingContext routing) {
-    if (!JobPaths.contains(routing.normalizedPath())) {
-      routing.next();
-    } else if (broker.http().filter(use -> !use.hasRoomForStream()).isEmpty()
+  private void limit(RoutingContext routing, Optional<JobRoute> route) {
+    if (broker.http().map(HttpUse::hasRoomForStream).orElse(true)
+        && places.availablePermits() > placesToLeave(route.orElse(JobRoute.SEND))
         && places.tryAcquire()) {
       routing.addEndHandler(_ -> places.release());
       routing.next();
     } else {
-      measure(routing);
+      measure(routing, route);
       JobPaths.refuse(
           routing,
           429,
@@ -60,10 +60,20 @@ public final class JobAdmission {
     }
   }
 
-  private void measure(RoutingContext routing) {
-    IntConsumer onResponse =
-        observer.onRequest(
-            JobRoute.of(routing.normalizedPath()).map(JobRoute::label).orElse("unknown"));
+  /**
+   * Receipts come first, because a finished job runs again if its receipt is late. Workers come
+   * before senders, so that a flood of jobs cannot stop the queue from draining.
+   */
+  private int placesToLeave(JobRoute route) {
+    return switch (route) {
+      case SEND -> 2 * reservedPlaces;
+      case NEXT -> reservedPlaces;
+      case ACCEPT, RELEASE, REJECT, RENEW -> 0;
+    };
+  }
+
+  private void measure(RoutingContext routing, Optional<JobRoute> route) {
+    IntConsumer onResponse = observer.onRequest(route.map(JobRoute::label).orElse("unknown"));
     routing.addHeadersEndHandler(_ -> onResponse.accept(routing.response().getStatusCode()));
   }
 }

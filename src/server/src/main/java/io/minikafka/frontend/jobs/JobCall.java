@@ -94,6 +94,7 @@ final class JobCall {
         CallAuthentication.check(request(), client, PROTOCOL, controls.security().authenticator()),
         result -> {
           login = JobError.orThrow(result);
+          checkLogin();
           OpenCalls.of(request()).ifPresent(OpenCalls::authenticated);
           dispatch(handler, login.principal(), login.groups(), client);
         });
@@ -166,12 +167,16 @@ final class JobCall {
 
   /** Checks the login and the ACLs as they are now, so call it again after a long wait. */
   void authorize(Operation operation, ResourceType type, String name) {
-    if (login != null && (login.isRevoked() || login.isExpired())) {
-      throw new JobError(401, login.whyEnded());
-    }
+    checkLogin();
     var denial = data().security().access(caller()).check(operation, type, name);
     if (denial.isPresent()) {
       throw JobError.of(denial.get());
+    }
+  }
+
+  private void checkLogin() {
+    if (login != null && (login.isRevoked() || login.isExpired())) {
+      throw new JobError(401, login.whyEnded());
     }
   }
 

@@ -51,6 +51,12 @@ final class JobHeaders {
    * @param alsoKept the names of further HTTP headers to store
    */
   static List<Header> ofRequest(MultiMap http, List<String> alsoKept) {
+    for (String name : alsoKept) {
+      if (NEVER_KEPT.contains(name.toLowerCase(Locale.ROOT))) {
+        throw JobError.badRequest(
+            "The header '%s' is a credential, which is never stored".formatted(name));
+      }
+    }
     List<Header> headers = new ArrayList<>();
     http.getAll(HEADERS).forEach(form -> headers.addAll(FormEncoding.decodePairs(form)));
     for (Map.Entry<String, String> header : http) {
@@ -65,7 +71,7 @@ final class JobHeaders {
   private static boolean isKept(String name, List<String> alsoKept) {
     return KEPT.contains(name)
         || KEPT_PREFIXES.stream().anyMatch(name::startsWith)
-        || (alsoKept.stream().anyMatch(name::equalsIgnoreCase) && !NEVER_KEPT.contains(name));
+        || alsoKept.stream().anyMatch(name::equalsIgnoreCase);
   }
 
   /** Returns the response headers that describe a record: all but those of its delivery. */

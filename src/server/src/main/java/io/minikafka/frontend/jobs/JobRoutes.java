@@ -12,6 +12,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** Adds the routes for jobs to the HTTP port, and passes each request to its handler. */
 public final class JobRoutes {
@@ -30,16 +31,27 @@ public final class JobRoutes {
   }
 
   public void install(Router router) {
-    router.route().order(ROUTE_ORDER).handler(this::serve);
+    onJobPaths(router, ROUTE_ORDER, this::serve);
   }
 
-  private void serve(RoutingContext routing) {
-    String path = routing.normalizedPath();
-    if (!JobPaths.contains(path)) {
-      routing.next();
-      return;
-    }
-    Optional<JobRoute> route = JobRoute.of(path);
+  /** The handler gets no route if the path has one of the prefixes but is otherwise unknown. */
+  static void onJobPaths(
+      Router router, int order, BiConsumer<RoutingContext, Optional<JobRoute>> handler) {
+    router
+        .route()
+        .order(order)
+        .handler(
+            routing -> {
+              String path = routing.normalizedPath();
+              if (JobPaths.contains(path)) {
+                handler.accept(routing, JobRoute.of(path));
+              } else {
+                routing.next();
+              }
+            });
+  }
+
+  private void serve(RoutingContext routing, Optional<JobRoute> route) {
     if (route.isPresent()) {
       new JobCall(broker, routing, route.get()).start(this::handle);
     } else {

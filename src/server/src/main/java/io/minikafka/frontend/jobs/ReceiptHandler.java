@@ -3,8 +3,6 @@ package io.minikafka.frontend.jobs;
 import io.minikafka.broker.jobs.JobQueues;
 import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.group.share.Acknowledgement;
-import io.minikafka.security.Operation;
-import io.minikafka.security.ResourceType;
 
 /** Accepts, releases, rejects or renews the attempt that a receipt names. */
 final class ReceiptHandler {
@@ -18,7 +16,6 @@ final class ReceiptHandler {
                     JobError.badRequest(
                         "The receipt is malformed; use the job's %s header as it is"
                             .formatted(JobHeaders.RECEIPT)));
-    call.authorize(Operation.READ, ResourceType.GROUP, receipt.group());
     call.await(
         new JobQueues(call.data()).settle(call.caller(), receipt, action),
         result -> {

@@ -12,24 +12,28 @@ import io.minikafka.partition.Partition;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.Header;
-import io.minikafka.result.Echo;
 import io.minikafka.security.Operation;
 import io.minikafka.security.ResourceType;
 import io.minikafka.serde.ClientHash;
 import io.minikafka.text.Times;
 import io.minikafka.topic.Topic;
+import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 
 /**
  * Appends a request's body as one record, and responds when it is fsynced. All that can be checked
  * without the body is checked first, so a refused request takes no memory.
  */
 final class SendHandler {
+  /** The unescaped plus sign of a delay or a UTC offset, which form decoding turns into a space. */
+  private static final Pattern LOST_PLUS = Pattern.compile("(^|:[\\d.]+) (?=\\d)");
+
   private final long bodyTimeoutMs;
   private final InstantSource clock;
   private final Semaphore waitingBodies = new Semaphore(RequestBody.MAX_WAITING);
@@ -67,14 +71,21 @@ final class SendHandler {
     if (topic.isInternal()) {
       throw new JobError(403, "Cannot write to internal topic '%s'".formatted(name));
     }
-    if (call.parameters().bytes("at").isPresent()
-        && !topic.partitions().getFirst().settings().timestamps().dueTimes()) {
+    if (hasDueTime(call) && !isSchedule(topic)) {
       throw JobError.badRequest(
           "Topic '%s' is not a schedule, so it would deliver the job at once; 'at' needs a topic with schedule.target.topic"
               .formatted(name));
     }
     call.checkQuota(call.data().security().quotas().produce(), "produce");
     return topic;
+  }
+
+  private static boolean hasDueTime(JobCall call) {
+    return call.parameters().bytes("at").isPresent();
+  }
+
+  private static boolean isSchedule(Topic topic) {
+    return topic.partitions().getFirst().settings().timestamps().dueTimes();
   }
 
   private RawRecord withoutValue(JobCall call) {
@@ -104,8 +115,7 @@ final class SendHandler {
 
   private long dueTimestamp(String at) {
     try {
-      // Form decoding has turned an unescaped plus sign into a space.
-      return Times.dueTimestamp(Echo.of(at.replace(' ', '+')), clock.instant());
+      return Times.dueTimestamp(LOST_PLUS.matcher(at).replaceAll("$1+"), clock.instant());
     } catch (IllegalArgumentException e) {
       throw JobError.badRequest("at: " + e.getMessage());
     }
@@ -121,7 +131,13 @@ final class SendHandler {
 
   private void append(JobCall call, RawRecord record, RequestBody body) {
     // The login, the ACLs or the topic may have changed while the body arrived.
-    Partition partition = partition(writableTopic(call), record);
+    Topic topic = writableTopic(call);
+    ByteBuffer value = record.value();
+    if (value != null && !value.hasRemaining() && isSchedule(topic) && !hasDueTime(call)) {
+      throw JobError.badRequest(
+          "An empty body is a job that runs now; add null=true to cancel the job, or 'at' to send it");
+    }
+    Partition partition = partition(topic, record);
     call.checkLease();
     CheckedBatch batch =
         switch (body.replaceWithBatch(record)) {

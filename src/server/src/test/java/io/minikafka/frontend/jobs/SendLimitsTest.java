@@ -19,6 +19,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -190,6 +191,29 @@ class SendLimitsTest {
     }
     server.post("/v1/topics/mails/invented", "");
     assertEquals(List.of("send 429", "send 200", "send 200", "unknown 404"), server.responses);
+  }
+
+  @Test
+  void sendersLeavePlacesForWorkers() throws Exception {
+    server.post(PATH, "job");
+    String next = "/v1/groups/mailers/topics/mails/next?wait=0s";
+    List<Socket> senders = new ArrayList<>();
+    try {
+      for (int i = 0; i < JobServer.DEFAULTS.maxConnections(); i++) {
+        senders.add(server.open(HALF));
+      }
+      Poll.await(() -> Collections.frequency(List.copyOf(server.responses), "send 429") >= 128);
+
+      var job = server.post(next, "");
+      assertEquals(200, job.statusCode(), job.body());
+      assertEquals(204, new HttpWorker(server).settle(job, "accept"));
+      // 120 of the 128 places are open to senders.
+      Poll.await(() -> Collections.frequency(List.copyOf(server.responses), "send 429") == 136);
+    } finally {
+      for (Socket sender : senders) {
+        sender.close();
+      }
+    }
   }
 
   /** Reads a response whose body is a flat JSON object. */

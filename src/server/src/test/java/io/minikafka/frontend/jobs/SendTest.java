@@ -21,8 +21,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -172,6 +175,32 @@ class SendTest {
   }
 
   @Test
+  void dueTimeMayContainSpaces() {
+    LocalDate day = LocalDate.now(ZoneOffset.UTC).plusDays(2);
+    Map.of(
+            "%2009:00%20%5BAsia/Tokyo%5D", "T00:00:00Z",
+            "+09:00+01:00", "T08:00:00Z",
+            "T09:00:00.5+01:00", "T08:00:00.5Z")
+        .forEach(
+            (time, utc) -> {
+              var response = server.post(LATER + "?key=spaces&at=" + day + time, "job");
+              assertEquals(200, response.statusCode(), response.body());
+              assertEquals(
+                  Instant.parse(day + utc).toEpochMilli(),
+                  stored("mails.later", response, RawRecord::timestamp));
+            });
+  }
+
+  @Test
+  void refusesToRunAJobWhoseCancellationLacksItsParameter() {
+    assertError(400, "null=true", server.post(LATER + "?key=empty", ""));
+
+    assertEquals(200, server.post(LATER + "?key=empty&at=now", "").statusCode());
+    assertEquals(200, server.post(LATER + "?key=empty", "job").statusCode());
+    assertEquals(200, server.post(MAILS + "?key=empty", "").statusCode());
+  }
+
+  @Test
   void storesRecordHeadersInOrder() {
     var response = server.post(MAILS, "job", JobHeaders.HEADERS, "a=1&b=%FF&a&c=&%C3%A9=x+y");
 
@@ -193,12 +222,19 @@ class SendTest {
       "X-Other", "o",
       "X-Shop", "mine"
     };
-    String named = "?header=x-SHOP&header=Authorization&header=cookie&header=content-type";
+    String named = "?header=x-SHOP&header=content-type";
 
     assertEquals(
         "content-type=application%2Fjson&stripe-signature=t%3D1%2Cv1%3D2&traceparent=00&webhook-id=w"
             + "&x-github-event=push&x-hub-signature-256=s&x-shop=mine",
         described("mails", server.post(MAILS + named, "{}", headers)).get(JobHeaders.HEADERS));
+  }
+
+  @Test
+  void refusesToKeepACredential() {
+    for (String name : List.of("Authorization", "cookie", "proxy-authorization")) {
+      assertError(400, "is a credential", server.post(MAILS + "?header=" + name, "{}"));
+    }
   }
 
   @Test

@@ -179,6 +179,17 @@ class WorkerTest {
   }
 
   @Test
+  void scheduleHandsOutNoJobBeforeItsTime() {
+    broker.createTopic("later", 1, "schedule.target.topic", "jobs");
+    server.post("/v1/topics/later/records?key=a&at=%2B1d", "tomorrow");
+    server.post("/v1/topics/later/records?key=b&at=now", "today");
+
+    SendTest.assertError(
+        400, "its target 'jobs'", server.post("/v1/groups/workers/topics/later/next", ""));
+    assertEquals("today#1", name(worker.take()));
+  }
+
+  @Test
   void skipsMarkersAndAbortedJobsWithoutWaiting() throws Exception {
     try (var producer = broker.producer("transactional.id", "t", "linger.ms", "0")) {
       producer.initTransactions();
