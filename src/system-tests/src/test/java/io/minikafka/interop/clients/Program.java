@@ -23,10 +23,15 @@ public record Program(List<String> command) {
   /** Debian's Python packages are visible only to Debian's interpreter. */
   private static final String PYTHON = System.getProperty("interop.python", "/usr/bin/python3");
 
+  /** Skips the test unless the program is installed. */
+  public static Program installed(String name, String versionFlag) throws InterruptedException {
+    assumeSucceeds(name, versionFlag);
+    return new Program(List.of(name));
+  }
+
   /** Skips the test unless kcat is installed. */
   static Program kcat() throws InterruptedException {
-    assumeSucceeds("kcat", "-V");
-    return new Program(List.of("kcat"));
+    return installed("kcat", "-V");
   }
 
   /** Skips the test unless the comma-separated modules are installed. */
@@ -54,8 +59,7 @@ public record Program(List<String> command) {
 
   /** Skips the test unless buf is installed. */
   static Program buf() throws InterruptedException {
-    assumeSucceeds("buf", "--version");
-    return new Program(List.of("buf"));
+    return installed("buf", "--version");
   }
 
   /** Skips the test unless the module is on NODE_PATH. */

@@ -35,8 +35,11 @@ class StandbySendIT extends SendContract {
     standbyPort = FreePorts.next();
     start(dir, "leader", FreePorts.next()).awaitOutput(" serves: ");
     start(dir, "standby", standbyPort).awaitOutput(" stands by: ");
-    var created =
-        WarmCommands.run("topic", "create", "mails", "--admin", "127.0.0.1:" + standbyPort);
+    createTopic("mails");
+  }
+
+  private static void createTopic(String name) throws IOException {
+    var created = WarmCommands.run("topic", "create", name, "--admin", "127.0.0.1:" + standbyPort);
     assertEquals(0, created.exitCode(), created::err);
   }
 
@@ -80,9 +83,26 @@ class StandbySendIT extends SendContract {
     }
   }
 
-  private HttpResponse<Void> call(HttpClient client, String path) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + standbyPort + "/v1/" + path);
-    return client.send(post(0).uri(uri).build(), BodyHandlers.discarding());
+  /** The default wait is longer than the request timeouts of both brokers. */
+  @Test
+  void aWorkerWaitsItsWholeTimeAndGetsTheLargestJob() throws Exception {
+    createTopic("large");
+    String next = "groups/mailers/topics/large/next";
+    try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      assertEquals(204, call(client, next).statusCode());
+
+      var send = post(1 << 20).uri(uri("topics/large/records")).build();
+      assertEquals(200, client.send(send, BodyHandlers.discarding()).statusCode());
+      assertEquals(1 << 20, call(client, next).body().length);
+    }
+  }
+
+  private HttpResponse<byte[]> call(HttpClient client, String path) throws Exception {
+    return client.send(post(0).uri(uri(path)).build(), BodyHandlers.ofByteArray());
+  }
+
+  private static URI uri(String path) {
+    return URI.create("http://127.0.0.1:" + standbyPort + "/v1/" + path);
   }
 
   @Test
