@@ -46,6 +46,7 @@ class LongNamesIT {
       groups groups/lag?group=%2$s groups/members?group=%2$s groups/rebalances?group=%2$s
       groups/configs?group=%3$s groups/lag?group=%3$s groups/dead-letters?group=%3$s
       groups/reset?group=%2$s transactions transactions/detail?id=%2$s connections
+      connections/client connections/user
       users acls quotas audit broker verify backup bucket account login
       """
           .formatted(TOPIC, GROUP, QUEUE);

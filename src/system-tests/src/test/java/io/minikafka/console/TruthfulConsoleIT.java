@@ -275,7 +275,7 @@ class TruthfulConsoleIT {
             "connections by client, user and address",
             TruthfulConsoleIT::countConnections,
             "tbody",
-            "counted admin 127.0.0.1:"));
+            "counted 127.0.0.1:"));
   }
 
   static Stream<Case> topics() {

@@ -57,8 +57,6 @@ public final class ConnectionViews {
     var table =
         new Table<>("connections", connections)
             .text("Client", one -> Cell.text(one.getClientName()))
-            .text("User", one -> Cell.text(one.getUser()))
-            .minor()
             .text("Address", one -> Cell.code(one.getPeer()))
             .text("Group", one -> Urls.groupLink(one.getGroup()))
             .minor()
