@@ -266,8 +266,9 @@ class TruthfulConsoleIT {
             "a quota for an unknown user",
             () ->
                 browser
-                    .open("/ui/quotas/set?user=mallory&produce=1MiB")
-                    .sees("Produce rate")
+                    .open("/ui/quotas/set")
+                    .fill("user", "mallory")
+                    .fill("produce", "1MiB")
                     .press("Set quota"),
             WARNING,
             "user 'mallory'"),
