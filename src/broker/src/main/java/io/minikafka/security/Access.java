@@ -38,10 +38,21 @@ public final class Access {
 
   private final @Nullable Authorizer authorizer;
   private final Caller caller;
+  private final boolean quiet;
 
   Access(@Nullable Authorizer authorizer, Caller caller) {
+    this(authorizer, caller, false);
+  }
+
+  private Access(@Nullable Authorizer authorizer, Caller caller, boolean quiet) {
     this.authorizer = authorizer;
     this.caller = caller;
+    this.quiet = quiet;
+  }
+
+  /** Makes the same decisions and logs no denial, for a request that the caller has not made. */
+  public Access quiet() {
+    return new Access(authorizer, caller, true);
   }
 
   public boolean isUnrestricted() {
@@ -122,9 +133,15 @@ public final class Access {
    * know the name, so the error includes it only if the caller may describe the topic.
    */
   public Optional<Refusal> checkResolvedTopic(Operation operation, String name) {
+    return checkResolvedTopic(operation, name, "a topic of this request");
+  }
+
+  /**
+   * @param role what the error calls a topic that the caller may not describe
+   */
+  public Optional<Refusal> checkResolvedTopic(Operation operation, String name, String role) {
     return check(operation, TOPIC, name)
-        .map(
-            refusal -> seesTopic(name) ? refusal : refusal(operation + " a topic of this request"));
+        .map(refusal -> seesTopic(name) ? refusal : refusal(operation + " " + role));
   }
 
   /** CREATE and DELETE of a topic can also be granted on the cluster. */
@@ -238,7 +255,9 @@ public final class Access {
   }
 
   private void log(String action, String topic) {
-    Objects.requireNonNull(authorizer).audit().denied(caller, action + hint(), topic);
+    if (!quiet) {
+      Objects.requireNonNull(authorizer).audit().denied(caller, action + hint(), topic);
+    }
   }
 
   private Refusal refusal(String action) {

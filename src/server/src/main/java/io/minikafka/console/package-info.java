@@ -2,8 +2,9 @@
  * The web console under {@code /ui/}. {@code http} handles requests, {@code view}, {@code records},
  * {@code jobs} and {@code security} have the pages and actions, and {@code ui} has the parts that
  * they are made of. {@code sso} is the client of an identity provider. All data comes from the gRPC
- * admin services, through {@link io.minikafka.frontend.grpc.LocalChannels}. A view asks {@code
- * Request.may} before it offers an action, and the services enforce the ACLs.
+ * admin services, through {@link io.minikafka.frontend.grpc.LocalChannels}. The services enforce
+ * the ACLs, and {@link io.minikafka.console.http.Offers} leaves out the links that they would
+ * refuse.
  *
  * <p>A confirmation does what its dialog showed, or is refused: the dialog carries a precondition
  * or the whole call ({@code Dialog.previewed}), and {@code Submissions} ignores a repeat.
@@ -12,7 +13,8 @@
  * it too. Only {@link io.minikafka.console.ConsoleRoutes} is loaded before the first request.
  *
  * <p>To add a view, write a method from {@code Request} to {@code Response} and register it in
- * {@link io.minikafka.console.Views}. A new {@code Block} needs a template in {@code templates/}.
+ * {@link io.minikafka.console.Views}. Name its admin call in {@code Offers}. A new {@code Block}
+ * needs a template in {@code templates/}.
  */
 @org.jspecify.annotations.NullMarked
 package io.minikafka.console;

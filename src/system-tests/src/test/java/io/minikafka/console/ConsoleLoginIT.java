@@ -68,6 +68,7 @@ class ConsoleLoginIT {
     admin = visitor("admin");
     // Early, so that it has a history by the time a test needs one.
     admin.change("/ui/topics/~create", "name", "hidden", "partitions", "1");
+    admin.change("/ui/topics/hidden/records/produce", "value", "x");
     admin.reviewAndChange("/ui/groups/reset?group=g", "to", "latest", "topic", "hidden");
     browser = new Browser(dir, broker.httpPort());
   }
@@ -208,6 +209,8 @@ class ConsoleLoginIT {
   @Test
   void eachActionAppearsWithTheAclThatAllowsIt() {
     createUser("erin");
+    admin.change("/ui/topics/~create", "name", "unused", "partitions", "1");
+    allow("erin", "DESCRIBE TOPIC unused");
     for (String acl : List.of("DESCRIBE TOPIC hidden", "DESCRIBE GROUP g", "DESCRIBE CLUSTER *")) {
       allow("erin", acl);
     }
@@ -218,9 +221,11 @@ class ConsoleLoginIT {
           List.of(
               "CREATE TOPIC new: topics/~create",
               "ALTER TOPIC hidden: topics/hidden/add-partitions",
-              "DELETE CLUSTER *: topics/hidden/delete",
+              "DELETE CLUSTER *: topics/hidden/delete, topics/unused/delete",
               "DELETE TOPIC hidden: topics/hidden/delete-records",
-              "ALTER_CONFIGS TOPIC hidden: topics/hidden/configure, topics/hidden/jobs/convert",
+              "ALTER_CONFIGS TOPIC hidden: topics/hidden/configure",
+              "DELETE TOPIC unused: ",
+              "ALTER_CONFIGS TOPIC unused: topics/unused/configure, topics/unused/jobs/convert",
               "READ GROUP g: ",
               "READ TOPIC hidden: groups/reset, groups/undo",
               "DELETE GROUP g: groups/delete",
@@ -381,6 +386,7 @@ class ConsoleLoginIT {
     return Stream.of(
             "topics",
             "topics/hidden/settings",
+            "topics/unused/settings",
             "groups/lag?group=g",
             "groups/configs?group=g",
             "users",

@@ -155,6 +155,7 @@ class ConsoleSettingsIT {
             BrokerProcess.launch(
                 dir.resolve("data"),
                 "-Dminikafka.console.read-only=true",
+                "-Dminikafka.topics=orders",
                 "-Dminikafka.security.enabled=true",
                 "-Dminikafka.security.super-users=CN=ops",
                 "-Dminikafka.tls.cert-file=" + server.cert(),
@@ -177,6 +178,19 @@ class ConsoleSettingsIT {
       assertTrue(refused.body().contains("This console is read-only"), refused.body());
       assertEquals(404, ops.get("/ui/topics/new").statusCode());
       assertTrue(ops.post("/ui/verify").body().contains("found no problems"));
+      assertTrue(
+          new Clicks(ops)
+              .followAllLinks()
+              .containsAll(List.of("/ui/topics/orders/records", "/ui/backup")));
+
+      try (var guest =
+          new Visitor(
+              HttpClient.newBuilder().sslContext(ca.issue("guest", 3).context(ca)),
+              "https://localhost:" + broker.httpPort())) {
+        assertEquals(
+            "[/ui/, /ui/account, /ui/groups, /ui/schemas, /ui/topics, /ui/transactions]",
+            new Clicks(guest).followAllLinks().toString());
+      }
     }
   }
 

@@ -299,7 +299,8 @@ class SchedulesIT {
     assertEquals(List.of(new Job("k", "typo", DUE.plusSeconds(60))), waiting("typed"));
 
     append("typed", new Job("k", null, NOW));
-    browser.open(edit + 2).press("Produce").sees("not a waiting job");
+    browser.open(edit + 2).seesIn("#hint-to-topic", "not a waiting job").fill("to-topic", "typed");
+    browser.press("Produce").seesIn(".dialog .alert.bad", "not a waiting job");
     assertEquals(List.of(), waiting("typed"));
     assertEquals(List.of(), keys("typed.out"));
   }
@@ -334,7 +335,8 @@ class SchedulesIT {
     screenshot("resend");
     browser.fill("to-topic", "from.out").press("Resend").sees("is the target of schedule");
     browser.fill("to-topic", "from").press("Resend").seesIn("#notice", "Appended to from");
-    browser.open(resend + 1).press("Resend").sees("not a waiting job");
+    browser.open(resend + 1).seesIn("#hint-to-topic", "not a waiting job").fill("to-topic", "from");
+    browser.press("Resend").seesIn(".dialog .alert.bad", "not a waiting job");
     assertEquals(List.of(order(1, 1)), waiting("from"));
   }
 
@@ -348,7 +350,7 @@ class SchedulesIT {
     try {
       logIn("support");
       browser.open("/ui/topics/acl/jobs").seesIn(JOBS, "order-1");
-      assertEquals(0, browser.count("main a.action"));
+      assertEquals(0, browser.count("main a[aria-haspopup]"));
       allow("WRITE", "acl.out");
       browser.open("/ui/topics/acl/jobs").press("Cancel job").seesIn("dialog", "order-1");
       browser.press("Cancel job").sees("Cancelled the job.", "No waiting jobs");

@@ -414,6 +414,20 @@ public final class DeadLetterQueues {
     return letter.signed() || destinations.security().authorizer() instanceof Result.Refused<?>;
   }
 
+  /** Whether the ACLs on the group's dead-letter topic allow {@link #list}. */
+  public CompletableFuture<Boolean> mayList(Access access, String group) {
+    return coordinator
+        .query(groups -> groups.config(group))
+        .thenApply(config -> checkRead(access, config).isEmpty());
+  }
+
+  private static Optional<Refusal> checkRead(Access access, GroupConfig config) {
+    String topic = config.deadLetterTopic();
+    return topic.isEmpty()
+        ? Optional.empty()
+        : access.checkResolvedTopic(Operation.READ, topic, "the group's dead-letter topic");
+  }
+
   /** Continues on the executor, if the caller may read the group's dead-letter topic. */
   private <T> CompletableFuture<Result<T>> withState(
       Access access, String group, Function<GroupState, CompletableFuture<Result<T>>> then) {
@@ -423,11 +437,7 @@ public final class DeadLetterQueues {
             found ->
                 found.compose(
                     state -> {
-                      String topic = state.config.deadLetterTopic();
-                      Optional<Refusal> denied =
-                          topic.isEmpty()
-                              ? Optional.empty()
-                              : access.checkResolvedTopic(Operation.READ, topic);
+                      Optional<Refusal> denied = checkRead(access, state.config);
                       return denied.isPresent()
                           ? Result.<T>refusedFuture(denied.get())
                           : then.apply(state);

@@ -157,7 +157,8 @@ public final class Console {
   private void runView(Exchange exchange, Responder responder, Url url, Identity visitor)
       throws IOException {
     Access access = channels.access(visitor, exchange.request);
-    responder.setVisitor(visitor, access);
+    var offers = new Offers(access, channels.rules(access), shared.readOnly());
+    responder.setVisitor(visitor, offers);
     Function<String, Routes> routes =
         section ->
             section.equals("account")
@@ -182,7 +183,7 @@ public final class Console {
       try (var _ = renders.acquire()) {
         response =
             submissions.run(
-                new Request(url, match.name(), form, admin, access, hasBucket),
+                new Request(url, match.name(), form, admin, offers, hasBucket),
                 match.route().view());
         body = responder.render(response, url);
       }

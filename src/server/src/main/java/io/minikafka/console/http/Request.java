@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * @param name the path segment that matched the {@code *} of the route
  * @param form the posted fields; empty for a GET
  * @param admin reaches the admin services as the visitor; its calls end with the request
- * @param access decides which actions a page offers; the services enforce it
+ * @param offers decides which links a page shows; the services enforce the same rules
  * @param hasBucket whether the broker has a bucket, without which it has no recovery points
  */
 public record Request(
@@ -34,11 +34,15 @@ public record Request(
     String name,
     Map<String, String> form,
     Channel admin,
-    Access access,
+    Offers offers,
     boolean hasBucket) {
+  public Access access() {
+    return offers.access();
+  }
+
   /** Whether the visitor's ACLs allow this. It does not log a denial. */
   public boolean may(Operation operation, ResourceType type, String resource) {
-    return access.allows(operation, type, resource);
+    return access().allows(operation, type, resource);
   }
 
   /** A parameter of the URL; empty if it is absent. */

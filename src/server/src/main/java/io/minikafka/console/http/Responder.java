@@ -13,12 +13,10 @@ import io.minikafka.console.ui.Templates;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.frontend.grpc.Identity;
-import io.minikafka.security.Access;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
-import java.util.Set;
 
 /** Turns the response of a view, or a problem, into HTTP. One per request. */
 final class Responder {
@@ -27,7 +25,7 @@ final class Responder {
   private final Shared shared;
   private final boolean hadSession;
   private Optional<Identity> visitor = Optional.empty();
-  private Set<String> hiddenSections = Set.of();
+  private Offers offers = Offers.ALL;
   private boolean sendsUpdates;
 
   /** What all requests use. */
@@ -39,9 +37,9 @@ final class Responder {
     this.hadSession = shared.logins.hasSession(exchange);
   }
 
-  void setVisitor(Identity identity, Access access) {
+  void setVisitor(Identity identity, Offers offered) {
     visitor = Optional.of(identity);
-    hiddenSections = Navigation.hiddenFrom(access);
+    offers = offered;
   }
 
   /** Whether a script of a page sent the request, and not a navigation. */
@@ -75,7 +73,7 @@ final class Responder {
   }
 
   private Optional<byte[]> html(Block block) {
-    return Optional.of(shared.templates.render(block).getBytes(UTF_8));
+    return Optional.of(shared.templates.render(block, offers::includes).getBytes(UTF_8));
   }
 
   private Layout layout(Page page) {
@@ -93,7 +91,7 @@ final class Responder {
         shared.readOnly,
         notice,
         shared.assetVersion,
-        hiddenSections);
+        offers::includes);
   }
 
   private void redirect(Url target) {
@@ -125,7 +123,9 @@ final class Responder {
 
   /** A NUL ends each update. HTML cannot hold one anyway. */
   private void sendUpdate(Block update) throws IOException {
-    byte[] frame = (shared.templates.render(update).replace('\0', '\uFFFD') + '\0').getBytes(UTF_8);
+    byte[] frame =
+        (shared.templates.render(update, offers::includes).replace('\0', '\uFFFD') + '\0')
+            .getBytes(UTF_8);
     exchange.write(frame, 0, frame.length);
   }
 

@@ -7,11 +7,8 @@ import io.minikafka.admin.v1.Schedule;
 import io.minikafka.admin.v1.ScheduleServiceCancelJobsRequest;
 import io.minikafka.admin.v1.ScheduleServiceGrpc.ScheduleServiceBlockingStub;
 import io.minikafka.admin.v1.ScheduleServiceRunJobsRequest;
-import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Url;
-import io.minikafka.security.Operation;
-import io.minikafka.security.ResourceType;
 import java.util.List;
 import java.util.Locale;
 
@@ -38,11 +35,6 @@ enum JobChange {
     this.question = question;
     this.result = result;
     this.effect = effect;
-  }
-
-  /** The ACLs make a write to a schedule depend on its target too. */
-  static boolean isAllowed(Request request) {
-    return request.may(Operation.WRITE, ResourceType.TOPIC, request.name());
   }
 
   /** As in its address and its command. */

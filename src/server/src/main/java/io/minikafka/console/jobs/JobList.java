@@ -51,9 +51,7 @@ final class JobList {
     JobQuery query = JobQuery.of(request);
     Schedule schedule = ScheduleViews.require(request);
     Page page = TopicViews.page(request);
-    if (JobChange.isAllowed(request)) {
-      page.action(Link.action("Add job", Urls.topic(request.name(), "/records/produce")));
-    }
+    page.action(Link.action("Add job", Urls.topic(request.name(), "/records/produce")));
     return page.refreshing()
         .add(Region.stack("schedule", ScheduleViews.problems(request, schedule)))
         .add(ScheduleViews.describe(schedule, Facts.tiles()))
@@ -93,11 +91,9 @@ final class JobList {
         found
             .table(query.hasConditions() ? "matching jobs" : "waiting jobs", query.search())
             .ifEmpty("Only jobs that wait are listed. Search for a whole key to see its state.");
-    if (JobChange.isAllowed(request)) {
-      table.actions(job -> actions(query, JobVersions.of(job), found.settledOffset()));
-      if (query.hasConditions() && !found.jobs().isEmpty()) {
-        blocks.add(links(change -> new MatchingJobsAction(change).link(query)));
-      }
+    table.actions(job -> actions(query, JobVersions.of(job), found.settledOffset()));
+    if (query.hasConditions() && !found.jobs().isEmpty()) {
+      blocks.add(links(change -> new MatchingJobsAction(change).link(query)));
     }
     blocks.add(table.first(PAGE_JOBS));
     List<Link> pager = new ArrayList<>();
@@ -144,7 +140,8 @@ final class JobList {
     if (job.hasCancelTime()) {
       facts.add("Cancelled", Cell.time(job.getCancelTime()));
     }
-    if (job.getState() == JobState.JOB_STATE_WAITING && JobChange.isAllowed(request)) {
+    if (job.getState() == JobState.JOB_STATE_WAITING
+        && request.offers().includes(query.at("/run"))) {
       facts.add("Actions", actions(query, job.getVersion(), 0));
     }
     return Optional.of(facts);

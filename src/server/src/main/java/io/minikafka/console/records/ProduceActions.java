@@ -1,10 +1,12 @@
 package io.minikafka.console.records;
 
+import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.AppendedRecord;
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
 import io.minikafka.admin.v1.RecordServiceProduceResponse;
+import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Dialog;
@@ -88,18 +90,49 @@ final class ProduceActions {
         .filter(header -> DeadLetters.TOPIC_HEADERS.contains(header.getKey()))
         .map(header -> header.getValue().getText())
         .filter(topic -> !topic.isEmpty())
-        .findFirst();
+        .findFirst()
+        .filter(topic -> mayWrite(request, topic));
+  }
+
+  private static boolean mayWrite(Request request, String topic) {
+    return request.offers().allows(RecordServiceProduceRequest.newBuilder().setTopic(topic));
   }
 
   private static boolean isSchedule(Request request) {
     return ScheduleViews.find(request, request.name()).isPresent();
   }
 
+  /** It is empty if a copy to the obvious topic would be refused. */
   private static Field topicField(Request request, Optional<String> origin) {
-    return Field.text("to-topic", "Topic")
-        .mandatory()
-        .filledWith(origin.orElse(request.name()))
-        .explained(origin.isPresent() ? "The record's headers say that it came from there." : "");
+    Field field = Field.text("to-topic", "Topic").mandatory();
+    if (origin.isPresent()) {
+      return field
+          .filledWith(origin.get())
+          .explained("The record's headers say that it came from there.");
+    }
+    if (!mayWrite(request, request.name())) {
+      return field;
+    }
+    return whyNotRescheduled(request)
+        .map(field::explained)
+        .orElseGet(() -> field.filledWith(request.name()));
+  }
+
+  /** Only a job that waits can be copied within its schedule. */
+  private static Optional<String> whyNotRescheduled(Request request) {
+    if (!isSchedule(request)) {
+      return Optional.empty();
+    }
+    var copy =
+        RecordServiceProduceRequest.newBuilder()
+            .setTopic(request.name())
+            .setResend(RecordAddress.of(request).location());
+    try {
+      var _ = call(request, copy.setValidateOnly(true));
+      return Optional.empty();
+    } catch (StatusRuntimeException e) {
+      return Optional.of(Problem.of(e).message());
+    }
   }
 
   /** Someone who came from a stuck group returns to the record, to skip it. */

@@ -4,9 +4,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.Names;
 import io.minikafka.admin.v1.FoundRecord;
+import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupServiceDescribeRequest;
+import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.GroupServiceGrpc;
-import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
@@ -21,8 +22,6 @@ import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.Lag;
 import io.minikafka.console.view.SkipActions;
 import io.minikafka.console.view.Urls;
-import io.minikafka.security.Operation;
-import io.minikafka.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -134,15 +133,9 @@ final class RecordDetail {
         : Optional.empty();
   }
 
-  static boolean mayProduce(Request request) {
-    return !Names.isInternal(request.name())
-        && request.may(Operation.WRITE, ResourceType.TOPIC, request.name());
-  }
-
-  /** A copy can go to any topic. */
   static boolean mayResend(Request request) {
     return !Names.isInternal(request.name())
-        && request.access().allowsAny(Operation.WRITE, ResourceType.TOPIC);
+        && request.offers().includes(Urls.topic(request.name(), "/records/resend"));
   }
 
   private String transaction() {
@@ -172,14 +165,16 @@ final class RecordDetail {
     if (group.isEmpty()) {
       return Optional.empty();
     }
-    return partitions(group).stream()
+    GroupServiceDescribeResponse described = describe(group);
+    return described.getPartitionsList().stream()
         .filter(one -> one.getTopic().equals(address.topic()))
         .filter(one -> one.getPartition() == address.partition())
         .findFirst()
-        .map(one -> groupPosition(group, Lag.position(one)));
+        .map(one -> groupPosition(described.getGroup(), Lag.position(one)));
   }
 
-  private Alert groupPosition(String group, long committed) {
+  private Alert groupPosition(Group described, long committed) {
+    String group = described.getName();
     if (committed > address.offset()) {
       return new Alert(
           Tone.NEUTRAL,
@@ -189,20 +184,19 @@ final class RecordDetail {
     return new Alert(
         Tone.NEUTRAL,
         "Group %s is at offset %d and has not finished this record.".formatted(group, committed),
-        SkipActions.link(request, group, address.topic(), address.partition(), address.offset())
+        SkipActions.link(described, address.topic(), address.partition(), address.offset())
             .orElse(null));
   }
 
   /** A shared link also works for a visitor who cannot see the group. */
-  private List<PartitionLag> partitions(String group) {
+  private GroupServiceDescribeResponse describe(String group) {
     try {
       return GroupServiceGrpc.newBlockingStub(request.admin())
-          .describe(GroupServiceDescribeRequest.newBuilder().setGroup(group).build())
-          .getPartitionsList();
+          .describe(GroupServiceDescribeRequest.newBuilder().setGroup(group).build());
     } catch (StatusRuntimeException e) {
       Status.Code code = e.getStatus().getCode();
       if (code == Status.Code.NOT_FOUND || code == Status.Code.PERMISSION_DENIED) {
-        return List.of();
+        return GroupServiceDescribeResponse.getDefaultInstance();
       }
       throw e;
     }

@@ -1,6 +1,7 @@
 package io.minikafka.console.records;
 
 import io.minikafka.Counted;
+import io.minikafka.Names;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.admin.v1.SearchEnd;
@@ -69,7 +70,7 @@ final class RecordList {
           Link.action(
               query.isFiltered() ? "Resend matches" : "Resend all", query.at("/resend-matches")));
     }
-    if (RecordDetail.mayProduce(request)) {
+    if (!Names.isInternal(topic)) {
       actions.add(Link.action("Produce", Urls.topic(topic, "/records/produce")));
     }
     Page page = TopicViews.page(request);

@@ -1,5 +1,6 @@
 package io.minikafka.console.schemas;
 
+import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.SchemaDefinition;
 import io.minikafka.admin.v1.SchemaServiceDeleteRequest;
@@ -19,8 +20,6 @@ import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Url;
-import io.minikafka.security.Operation;
-import io.minikafka.security.ResourceType;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -35,29 +34,30 @@ public final class SchemaActions {
     return SchemaServiceGrpc.newBlockingStub(request.admin());
   }
 
-  private static boolean may(
-      Request request, Operation onTopic, Operation onCluster, String subject) {
-    return request.access().allowsCluster(onCluster)
-        || request.may(
-            onTopic, ResourceType.TOPIC, subject.replaceFirst("(?<=.)-(key|value)$", ""));
+  private static boolean mayRegister(Request request, String subject) {
+    return request.offers().allows(SchemaServiceRegisterRequest.newBuilder().setSubject(subject));
   }
 
   static void offer(Page page, Request request, int version) {
     String subject = request.query("subject");
-    String label =
-        may(request, Operation.WRITE, Operation.ALTER, subject) ? "New version" : "Check a schema";
+    String label = mayRegister(request, subject) ? "New version" : "Check a schema";
     page.action(Link.action(label, REGISTER.with("subject", subject)).primary());
-    if (may(request, Operation.ALTER_CONFIGS, Operation.ALTER_CONFIGS, subject)) {
-      page.action(
-          Link.action(
-              "Set compatibility", Url.of("schemas/compatibility").with("subject", subject)));
+    page.action(
+        Link.action("Set compatibility", Url.of("schemas/compatibility").with("subject", subject)));
+    Url deletion = Url.of("schemas/delete").with("subject", subject).with("version", version);
+    if (request.offers().includes(deletion) && isDeletable(request, subject, version)) {
+      page.action(Link.action("Delete", deletion).dangerous());
     }
-    if (may(request, Operation.DELETE, Operation.ALTER, subject)) {
-      page.action(
-          Link.action(
-                  "Delete",
-                  Url.of("schemas/delete").with("subject", subject).with("version", version))
-              .dangerous());
+  }
+
+  /** The registry keeps a version that another schema refers to, and all of a read-only subject. */
+  private static boolean isDeletable(Request request, String subject, int version) {
+    var trial = SchemaServiceDeleteRequest.newBuilder().setSubject(subject).setVersion(version);
+    try {
+      var _ = service(request).delete(trial.setValidateOnly(true).build());
+      return true;
+    } catch (StatusRuntimeException _) {
+      return false;
     }
   }
 
@@ -157,9 +157,7 @@ public final class SchemaActions {
                 .formatted(schema.getType())
             : "The schema can follow version %d at the level %s."
                 .formatted(result.getLatestVersion(), result.getCompatibility()));
-    return may(request, Operation.WRITE, Operation.ALTER, subject)
-        ? dialog.submit("Register")
-        : dialog;
+    return mayRegister(request, subject) ? dialog.submit("Register") : dialog;
   }
 
   public static Dialog askLevel(Request request) {

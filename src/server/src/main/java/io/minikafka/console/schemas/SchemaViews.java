@@ -21,9 +21,11 @@ import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.TopicViews;
 import io.minikafka.console.view.Urls;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The subjects of the registry, and one version of a subject. */
 public final class SchemaViews {
@@ -66,10 +68,11 @@ public final class SchemaViews {
     var listing =
         SchemaServiceGrpc.newBlockingStub(request.admin())
             .list(SchemaServiceListRequest.getDefaultInstance());
+    Set<String> topics = TopicViews.names(request);
     var table =
         new Table<>("subjects", listing.getSubjectsList())
             .text("Subject", it -> Cell.text(it.getName()).linkedTo(url(it.getName(), 0)))
-            .text("Topic", SchemaViews::topic);
+            .text("Topic", it -> topic(request, it, topics));
     if (listing.getBuiltIn()) {
       page.action(Link.action("Register schema", SchemaActions.REGISTER).primary());
       // An outside registry would need two requests for each row.
@@ -105,10 +108,15 @@ public final class SchemaViews {
     return SUBJECT.with("subject", subject).with("version", version == 0 ? "" : version);
   }
 
-  private static Cell topic(SchemaSubject subject) {
-    return subject.getTopic().matches("[\\w.-]+")
-        ? Cell.text(subject.getTopic()).linkedTo(Urls.topic(subject.getTopic(), "/records"))
-        : Cell.NONE;
+  /** A subject can outlive its topic, or be registered before it. */
+  private static Cell topic(Request request, SchemaSubject subject, Set<String> existing) {
+    String name = subject.getTopic();
+    if (!existing.contains(name)) {
+      return Cell.text(name).when(name.matches("[\\w.-]+"));
+    }
+    Url records = Urls.topic(name, "/records");
+    return Cell.text(name)
+        .linkedTo(request.offers().includes(records) ? records : Urls.topic(name, ""));
   }
 
   public static Page subject(Request request) {
@@ -130,7 +138,7 @@ public final class SchemaViews {
             .add(
                 "Compatibility",
                 Cell.text(schema.getCompatibility()).when(!schema.getCompatibility().isEmpty()))
-            .add("Topic", topic(schema.getSubject())));
+            .add("Topic", topic(request, schema.getSubject(), TopicViews.names(request))));
     if (schema.getBuiltIn()) {
       SchemaActions.offer(page, request, schema.getVersion());
     }

@@ -1,7 +1,6 @@
 package io.minikafka.console.security;
 
 import static io.minikafka.cli.security.AclText.word;
-import static io.minikafka.security.Operation.ALTER;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -78,11 +77,9 @@ public final class AclViews {
     } else {
       page.add(new Alert(Tone.NEUTRAL, PERMISSIVE));
     }
-    if (request.access().allowsCluster(ALTER)) {
-      page.action(Link.action("Create ACL", Url.of("acls/create")))
-          .action(Link.action("Allow producer or consumer", Url.of("acls/allow")).primary());
-      table.actions(acl -> Cell.actions(Link.action("Delete", deleteUrl(acl)).dangerous()));
-    }
+    page.action(Link.action("Create ACL", Url.of("acls/create")))
+        .action(Link.action("Allow producer or consumer", Url.of("acls/allow")).primary());
+    table.actions(acl -> Cell.actions(Link.action("Delete", deleteUrl(acl)).dangerous()));
     warnings(acls).forEach(page::add);
     return page.add(table.paged(request.url()));
   }

@@ -1,7 +1,5 @@
 package io.minikafka.console.security;
 
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-
 import io.minikafka.admin.v1.Quota;
 import io.minikafka.admin.v1.QuotaServiceGrpc;
 import io.minikafka.admin.v1.QuotaServiceListRequest;
@@ -48,10 +46,8 @@ public final class QuotaViews {
     if (quotas.getQuotasList().stream().anyMatch(quota -> !quota.getWarning().isEmpty())) {
       table.text("Warning", quota -> Cell.text(quota.getWarning()).toned(Tone.WARNING));
     }
-    if (request.access().allowsCluster(ALTER_CONFIGS)) {
-      page.action(Link.action("Set quota", SET).primary());
-      table.actions(QuotaViews::actions);
-    }
+    page.action(Link.action("Set quota", SET).primary());
+    table.actions(QuotaViews::actions);
     return page.add(table.paged(request.url()));
   }
 

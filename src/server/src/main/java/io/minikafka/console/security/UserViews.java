@@ -1,6 +1,5 @@
 package io.minikafka.console.security;
 
-import static io.minikafka.security.Operation.ALTER;
 import static io.minikafka.security.Operation.DESCRIBE;
 
 import io.minikafka.admin.v1.Acl;
@@ -54,10 +53,8 @@ public final class UserViews {
             .minor()
             .ifEmpty(
                 "Create one for each application. Passwords are checked once minikafka.security.enabled is true.");
-    if (request.access().allowsCluster(ALTER)) {
-      page.action(Link.action("Create user", Url.of("users/create")).primary());
-      table.actions(UserViews::actions);
-    }
+    page.action(Link.action("Create user", Url.of("users/create")).primary());
+    table.actions(UserViews::actions);
     return page.add(table.paged(request.url()));
   }
 

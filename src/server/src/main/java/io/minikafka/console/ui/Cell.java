@@ -7,6 +7,7 @@ import io.minikafka.text.Printable;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +101,12 @@ public record Cell(
 
   public Cell linkedTo(Url target) {
     return new Cell(kind, value, number, tone, target, links);
+  }
+
+  Cell linkedOnlyIf(Predicate<Link> offered) {
+    return url == null || offered.test(Link.to("", url))
+        ? this
+        : new Cell(kind, value, number, tone, null, links);
   }
 
   public Cell toned(Tone changed) {

@@ -1,7 +1,8 @@
 package io.minikafka.console.ui;
 
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param user empty if security is disabled or nobody is logged in
  * @param notice the result of the last action
  * @param assets the version of the scripts and styles
- * @param hidden the first path segments that the navigation leaves out
+ * @param offered selects the tabs and the entries of the navigation
  */
 public record Layout(
     Page page,
@@ -21,7 +22,7 @@ public record Layout(
     boolean readOnly,
     @Nullable Alert notice,
     String assets,
-    Set<String> hidden)
+    Predicate<Link> offered)
     implements Block {
   /** An entry of the navigation or a tab. */
   public record Item(String label, String href, String icon, boolean current) {}
@@ -39,7 +40,7 @@ public record Layout(
   }
 
   private boolean shows(Item item) {
-    return !hidden.contains(item.href.substring(Url.ROOT.length()));
+    return offered.test(Link.to(item.label, new Url(item.href, Map.of())));
   }
 
   private List<Section> allSections() {
@@ -75,6 +76,7 @@ public record Layout(
 
   public List<Item> tabs() {
     return page.tabs().stream()
+        .filter(offered)
         .map(
             tab -> new Item(tab.label(), tab.href(), "", (tab.href() + "?").startsWith(path + "?")))
         .toList();

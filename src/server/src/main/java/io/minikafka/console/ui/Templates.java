@@ -17,7 +17,7 @@ import java.io.InputStreamReader;
 import java.io.Reader;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +25,9 @@ import java.util.function.Supplier;
  * cannot turn that off. Templates have only {@code if}, {@code for} and public methods. Any thread.
  */
 public final class Templates {
+  /** Qute passes no context to {@link #html}, and renders on the calling thread. */
+  private static final ScopedValue<Predicate<Link>> OFFERED = ScopedValue.newInstance();
+
   private final HtmlEscaper escaper = new HtmlEscaper(List.of());
   private final Supplier<Engine> engine = Suppliers.memoize(this::newEngine);
 
@@ -43,15 +46,33 @@ public final class Templates {
   public void warmUp() {
     Block table = new Table<>("", List.of("x")).text("x", Cell::text).paged(Url.of(""));
     Page page = new Page("").add(table).add(Facts.tiles().add("", Cell.NONE));
-    var _ = render(new Layout(page, "", "", false, false, null, "", Set.of()));
+    var _ = render(new Layout(page, "", "", false, false, null, "", _ -> true));
   }
 
   public String render(Block block) {
+    return render(block, _ -> true);
+  }
+
+  /** Leaves out the links that are not offered. A linked value is then shown without its link. */
+  public String render(Block block, Predicate<Link> offered) {
+    return ScopedValue.where(OFFERED, offered).call(() -> renderOffered(block));
+  }
+
+  private String renderOffered(Block block) {
+    Predicate<Link> offered = OFFERED.get();
+    return switch (block) {
+      case Link link when !offered.test(link) -> "";
+      case Cell cell -> fill(cell.linkedOnlyIf(offered));
+      default -> fill(block);
+    };
+  }
+
+  private String fill(Block block) {
     return engine.get().getTemplate(block.template()).render(block).strip();
   }
 
   private String html(Object value, Expression expression) {
-    return value instanceof Block block ? render(block) : escaper.map(value, expression);
+    return value instanceof Block block ? renderOffered(block) : escaper.map(value, expression);
   }
 
   private static Optional<TemplateLocation> locate(String name) {

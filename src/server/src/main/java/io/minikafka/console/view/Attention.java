@@ -7,7 +7,6 @@ import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.HealthFinding;
 import io.minikafka.admin.v1.HealthSeverity;
 import io.minikafka.broker.health.Check;
-import io.minikafka.console.http.Navigation;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Link;
@@ -55,13 +54,10 @@ final class Attention {
         link(request, finding));
   }
 
-  /** Null if the visitor is on that page already, or may not open it. */
+  /** Null if the visitor is on that page already. */
   static @Nullable Link link(Request request, HealthFinding finding) {
     Link link = cause(request, finding);
-    boolean hidden =
-        Navigation.hiddenFrom(request.access()).stream()
-            .anyMatch(section -> Url.of(section).path().equals(link.href()));
-    return hidden || link.href().equals(request.url().path()) ? null : link;
+    return link.href().equals(request.url().path()) ? null : link;
   }
 
   private static Link cause(Request request, HealthFinding finding) {
@@ -93,16 +89,23 @@ final class Attention {
       case PARTITIONS ->
           name.isEmpty() ? section("Topics") : Link.to("Partitions", Urls.topic(name, ""));
       case SCHEDULES -> name.isEmpty() ? section("Topics") : ScheduleViews.link(request, name);
-      case DEAD_LETTERS ->
-          name.isEmpty()
-              ? section("Groups")
-              : Link.to("Dead letters", Urls.group(name, "dead-letters"));
+      case DEAD_LETTERS -> name.isEmpty() ? section("Groups") : deadLetters(request, name);
       case LAG -> name.isEmpty() ? section("Groups") : Link.to("Lag", Urls.group(name, "lag"));
       case TRANSACTIONS ->
           name.isEmpty()
               ? section("Transactions")
               : Link.to("Transaction", Urls.transaction(name, "detail"));
     };
+  }
+
+  /** Only the group's description tells whether a visitor may read its dead-letter topic. */
+  private static Link deadLetters(Request request, String group) {
+    Url letters = Urls.group(group, "dead-letters");
+    boolean readable =
+        request.access().isUnrestricted()
+            || (request.offers().includes(letters)
+                && GroupViews.actions(request, group).getListDeadLetters());
+    return readable ? Link.to("Dead letters", letters) : Link.to("Lag", Urls.group(group, "lag"));
   }
 
   private static Link section(String label) {

@@ -1,7 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.ALTER;
-
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
@@ -69,11 +67,9 @@ public final class ConnectionViews {
             .number("Sent", one -> Cell.bytes(one.getSentBytes()))
             .minor()
             .ifEmpty(HINT);
-    if (request.access().allowsCluster(ALTER)) {
-      Url close = Url.of("connections/close");
-      table.actions(
-          one -> Cell.actions(Link.action("Close", close.with("id", one.getId())).dangerous()));
-    }
+    Url close = Url.of("connections/close");
+    table.actions(
+        one -> Cell.actions(Link.action("Close", close.with("id", one.getId())).dangerous()));
     Page page =
         by.map(
                 one ->

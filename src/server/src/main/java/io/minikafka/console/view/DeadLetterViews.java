@@ -1,8 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
-
 import io.grpc.Deadline;
 import io.minikafka.Counted;
 import io.minikafka.Names;
@@ -47,9 +44,10 @@ public final class DeadLetterViews {
     var described = GroupViews.describe(request);
     Page page = GroupViews.page(request, described);
     GroupServiceListDeadLettersResponse found = list(request);
-    // Also without letters, because a refresh adds rows but no actions.
-    if (described.getPartitionsList().stream()
-        .anyMatch(one -> ResetActions.mayReset(request, group, one.getTopic()))) {
+    boolean any =
+        found.getLettersCount() + found.getRemainingCount() > 0
+            || found.getDroppedList().stream().anyMatch(DroppedRange::getRedrivable);
+    if (any && described.getActions().getReadAllTopics()) {
       page.action(Link.action("Send all back", Urls.group(group, "redrive")).primary());
     }
     page.add(Region.stack("problems", alerts(group, found)));
@@ -66,7 +64,7 @@ public final class DeadLetterViews {
     }
     return deleted.isEmpty()
         ? page
-        : page.add(ranges(request, "drops", deleted).title("Recently dropped").first(MAX_DROPS));
+        : page.add(ranges("drops", deleted).title("Recently dropped").first(MAX_DROPS));
   }
 
   private static GroupServiceListDeadLettersResponse list(Request request) {
@@ -120,7 +118,6 @@ public final class DeadLetterViews {
             "Letter",
             one ->
                 recordLink(
-                    request,
                     one.getPartition() + ":" + one.getOffset(),
                     found.getTopic(),
                     one.getPartition(),
@@ -131,7 +128,6 @@ public final class DeadLetterViews {
             "Record",
             one ->
                 recordLink(
-                    request,
                     "%s %d:%d"
                         .formatted(
                             one.getSourceTopic(), one.getSourcePartition(), one.getSourceOffset()),
@@ -163,7 +159,7 @@ public final class DeadLetterViews {
 
   private static Table<DroppedRange> failed(Request request, List<DroppedRange> ranges) {
     String group = request.query("group");
-    return ranges(request, "failed", ranges)
+    return ranges("failed", ranges)
         .title("Failed records")
         .actions(
             one ->
@@ -181,7 +177,7 @@ public final class DeadLetterViews {
         .ifEmpty("One appears when a record is rejected or runs out of attempts.");
   }
 
-  private static Table<DroppedRange> ranges(Request request, String id, List<DroppedRange> ranges) {
+  private static Table<DroppedRange> ranges(String id, List<DroppedRange> ranges) {
     return new Table<>(id, ranges)
         .text("Time", one -> Cell.time(one.getAt()))
         .minor()
@@ -189,7 +185,6 @@ public final class DeadLetterViews {
             "First record",
             one ->
                 recordLink(
-                    request,
                     "%s %d:%d".formatted(one.getTopic(), one.getPartition(), one.getFromOffset()),
                     one.getTopic(),
                     one.getPartition(),
@@ -199,9 +194,8 @@ public final class DeadLetterViews {
   }
 
   /** The topic's name comes from a header, so it can be any text. */
-  private static Cell recordLink(
-      Request request, String label, String topic, int partition, long offset) {
-    return Names.topicNameError(topic).isEmpty() && request.may(READ, TOPIC, topic)
+  private static Cell recordLink(String label, String topic, int partition, long offset) {
+    return Names.topicNameError(topic).isEmpty()
         ? Cell.text(label)
             .linkedTo(
                 Urls.topic(topic, "/records/detail")

@@ -1,8 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-import static io.minikafka.security.ResourceType.GROUP;
-
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.GroupKind;
@@ -101,10 +98,8 @@ public final class GroupConfigViews {
             .minor()
             .text("Description", config -> Cell.text(config.getDescription()).toned(Tone.MUTED))
             .minor();
-    if (request.may(ALTER_CONFIGS, GROUP, group)) {
-      Url edit = Urls.group(group, "configure");
-      table.actions(config -> Cell.actions(Link.action("Edit", edit.with("key", config.getKey()))));
-    }
+    Url edit = Urls.group(group, "configure");
+    table.actions(config -> Cell.actions(Link.action("Edit", edit.with("key", config.getKey()))));
     return table.paged(request.url());
   }
 

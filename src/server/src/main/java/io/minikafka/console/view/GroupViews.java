@@ -1,14 +1,15 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-import static io.minikafka.security.Operation.DELETE;
 import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.GROUP;
 import static io.minikafka.security.ResourceType.TOPIC;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.Group;
+import io.minikafka.admin.v1.GroupActions;
 import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupServiceDeleteRequest;
 import io.minikafka.admin.v1.GroupServiceDeleteResponse;
@@ -75,15 +76,27 @@ public final class GroupViews {
             GroupServiceDescribeRequest.newBuilder()
                 .setGroup(request.query("group"))
                 .setIncludeHistory(true)
+                .setIncludeActions(true)
                 .build());
+  }
+
+  /** None for a group that has been deleted meanwhile. */
+  static GroupActions actions(Request request, String group) {
+    var describe = GroupServiceDescribeRequest.newBuilder().setGroup(group).setIncludeActions(true);
+    try {
+      return groups(request).describe(describe.build()).getActions();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
+        throw e;
+      }
+      return GroupActions.getDefaultInstance();
+    }
   }
 
   public static Page list(Request request) {
     List<Lag> groups = Lag.ofAllGroups(request, _ -> true);
     var page = new Page("Groups");
-    if (request.access().allowsAny(ALTER_CONFIGS, GROUP)) {
-      page.action(Link.action("Configure a group", Url.of("groups/choose")));
-    }
+    page.action(Link.action("Configure a group", Url.of("groups/choose")));
     return page.refreshing()
         .add(
             table(groups)
@@ -144,20 +157,20 @@ public final class GroupViews {
             .tab("Lag", Urls.group(name, "lag"))
             .tab("Members", Urls.group(name, "members"))
             .tab("Rebalances", Urls.group(name, "rebalances"));
-    if (described.getGroup().getKind() == GroupKind.GROUP_KIND_SHARE) {
+    GroupActions possible = described.getActions();
+    if (described.getGroup().getKind() == GroupKind.GROUP_KIND_SHARE
+        && possible.getListDeadLetters()) {
       page.tab("Dead letters", Urls.group(name, "dead-letters"));
     }
-    if (request.may(DESCRIBE_CONFIGS, GROUP, name)) {
-      page.tab("Configs", Urls.group(name, "configs"));
-    }
+    page.tab("Configs", Urls.group(name, "configs"));
     if (described.getPartitionsList().stream()
         .anyMatch(one -> ResetActions.mayReset(request, name, one.getTopic()))) {
       page.action(Link.action("Reset offsets", Urls.group(name, "reset")));
-      if (ResetActions.offersUndo(request, described)) {
-        page.action(Link.action("Undo reset", Urls.group(name, "undo")));
-      }
     }
-    if (request.may(DELETE, GROUP, name)) {
+    if (possible.getUndoOffsetReset()) {
+      page.action(Link.action("Undo reset", Urls.group(name, "undo")));
+    }
+    if (possible.getDelete()) {
       page.action(Link.action("Delete group", Urls.group(name, "delete")).dangerous());
     }
     return page;
@@ -176,7 +189,9 @@ public final class GroupViews {
               Tone.WARNING,
               "This group has %s waiting for the dead-letter topic."
                   .formatted(Counted.grouped(waiting, "failed record")),
-              Link.to("Dead letters", Urls.group(group.getName(), "dead-letters"))));
+              described.getActions().getListDeadLetters()
+                  ? Link.to("Dead letters", Urls.group(group.getName(), "dead-letters"))
+                  : null));
     }
     stalled(request, described).ifPresent(problems::add);
     return page(request, described)
@@ -316,7 +331,7 @@ public final class GroupViews {
       table.number("Delayed", one -> Cell.count(one.getDelayedRecords())).minor();
     }
     return table
-        .actions(one -> actions(request, group, one))
+        .actions(one -> actions(group, one))
         .ifEmpty("They appear when a member subscribes to a topic that you may see.");
   }
 
@@ -328,8 +343,8 @@ public final class GroupViews {
     return nextRecord(request, group, lag).map(offset::linkedTo).orElse(offset);
   }
 
-  private static Cell actions(Request request, Group group, PartitionLag lag) {
-    if (!ResetActions.mayReset(request, group.getName(), lag.getTopic())) {
+  private static Cell actions(Group group, PartitionLag lag) {
+    if (!lag.getOfflineReason().isEmpty()) {
       return Cell.actions();
     }
     Link reset =
@@ -338,7 +353,7 @@ public final class GroupViews {
             Urls.group(group.getName(), "reset")
                 .with("topic", lag.getTopic())
                 .with("partitions", lag.getPartition()));
-    return lag.getLagRecords() > 0 && group.getKind() != GroupKind.GROUP_KIND_SHARE
+    return lag.getLagRecords() > 0 && SkipActions.appliesTo(group)
         ? Cell.actions(
             Link.action(
                 "Skip record",

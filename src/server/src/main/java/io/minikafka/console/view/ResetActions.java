@@ -1,11 +1,6 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TOPIC;
-
 import com.google.protobuf.Empty;
-import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
@@ -17,7 +12,6 @@ import io.minikafka.admin.v1.OffsetClamp;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.PartitionReset;
 import io.minikafka.admin.v1.TopicPartitions;
-import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.option.PartitionRanges;
 import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.cli.output.Formats;
@@ -42,19 +36,20 @@ public final class ResetActions {
   private ResetActions() {}
 
   static boolean mayReset(Request request, String group, String topic) {
-    return request.may(READ, GROUP, group) && request.may(READ, TOPIC, topic);
+    return request.offers().includes(Urls.group(group, "reset").with("topic", topic));
   }
 
   public static Dialog askReset(Request request) {
     String group = request.query("group");
-    List<String> topics =
-        GroupViews.describe(request).getPartitionsList().stream()
+    GroupServiceDescribeResponse described = GroupViews.describe(request);
+    List<String> allowed =
+        described.getPartitionsList().stream()
             .map(PartitionLag::getTopic)
             .distinct()
+            .filter(name -> mayReset(request, group, name))
             .toList();
-    List<String> allowed = topics.stream().filter(name -> mayReset(request, group, name)).toList();
     Field topic = Field.select("topic", "Topic");
-    if (allowed.equals(topics)) {
+    if (described.getActions().getReadAllTopics()) {
       topic.option("", "All topics");
     }
     allowed.forEach(name -> topic.option(name, name));
@@ -267,26 +262,6 @@ public final class ResetActions {
             : "Reset %s. Undo reset restores the old offsets."
                 .formatted(Counted.grouped(changed, "partition")),
         changed == 0 ? Tone.NEUTRAL : Tone.GOOD);
-  }
-
-  /** False if the group has no reset to undo. The dialog explains any other obstacle. */
-  static boolean offersUndo(Request request, GroupServiceDescribeResponse described) {
-    String group = described.getGroup().getName();
-    // The preview could be denied, and every refresh of the page would then log a denial. The
-    // description omits the topics that the visitor may not see, but its count includes them.
-    long permitted =
-        described.getPartitionsList().stream()
-            .filter(one -> one.hasCommittedOffset() && mayReset(request, group, one.getTopic()))
-            .count();
-    if (permitted < described.getGroup().getCommittedPartitionCount()) {
-      return true;
-    }
-    try {
-      var _ = previewUndo(request, group);
-      return true;
-    } catch (StatusRuntimeException e) {
-      return !CallFailedException.brokersReason(e).equals("NOTHING_TO_UNDO");
-    }
   }
 
   private static GroupServiceUndoOffsetResetResponse previewUndo(Request request, String group) {

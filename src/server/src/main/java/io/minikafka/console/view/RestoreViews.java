@@ -1,7 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.ALTER;
-
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.RestoredTopic;
@@ -92,9 +90,7 @@ public final class RestoreViews {
     if (points.stream().anyMatch(point -> !point.getDeletedBy().isEmpty())) {
       table.text("Deleted by", point -> Cell.text(point.getDeletedBy()));
     }
-    if (request.access().allowsCluster(ALTER)) {
-      table.actions(point -> Cell.actions(restoreLink(point)));
-    }
+    table.actions(point -> Cell.actions(restoreLink(point)));
     return page.add(table.paged(request.url()));
   }
 

@@ -1,6 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
 import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 
@@ -73,14 +72,11 @@ public final class ScheduleViews {
     };
   }
 
-  /** Pause or Resume, if the visitor may. */
-  static Optional<Link> action(Request request, Schedule schedule) {
+  static Link pauseOrResume(Schedule schedule) {
     String name = schedule.getTopic();
-    return Optional.of(
-            schedule.getPaused()
-                ? Link.action("Resume", Urls.topic(name, "/jobs/resume"))
-                : Link.action("Pause", Urls.topic(name, "/jobs/pause")))
-        .filter(_ -> request.may(ALTER_CONFIGS, TOPIC, name));
+    return schedule.getPaused()
+        ? Link.action("Resume", Urls.topic(name, "/jobs/resume"))
+        : Link.action("Pause", Urls.topic(name, "/jobs/pause"));
   }
 
   public static Facts describe(Schedule schedule, Facts facts) {
@@ -105,7 +101,7 @@ public final class ScheduleViews {
             || schedule.getCause() == ScheduleCause.SCHEDULE_CAUSE_TARGET_MISSING
             || schedule.getCause() == ScheduleCause.SCHEDULE_CAUSE_TARGET_UNUSABLE;
     Link remedy =
-        needsTarget && request.may(ALTER_CONFIGS, TOPIC, name)
+        needsTarget
             ? Link.action("Set target", Urls.topic(name, "/configure").with("key", TARGET))
             : null;
     return problem(schedule, remedy).stream().toList();

@@ -3,6 +3,7 @@ package io.minikafka.console.view;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.FoundRecord;
+import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
@@ -42,13 +43,15 @@ public final class SkipActions {
     return Urls.group(group, "skip").with("topic", topic).with("partition", partition);
   }
 
-  /** The action for the page of a record; empty if the visitor may not move the group. */
-  public static Optional<Link> link(
-      Request request, String group, String topic, int partition, long offset) {
-    return ResetActions.mayReset(request, group, topic)
-        ? Optional.of(
-            Link.action("Skip record", url(group, topic, partition).with("offset", offset)))
-        : Optional.empty();
+  /** A share group has no single position, and skips a record by itself. */
+  static boolean appliesTo(Group group) {
+    return group.getKind() != GroupKind.GROUP_KIND_SHARE;
+  }
+
+  /** The action for the page of a record; empty if the group cannot skip one. */
+  public static Optional<Link> link(Group group, String topic, int partition, long offset) {
+    Url skip = url(group.getName(), topic, partition).with("offset", offset);
+    return appliesTo(group) ? Optional.of(Link.action("Skip record", skip)) : Optional.empty();
   }
 
   public static Dialog ask(Request request) {
@@ -99,7 +102,7 @@ public final class SkipActions {
   }
 
   private static PartitionLag position(Request request, GroupServiceDescribeResponse described) {
-    if (described.getGroup().getKind() == GroupKind.GROUP_KIND_SHARE) {
+    if (!appliesTo(described.getGroup())) {
       throw impossible(
           "A share group skips a record by itself after share.delivery.count.limit deliveries.");
     }

@@ -1,13 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.ALTER;
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-import static io.minikafka.security.Operation.CREATE;
-import static io.minikafka.security.Operation.DELETE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
-
 import com.google.protobuf.Duration;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -43,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,6 +63,11 @@ public final class TopicViews {
             TopicServiceListResponse::getNextPageToken);
     all.sort(Comparator.comparing(Topic::getInternal));
     return all;
+  }
+
+  /** The names of the topics that the visitor may describe. */
+  public static Set<String> names(Request request) {
+    return all(request).stream().map(Topic::getName).collect(Collectors.toSet());
   }
 
   public static TopicServiceDescribeResponse describe(Request request, String name) {
@@ -100,10 +98,8 @@ public final class TopicViews {
 
   public static Page list(Request request) {
     var page = new Page("Topics");
-    if (request.access().allowsCluster(CREATE) || request.access().allowsAny(CREATE, TOPIC)) {
-      page.action(Link.action("Create topic", Url.of("topics/~create")).primary());
-    }
-    if (request.hasBucket() && request.access().allowsCluster(ALTER)) {
+    page.action(Link.action("Create topic", Url.of("topics/~create")).primary());
+    if (request.hasBucket()) {
       page.action(Link.button("Deleted topics", RestoreViews.POINTS));
     }
     List<Topic> topics = all(request);
@@ -186,32 +182,32 @@ public final class TopicViews {
     Optional<Schedule> schedule = ScheduleViews.find(request, name);
     if (schedule.isPresent()) {
       page.badge(Cell.badge("schedule", Tone.NEUTRAL)).badge(ScheduleViews.state(schedule.get()));
-      ScheduleViews.action(request, schedule.get()).ifPresent(page::action);
+      page.action(ScheduleViews.pauseOrResume(schedule.get()));
     }
-    if (request.may(READ, TOPIC, name)) {
-      schedule.ifPresent(_ -> page.tab("Jobs", Urls.topic(name, "/jobs")));
-      page.tab("Records", Urls.topic(name, "/records"));
-    }
+    schedule.ifPresent(_ -> page.tab("Jobs", Urls.topic(name, "/jobs")));
+    page.tab("Records", Urls.topic(name, "/records"));
     page.tab("Groups", Urls.topic(name, "/groups"));
-    if (request.may(DESCRIBE_CONFIGS, TOPIC, name)) {
-      page.tab("Settings", Urls.topic(name, "/settings"));
-    }
+    page.tab("Settings", Urls.topic(name, "/settings"));
     if (Names.isInternal(name)) {
       return page.badge(Cell.badge("internal", Tone.NEUTRAL));
     }
-    if (request.hasBucket() && request.access().allowsCluster(ALTER)) {
+    if (request.hasBucket()) {
       page.action(Link.button("Recovery points", RestoreViews.POINTS.with("topic", name)));
     }
-    if (schedule.isEmpty() && request.may(ALTER, TOPIC, name)) {
+    if (schedule.isEmpty()) {
       page.action(Link.action("Add partitions", Urls.topic(name, "/add-partitions")));
     }
-    if (request.may(DELETE, TOPIC, name)) {
-      page.action(Link.action("Delete records", Urls.topic(name, "/delete-records")).dangerous());
+    Link deleteRecords = Link.action("Delete records", Urls.topic(name, "/delete-records"));
+    if (request.offers().includes(deleteRecords) && hasOffsets(describeListed(request, name))) {
+      page.action(deleteRecords.dangerous());
     }
-    if (request.may(DELETE, TOPIC, name) || request.access().allowsCluster(DELETE)) {
-      page.action(Link.action("Delete topic", Urls.topic(name, "/delete")).dangerous());
-    }
+    page.action(Link.action("Delete topic", Urls.topic(name, "/delete")).dangerous());
     return page;
+  }
+
+  private static boolean hasOffsets(TopicServiceDescribeResponse topic) {
+    return topic.getPartitionsList().stream()
+        .anyMatch(one -> one.getHighWatermark() > one.getLogStartOffset());
   }
 
   public static Page partitions(Request request) {
@@ -362,16 +358,19 @@ public final class TopicViews {
 
   public static Page groups(Request request) {
     String name = describe(request, request.name()).getTopic().getName();
-    List<Lag> groups =
-        Lag.ofAllGroups(request, partition -> partition.getTopic().equals(name)).stream()
-            .filter(lag -> lag.partitions() > 0)
-            .toList();
+    List<Lag> groups = readers(request, name);
     return page(request)
         .refreshing()
         .add(
             GroupViews.table(groups)
                 .ifEmpty("A group appears when it subscribes to this topic or commits an offset.")
                 .paged(request.url()));
+  }
+
+  private static List<Lag> readers(Request request, String topic) {
+    return Lag.ofAllGroups(request, partition -> partition.getTopic().equals(topic)).stream()
+        .filter(lag -> lag.partitions() > 0)
+        .toList();
   }
 
   public static Page settings(Request request) {
@@ -392,11 +391,13 @@ public final class TopicViews {
             .text("Description", setting -> Cell.text(setting.getDescription()).toned(Tone.MUTED))
             .minor()
             .ifEmpty("You need DESCRIBE_CONFIGS on this topic to see them.");
-    if (!Names.isInternal(name) && request.may(ALTER_CONFIGS, TOPIC, name)) {
+    if (!Names.isInternal(name)) {
       Url edit = Urls.topic(name, "/configure");
       table.actions(
           setting -> Cell.actions(Link.action("Edit", edit.with("key", setting.getKey()))));
-      if (topic.getPartitionsCount() == 1 && ScheduleViews.find(request, name).isEmpty()) {
+      if (topic.getPartitionsCount() == 1
+          && ScheduleViews.find(request, name).isEmpty()
+          && readers(request, name).isEmpty()) {
         page.action(Link.action("Convert to schedule", Urls.topic(name, "/jobs/convert")));
       }
     }
@@ -408,6 +409,6 @@ public final class TopicViews {
   }
 
   static boolean mayRepair(Request request) {
-    return request.access().allowsCluster(ALTER);
+    return request.offers().includes(Url.of("verify/repair"));
   }
 }

@@ -1,8 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
-
 import com.google.protobuf.Timestamp;
 import io.minikafka.admin.v1.Transaction;
 import io.minikafka.admin.v1.TransactionServiceAbortRequest;
@@ -67,15 +64,13 @@ public final class TransactionViews {
                 .number("Open for", TransactionViews::openFor)
                 .number("Timeout", one -> Cell.duration(one.getTimeout()))
                 .minor()
-                .actions(
-                    one -> canAbort(request, one) ? Cell.actions(abortLink(one)) : Cell.actions())
+                .actions(one -> canAbort(one) ? Cell.actions(abortLink(one)) : Cell.actions())
                 .ifEmpty("One appears when a Kafka producer with a transactional.id starts.")
                 .paged(request.url()));
   }
 
-  private static boolean canAbort(Request request, Transaction transaction) {
-    return transaction.getState() == TransactionState.TRANSACTION_STATE_ONGOING
-        && request.may(WRITE, TRANSACTIONAL_ID, transaction.getTransactionalId());
+  private static boolean canAbort(Transaction transaction) {
+    return transaction.getState() == TransactionState.TRANSACTION_STATE_ONGOING;
   }
 
   private static Link abortLink(Transaction transaction) {
@@ -131,7 +126,7 @@ public final class TransactionViews {
                         .text("Group", Urls::groupLink)
                         .ifEmpty("They appear while an open transaction holds their offsets.")
                         .first(DETAIL_ROWS)));
-    return canAbort(request, transaction) ? page.action(abortLink(transaction)) : page;
+    return canAbort(transaction) ? page.action(abortLink(transaction)) : page;
   }
 
   public static Dialog askAbort(Request request) {

@@ -1,8 +1,5 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
-
 import io.grpc.StatusRuntimeException;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.DamagedRange;
@@ -18,6 +15,7 @@ import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
+import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
@@ -37,7 +35,7 @@ public final class VerifyViews {
 
   private VerifyViews() {}
 
-  record Form(String topic, Progress start) implements Block {
+  record Form(Field topic, Progress start) implements Block {
     @Override
     public String template() {
       return "verify";
@@ -73,25 +71,41 @@ public final class VerifyViews {
 
   public static Page show(Request request) {
     var page = new Page("Verify and repair").refreshing();
+    List<Topic> topics = TopicViews.all(request);
     var table =
-        new Table<>("known corruption", known(request))
+        new Table<>("known corruption", known(request, topics))
             .title("Known corruption")
             .text("Topic", one -> Urls.topicLink(one.topic))
             .number("Partition", one -> Cell.id(one.partition))
             .text("Problem", one -> Cell.text(one.text))
             .ifEmpty("Reads, recovery and the background scrubber report what they find here.");
-    if (TopicViews.mayRepair(request)) {
-      table.actions(one -> Cell.actions(repair(one.topic, one.partition, one.offset)));
-    }
-    if (TopicViews.mayRepair(request) || request.access().allowsAny(READ, TOPIC)) {
-      page.add(new Form(request.query("topic"), Progress.START));
-    }
+    table.actions(one -> Cell.actions(repair(one.topic, one.partition, one.offset)));
+    topicField(request, topics)
+        .ifPresent(
+            topic -> page.add(new Form(topic.filledWith(request.query("topic")), Progress.START)));
     return page.add(table.first(MAX_FINDINGS));
   }
 
-  private static List<Corruption> known(Request request) {
+  /** A visitor who may not verify all topics at once chooses one. Empty if there is none. */
+  private static Optional<Field> topicField(Request request, List<Topic> topics) {
+    if (mayVerify(request, "")) {
+      return Optional.of(Field.text("topic", "Topic").suggesting("All topics"));
+    }
+    Field choice = Field.select("topic", "Topic");
+    topics.stream()
+        .map(Topic::getName)
+        .filter(name -> mayVerify(request, name))
+        .forEach(name -> choice.option(name, name));
+    return choice.options().isEmpty() ? Optional.empty() : Optional.of(choice);
+  }
+
+  private static boolean mayVerify(Request request, String topic) {
+    return request.offers().allows(LogServiceVerifyRequest.newBuilder().setTopic(topic));
+  }
+
+  private static List<Corruption> known(Request request, List<Topic> topics) {
     List<String> affected =
-        TopicViews.all(request).stream()
+        topics.stream()
             .filter(
                 topic ->
                     topic.getUsage().getDamagedRangeCount()
@@ -159,9 +173,7 @@ public final class VerifyViews {
     while (messages.hasNext()) {
       LogServiceVerifyResponse message = messages.next();
       List<Alert> findings =
-          message.getFindingsList().stream()
-              .flatMap(one -> alert(message, one, TopicViews.mayRepair(request)).stream())
-              .toList();
+          message.getFindingsList().stream().flatMap(one -> alert(message, one).stream()).toList();
       List<Alert> shown = findings.stream().limit(Math.max(0, MAX_FINDINGS - problems)).toList();
       problems += findings.size();
       last = message;
@@ -188,8 +200,7 @@ public final class VerifyViews {
   }
 
   /** Empty for a gap that a repair left, which is not a problem. */
-  private static Optional<Alert> alert(
-      LogServiceVerifyResponse in, VerifyFinding finding, boolean mayRepair) {
+  private static Optional<Alert> alert(LogServiceVerifyResponse in, VerifyFinding finding) {
     String where = in.getTopic() + " partition " + in.getPartition() + ": ";
     return switch (finding.getFindingCase()) {
       case NEW_DAMAGE, KNOWN_DAMAGE -> {
@@ -199,9 +210,7 @@ public final class VerifyViews {
             new Alert(
                 Tone.BAD,
                 where + Formats.damage(range),
-                mayRepair
-                    ? repair(in.getTopic(), in.getPartition(), range.getFromOffset())
-                    : null));
+                repair(in.getTopic(), in.getPartition(), range.getFromOffset())));
       }
       case UNREADABLE ->
           Optional.of(

@@ -32,11 +32,13 @@ import io.minikafka.frontend.grpc.convert.GroupChangeMessages;
 import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.group.config.GroupConfig;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Implements {@code minikafka.admin.v1.GroupService}. Calls start on event loops. */
@@ -90,8 +92,29 @@ public class GroupGrpcService implements GroupService {
   private Uni<GroupServiceDescribeResponse> describe(
       GroupServiceDescribeRequest request, Access access) {
     return calls.ask(
-        (controls, caller) -> controls.groups().describe(request.getGroup()),
-        report -> GroupMessages.described(report.visibleTo(access), request.getIncludeHistory()));
+        (controls, caller) ->
+            controls
+                .groups()
+                .describe(request.getGroup())
+                .thenCompose(
+                    found ->
+                        found.compose(
+                            report -> {
+                              var described =
+                                  GroupMessages.described(
+                                      report.visibleTo(access), request.getIncludeHistory());
+                              return request.getIncludeActions()
+                                  ? GroupActionCalls.find(
+                                          controls, caller, request.getGroup(), report)
+                                      .thenApply(
+                                          actions ->
+                                              Result.done(
+                                                  described.toBuilder()
+                                                      .setActions(actions)
+                                                      .build()))
+                                  : CompletableFuture.completedFuture(Result.done(described));
+                            })),
+        (GroupServiceDescribeResponse described) -> described);
   }
 
   @Override

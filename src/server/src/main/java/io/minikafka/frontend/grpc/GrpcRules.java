@@ -103,6 +103,11 @@ record GrpcRules(Access access, ControlPlane controls) {
   /** The service returns only what the caller may see. */
   private static final Optional<Refusal> FILTERED = Optional.empty();
 
+  /** Like {@link #check}, but it logs no denial. */
+  boolean allows(Message request) {
+    return new GrpcRules(access.quiet(), controls).check(request).isEmpty();
+  }
+
   /** Each method has a request type of its own. */
   Optional<Refusal> check(Message request) {
     if (access.isUnrestricted()) {

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.grpc;
 
+import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Gives the web console channels to the admin services of this process. A call passes the same
@@ -162,8 +164,12 @@ public class LocalChannels {
   }
 
   private Security security() {
+    return controls().security();
+  }
+
+  private ControlPlane controls() {
     return switch (broker.state()) {
-      case BrokerAccess.State.Serving(ControlPlane controls) -> controls.security();
+      case BrokerAccess.State.Serving(ControlPlane controls) -> controls;
       case BrokerAccess.State.Unavailable unavailable -> throw Statuses.of(unavailable);
     };
   }
@@ -174,6 +180,11 @@ public class LocalChannels {
         ? Access.UNRESTRICTED
         : security()
             .access(new Caller(0, identity.name(), "", client(request).host(), identity.groups()));
+  }
+
+  /** Tells whether a call with this access would be authorized, without logging a denial. */
+  public Predicate<Message> rules(Access access) {
+    return access.isUnrestricted() ? _ -> true : new GrpcRules(access, controls())::allows;
   }
 
   /**

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Timestamp;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +49,7 @@ class TemplatesTest {
 
     String html =
         templates.render(
-            new Layout(page, "/ui/", TEXT, true, true, new Alert(Tone.GOOD, TEXT), "1", Set.of()));
+            new Layout(page, "/ui/", TEXT, true, true, new Alert(Tone.GOOD, TEXT), "1", _ -> true));
 
     assertFalse(html.contains("<evil") || html.contains("\"'"), html);
     assertTrue(html.contains("<h1>&quot;&#39;&gt;&lt;evil&gt;{title}</h1>"), html);

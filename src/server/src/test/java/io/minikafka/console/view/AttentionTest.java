@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.minikafka.admin.v1.HealthFinding;
 import io.minikafka.broker.health.Check;
+import io.minikafka.console.http.Offers;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Url;
-import io.minikafka.security.Access;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,7 @@ class AttentionTest {
   }
 
   private static Link link(String page, Check check) {
-    var request = new Request(Url.of(page), "", Map.of(), null, Access.UNRESTRICTED, false);
+    var request = new Request(Url.of(page), "", Map.of(), null, Offers.ALL, false);
     return Attention.link(request, HealthFinding.newBuilder().setCheck(check.id()).build());
   }
 }

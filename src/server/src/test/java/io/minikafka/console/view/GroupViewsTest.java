@@ -7,10 +7,10 @@ import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.cli.output.Formats;
+import io.minikafka.console.http.Offers;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Url;
-import io.minikafka.security.Access;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,19 +58,6 @@ class GroupViewsTest {
   }
 
   @Test
-  void anUndoIsNotPreviewedIfTheGroupHasCommitsThatTheVisitorCannotSee() {
-    var described =
-        GroupServiceDescribeResponse.newBuilder()
-            .setGroup(Group.newBuilder().setName("g").setCommittedPartitionCount(2))
-            .addPartitions(partition(0, 5, 5))
-            .build();
-    // Without a channel, a preview would throw.
-    var request = new Request(Url.of(""), "", Map.of(), null, Access.UNRESTRICTED, false);
-
-    assertTrue(ResetActions.offersUndo(request, described));
-  }
-
-  @Test
   void groupsThatAreAboutEquallyFarBehindAreSortedByName() {
     Stream<Lag> groups =
         Stream.of(behind("c", 9_001), behind("a", 2_000), behind("b", 8_999), behind("d", 60_000));
@@ -111,7 +98,7 @@ class GroupViewsTest {
   private static Optional<Alert> stalled(PartitionLag... partitions) {
     var group = GroupServiceDescribeResponse.newBuilder().addAllPartitions(List.of(partitions));
     group.getGroupBuilder().setName("g");
-    var request = new Request(Url.of(""), "", Map.of(), null, Access.UNRESTRICTED, false);
+    var request = new Request(Url.of(""), "", Map.of(), null, Offers.ALL, false);
     return GroupViews.stalled(request, group.build());
   }
 }
