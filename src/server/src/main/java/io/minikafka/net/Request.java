@@ -92,8 +92,8 @@ public final class Request {
    *
    * @param version the protocol version, which is shown to operators
    * @param ordered whether the response is sent after those of earlier ordered requests
-   * @param largeResponse whether the response may be far larger than the request; only a few such
-   *     requests may be in flight
+   * @param largeResponse whether the response, or what is read for it, may be far larger than the
+   *     request; only a few such requests may be in flight
    */
   public void begin(int version, boolean ordered, boolean largeResponse) {
     this.ordered = ordered;

@@ -1,6 +1,7 @@
 package io.minikafka.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.net.WireClient.Answer;
 import io.minikafka.topic.Topic;
@@ -54,6 +55,26 @@ class PipeliningTest extends DataPortHarness {
       errors.put(answer.correlationId(), answer.error());
     }
     assertEquals(Map.of(1, 0, 3, 0), errors);
+  }
+
+  @Test
+  void onlyFourRequestsForAKeyHashAreInFlight() throws Exception {
+    create("t", 2);
+    WireClient client = connect();
+    client.ask(Requests.produce0(0, "t", 0, RECORD));
+    byte[][] requests = new byte[500][];
+    int last = requests.length - 1;
+    for (int i = 0; i < last; i++) {
+      requests[i] = Wire.body().str("t").frame(14, 1, i);
+    }
+    requests[last] = Requests.hello(last);
+    client.send(requests);
+    int overtaken = last;
+    for (Answer answer = client.read(); answer.correlationId() != last; answer = client.read()) {
+      assertEquals(0, answer.error());
+      overtaken--;
+    }
+    assertTrue(overtaken <= 4, overtaken + " were in flight");
   }
 
   @Test

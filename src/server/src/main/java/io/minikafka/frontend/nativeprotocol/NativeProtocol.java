@@ -81,7 +81,8 @@ public final class NativeProtocol implements WireProtocol {
     Optional<Api> api = Api.of(frame.get());
     int version = Byte.toUnsignedInt(frame.get());
     int id = frame.getInt();
-    request.begin(version, version == 0, version > 0 && api.orElse(null) == Api.OFFSET_FETCH);
+    request.begin(
+        version, version == 0, version > 0 && api.filter(NativeProtocol::isCostly).isPresent());
     Optional<Call<?, ?>> call = api.flatMap(known -> Calls.of(known, version));
     if (call.isPresent()) {
       start(session, request, id, call.get(), frame);
@@ -90,6 +91,11 @@ public final class NativeProtocol implements WireProtocol {
       request.respond(
           out -> NativeResponse.error(out, id, version == 0 ? code.forVersion0() : code));
     }
+  }
+
+  /** A small request for a key hash reads records, on the threads that searches also need. */
+  private static boolean isCostly(Api api) {
+    return api == Api.OFFSET_FETCH || api == Api.INFER_KEY_HASH;
   }
 
   private <Q, R> void start(
