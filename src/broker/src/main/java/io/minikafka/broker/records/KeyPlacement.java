@@ -40,8 +40,9 @@ final class KeyPlacement {
     skipped.removeIf(range -> range.reason() != Skipped.Reason.UNREADABLE);
     if (keys.size() == 0 && !skipped.isEmpty()) {
       Refusal why = skipped.getFirst().storageFailure();
+      String message = "cannot tell how the topic's keys are partitioned: " + why.message();
       return Result.refused(
-          why.error(), "cannot tell how the topic's keys are partitioned: " + why.message());
+          Refusal.ofFields(why.error(), List.of(new Refusal.FieldError("partition", message))));
     }
     return Result.done(keys);
   }

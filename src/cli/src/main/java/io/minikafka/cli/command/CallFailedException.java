@@ -2,6 +2,8 @@ package io.minikafka.cli.command;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -76,6 +78,13 @@ public final class CallFailedException extends IOException {
         : this;
   }
 
+  /** Whether the broker names this field of the request as a cause. */
+  public boolean isAbout(String field) {
+    return getCause() instanceof StatusRuntimeException cause
+        && detail(cause, BadRequest.getDefaultInstance()).getFieldViolationsList().stream()
+            .anyMatch(violation -> violation.getField().equals(field));
+  }
+
   /** The same, after words that say where it happened. */
   public CallFailedException withPrefix(String where) {
     return new CallFailedException(where + getMessage(), reason, code);
@@ -94,19 +103,23 @@ public final class CallFailedException extends IOException {
   }
 
   private static ErrorInfo errorInfo(StatusRuntimeException refusal) {
+    return detail(refusal, ErrorInfo.getDefaultInstance());
+  }
+
+  private static <T extends Message> T detail(StatusRuntimeException refusal, T absent) {
     com.google.rpc.Status whole = StatusProto.fromThrowable(refusal);
     if (whole == null) {
-      return ErrorInfo.getDefaultInstance();
+      return absent;
     }
     try {
       for (Any detail : whole.getDetailsList()) {
-        if (detail.is(ErrorInfo.class)) {
-          return detail.unpack(ErrorInfo.class);
+        if (detail.isSameTypeAs(absent)) {
+          return detail.unpackSameTypeAs(absent);
         }
       }
     } catch (InvalidProtocolBufferException e) {
       // Not of a broker that we know: its words have to do.
     }
-    return ErrorInfo.getDefaultInstance();
+    return absent;
   }
 }

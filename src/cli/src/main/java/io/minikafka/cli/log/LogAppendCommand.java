@@ -10,6 +10,7 @@ import io.minikafka.admin.v1.LogServiceAppendResponse;
 import io.minikafka.admin.v1.Partitioner;
 import io.minikafka.admin.v1.RecordHeader;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.PartitionerOption;
@@ -101,11 +102,20 @@ final class LogAppendCommand extends ChangeCommand {
       int count = admin.call(stub -> stub.describe(describe)).getTopic().getPartitionCount();
       request.setPartition(partitioner.value.partition(key.getBytes(UTF_8), count));
     }
-    LogServiceAppendResponse answer = admin.logs(stub -> stub.append(request.build()));
-    for (AppendedRecord appended : answer.getRecordsList()) {
+    for (AppendedRecord appended : append(request.build()).getRecordsList()) {
       print(appended);
     }
     return 0;
+  }
+
+  private LogServiceAppendResponse append(LogServiceAppendRequest request) throws IOException {
+    try {
+      return admin.logs(stub -> stub.append(request));
+    } catch (CallFailedException e) {
+      throw request.getFollowTopicHash() && e.isAbout("partition")
+          ? e.hint(e.reason(), "choose with --partitioner, or give PARTITION")
+          : e;
+    }
   }
 
   private AppendRecord appended() {

@@ -199,18 +199,7 @@ public class ProduceConsumeIT {
     ok("topic create offline");
     produce("offline", 0, "unreadable");
     ok("consume offline --group done");
-    rig.broker().terminate();
-    try (Stream<Path> files = Files.walk(dir.resolve("data"))) {
-      Path segment =
-          files
-              .filter(file -> file.toString().endsWith(".log") && contains(file, "unreadable"))
-              .findFirst()
-              .orElseThrow();
-      // A link to itself cannot be opened, even by root.
-      Files.delete(segment);
-      Files.createSymbolicLink(segment, segment);
-    }
-    rig.startAgain();
+    restartWithoutSegmentOf("unreadable");
 
     for (String line :
         List.of(
@@ -224,6 +213,36 @@ public class ProduceConsumeIT {
       assertEquals(1, result.exitCode(), line);
       assertTrue(result.err().contains("offline-0 is offline: its storage failed"), result::err);
     }
+  }
+
+  @Test
+  protected void unreadableKeysAreRefusedWithTheOptionThatHelps() throws Exception {
+    ok("topic create keyed --partitions 2");
+    ok("log append keyed 1 --key k --value lost-key");
+    restartWithoutSegmentOf("lost-key");
+
+    Launcher.Result refused = rig.run("log append keyed --key k --value v".split(" "));
+    assertEquals(1, refused.exitCode(), refused::err);
+    assertTrue(refused.err().contains("--partitioner"), refused::err);
+    // FNV-1a puts this key into the intact partition.
+    ok("log append keyed --key k --value v --partitioner fnv1a");
+    String offline = rig.run("log append keyed --key b --value v".split(" ")).err();
+    assertTrue(offline.contains("partition 1:") && !offline.contains("--partitioner"), offline);
+  }
+
+  private void restartWithoutSegmentOf(String value) throws Exception {
+    rig.broker().terminate();
+    try (Stream<Path> files = Files.walk(dir.resolve("data"))) {
+      Path segment =
+          files
+              .filter(file -> file.toString().endsWith(".log") && contains(file, value))
+              .findFirst()
+              .orElseThrow();
+      // A link to itself cannot be opened, even by root.
+      Files.delete(segment);
+      Files.createSymbolicLink(segment, segment);
+    }
+    rig.startAgain();
   }
 
   private static boolean contains(Path file, String value) {

@@ -39,5 +39,10 @@ class ClusterNativeIT {
     @Test
     @Disabled("it replaces a local segment file")
     protected void offlinePartitionFailsEveryMode() {}
+
+    @Override
+    @Test
+    @Disabled("it replaces a local segment file")
+    protected void unreadableKeysAreRefusedWithTheOptionThatHelps() {}
   }
 }
