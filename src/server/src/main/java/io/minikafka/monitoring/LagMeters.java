@@ -105,7 +105,7 @@ final class LagMeters {
       groupsLeftOut++;
     }
     for (PartitionLag partition : lag.partitions()) {
-      if (partition.lagRecords().isPresent() && !set(lag, partition) && !abandoned) {
+      if (LagSummaries.isMeasured(partition) && !set(lag, partition) && !abandoned) {
         leftOut++;
       }
     }

@@ -39,10 +39,13 @@ final class LagSummaries extends Collector {
     }
   }
 
+  static boolean isMeasured(PartitionLag partition) {
+    return partition.isFromCommit() && partition.lagRecords().isPresent();
+  }
+
   /** Returns false if the group has a lag, and the limit leaves no summary for it. */
   synchronized boolean add(GroupLag lag) {
-    List<PartitionLag> known =
-        lag.partitions().stream().filter(one -> one.lagRecords().isPresent()).toList();
+    List<PartitionLag> known = lag.partitions().stream().filter(LagSummaries::isMeasured).toList();
     if (known.isEmpty()) {
       return true;
     }

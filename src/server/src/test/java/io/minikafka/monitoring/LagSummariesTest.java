@@ -68,6 +68,19 @@ class LagSummariesTest {
   }
 
   @Test
+  void aPartitionWithoutACommitRaisesNoAlert() {
+    var read =
+        SomeLag.partition(new TopicPartition("t", 0), OptionalLong.of(1), OptionalLong.of(250));
+    var other = SomeLag.uncommitted(new TopicPartition("t", 1), WEEK_MS);
+    sample(
+        meters(10, 1 << 20),
+        SomeLag.group("assigned", 1, List.of(read, other)),
+        SomeLag.group("latest", 1, List.of(other)));
+    assertEquals(Map.of("assigned", 0.25), scrape(SECONDS));
+    assertEquals(1, registry.find("minikafka.group.lag").gauges().size());
+  }
+
+  @Test
   void beyondTheLimitOnlyGroupsInRecentUseAreCounted() {
     sample(
         meters(1, LagSummaries.GROUP_BYTES),

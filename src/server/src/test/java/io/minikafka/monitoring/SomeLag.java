@@ -77,10 +77,24 @@ final class SomeLag {
 
   static PartitionLag partition(
       TopicPartition name, OptionalLong records, OptionalLong ms, long deletedUnread) {
+    return partition(
+        name, Optional.of(new CommittedOffset(1, 0, 0, "")), records, ms, deletedUnread);
+  }
+
+  static PartitionLag uncommitted(TopicPartition name, long ms) {
+    return partition(name, Optional.empty(), OptionalLong.of(1), OptionalLong.of(ms), 0);
+  }
+
+  private static PartitionLag partition(
+      TopicPartition name,
+      Optional<CommittedOffset> commit,
+      OptionalLong records,
+      OptionalLong ms,
+      long deletedUnread) {
     return new PartitionLag(
         name,
         "",
-        Optional.of(new CommittedOffset(1, 0, 0, "")),
+        commit,
         0,
         1,
         records,

@@ -42,4 +42,14 @@ public record PartitionLag(
     OptionalLong deletionInBytes,
     String offline,
     Optional<OpenTransaction> blocking,
-    OptionalLong inFlight) {}
+    OptionalLong inFlight) {
+
+  /**
+   * Whether the lag counts from a commit. Any other lag is only an upper bound, and must not raise
+   * an alert: the group may have started at the end, may never commit, or may not read the
+   * partition.
+   */
+  public boolean isFromCommit() {
+    return commit.isPresent();
+  }
+}

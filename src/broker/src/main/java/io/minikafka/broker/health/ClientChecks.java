@@ -8,6 +8,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.minikafka.Counted;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.groups.PartitionLag;
+import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Checks groups, transactions and connections, one page at a time. Never blocks. */
@@ -44,18 +46,26 @@ final class ClientChecks {
             group ->
                 lag(
                         group.summary().group(),
-                        group.summary().members() > 0,
+                        one -> hasConsumer(group.summary(), one),
                         group.partitions(),
                         access)
                     .forEach(found::add))
         .thenApply(refusal -> refusal.isPresent() ? Result.refused(refusal.get()) : summary(found));
   }
 
+  /** The members of a share group own a partition only while they hold its records. */
+  private static boolean hasConsumer(GroupSummary group, PartitionLag partition) {
+    return group.isShareGroup() ? group.members() > 0 : !partition.owner().isEmpty();
+  }
+
   static Stream<Finding> lag(
-      String group, boolean running, List<PartitionLag> partitions, Access access) {
-    // A stopped group may run only now and then, so its lag is a risk only near a deletion.
+      String group, Predicate<PartitionLag> hasConsumer, List<PartitionLag> all, Access access) {
+    List<PartitionLag> partitions = all.stream().filter(PartitionLag::isFromCommit).toList();
+    // A group may run only now and then, or may have left a topic. Without a consumer, lag is
+    // therefore a risk only near a deletion.
     Function<List<PartitionLag>, Optional<Finding>> check =
-        some -> unread(group, some).or(() -> running ? behind(group, some) : Optional.empty());
+        some ->
+            unread(group, some).or(() -> behind(group, some.stream().filter(hasConsumer).toList()));
     List<PartitionLag> visible =
         partitions.stream()
             .filter(

@@ -15,6 +15,7 @@ import io.minikafka.broker.logs.LastBackup;
 import io.minikafka.caller.Caller;
 import io.minikafka.directory.HeldDeletions;
 import io.minikafka.directory.MetaStore;
+import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.partition.FakeStores;
@@ -140,6 +141,12 @@ class ChecksTest {
   }
 
   @Test
+  void retentionIsNoRiskInAPartitionWithoutACommit() {
+    assertEquals(List.of(), lag(Optional.empty(), 7200, 60, UNRESTRICTED));
+    assertEquals(1, lag(7200, 60, UNRESTRICTED).size());
+  }
+
+  @Test
   void segmentsThatLevelOffAtTheirShareAreNotARisk() {
     for (double usage : List.of(0.95, 1.0, 1.37)) {
       assertEquals(List.of(), withSegmentUsage(usage));
@@ -180,12 +187,17 @@ class ChecksTest {
   }
 
   private static List<String> lag(long behindS, long untilDeletionS, Access access) {
+    return lag(Optional.of(new CommittedOffset(0, 0, 0, "")), behindS, untilDeletionS, access);
+  }
+
+  private static List<String> lag(
+      Optional<CommittedOffset> commit, long behindS, long untilDeletionS, Access access) {
     var none = OptionalLong.empty();
     var partition =
         new PartitionLag(
             new TopicPartition("t", 0),
             "",
-            Optional.empty(),
+            commit,
             0,
             1,
             none,
@@ -196,6 +208,8 @@ class ChecksTest {
             "",
             Optional.empty(),
             none);
-    return ClientChecks.lag("g", false, List.of(partition), access).map(Finding::message).toList();
+    return ClientChecks.lag("g", _ -> false, List.of(partition), access)
+        .map(Finding::message)
+        .toList();
   }
 }

@@ -37,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -250,32 +251,48 @@ class DoctorTest {
   }
 
   @Test
-  void aRunningGroupThatHasNeverCommittedIsBehind() throws Exception {
+  void aRunningGroupIsBehindOnlyFromACommit() throws Exception {
     broker = EmbeddedBroker.start(data);
     broker.createTopic("orders", 1);
-    try (var producer = broker.producer()) {
-      for (int i = 0; i < 5_000; i++) {
-        var _ = producer.send(new ProducerRecord<>("orders", new byte[1]));
-      }
-    }
-    try (var consumer =
-        broker.consumer(
-            "group.id",
-            "billing",
-            "enable.auto.commit",
-            "false",
-            "auto.offset.reset",
-            "earliest")) {
-      consumer.subscribe(List.of("orders"));
-      assertFalse(consumer.poll(Duration.ofSeconds(60)).isEmpty());
-      assertEquals(List.of(), findings(Check.LAG));
+    produce("orders", 3);
+    try (var consumer = readingWithoutCommits("orders")) {
       broker.moveClock(360_000);
-      assertFinds(RISKY, Check.LAG, "behind, with up to 5,000 unread records");
-      consumer.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(5_000)));
+      assertEquals(List.of(), findings(Check.LAG), "a consumer need not commit");
+      consumer.commitSync(position("orders", 1));
+      assertFinds(RISKY, Check.LAG, "behind, with up to 2 unread records");
+      consumer.commitSync(position("orders", 3));
       assertEquals(List.of(), findings(Check.LAG));
-      consumer.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)));
+      consumer.commitSync(position("orders", 0));
     }
     assertEquals(List.of(), findings(Check.LAG), "a stopped group may run only once a day");
+  }
+
+  @Test
+  void aRunningGroupIsNotBehindInATopicThatItHasLeft() throws Exception {
+    broker = EmbeddedBroker.start(data);
+    for (String topic : List.of("former", "orders")) {
+      broker.createTopic(topic, 1);
+      produce(topic, 3);
+    }
+    try (var consumer = readingWithoutCommits("orders")) {
+      consumer.commitSync(position("former", 1));
+      consumer.commitSync(position("orders", 3));
+      broker.moveClock(360_000);
+      assertEquals(List.of(), findings(Check.LAG));
+    }
+  }
+
+  private KafkaConsumer<byte[], byte[]> readingWithoutCommits(String topic) {
+    var consumer =
+        broker.consumer(
+            "group.id", "billing", "enable.auto.commit", "false", "auto.offset.reset", "earliest");
+    consumer.subscribe(List.of(topic));
+    assertFalse(consumer.poll(Duration.ofSeconds(60)).isEmpty());
+    return consumer;
+  }
+
+  private static Map<TopicPartition, OffsetAndMetadata> position(String topic, long offset) {
+    return Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset));
   }
 
   @Test

@@ -178,9 +178,10 @@ class LagTest {
     assertEquals(lines, printed(), "the command line");
     Map<String, String> measured = measured();
     Map<String, String> known = new TreeMap<>();
-    for (String line : lines) {
-      String[] words = line.split(" ");
-      if (!words[1].equals("-")) {
+    List<PartitionLag> partitions = describe().getPartitionsList();
+    for (int i = 0; i < lines.size(); i++) {
+      String[] words = lines.get(i).split(" ");
+      if (!words[1].equals("-") && partitions.get(i).hasCommittedOffset()) {
         known.put(words[0], words[1] + " " + (words[2].equals("-") ? "NaN" : words[2]));
       }
     }
@@ -236,7 +237,7 @@ class LagTest {
         new CommandLine(lag)
             .setCaseInsensitiveEnumValuesAllowed(true)
             .setOut(new PrintWriter(out, true))
-            .execute("--group", GROUP, "--admin", http.getHost() + ":" + http.getPort());
+            .execute(GROUP, "--admin", http.getHost() + ":" + http.getPort());
     assertEquals(0, exit);
     return out.toString()
         .lines()
