@@ -220,6 +220,7 @@ class OffersIT {
   void anOpenPageFollowsWhatCanBeDoneWithItsGroup() {
     logIn("admin", "/ui/groups/lag?group=moved");
     browser.seesIn("main > header", "Delete group");
+    assertFalse(browser.text("main > header").contains("Undo reset"), "it has committed since");
     var settings = client(Map.of("group.id", "moved", "enable.auto.commit", false));
     try (var member =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {

@@ -336,6 +336,7 @@ class SchedulesIT {
     browser.fill("to-topic", "from.out").press("Resend").sees("is the target of schedule");
     browser.fill("to-topic", "from").press("Resend").seesIn("#notice", "Appended to from");
     browser.open(resend + 1).seesIn("#hint-to-topic", "not a waiting job").fill("to-topic", "from");
+    screenshot("resend-replaced");
     browser.press("Resend").seesIn(".dialog .alert.bad", "not a waiting job");
     assertEquals(List.of(order(1, 1)), waiting("from"));
   }

@@ -78,11 +78,18 @@ final class Tour {
       return (kind == Kind.FORM ? "POST " : "") + parts[0] + (names.isEmpty() ? "" : "?" + names);
     }
 
-    /** Most other actions need a topic, so topics are deleted last of all. */
+    /** A reset would hide that an undo was offered wrongly, and most actions need a topic. */
     int rank() {
-      int deletes = url.contains("/delete") ? 1 : 0;
-      int deletesTopic = url.matches("/ui/topics/[^/]*/delete") ? 1 : 0;
-      return kind == Kind.DIALOG ? 1 + deletes + deletesTopic : 0;
+      if (kind != Kind.DIALOG) {
+        return 0;
+      }
+      if (url.contains("/undo")) {
+        return 1;
+      }
+      if (url.matches("/ui/topics/[^/]*/delete")) {
+        return 4;
+      }
+      return url.contains("/delete") ? 3 : 2;
     }
   }
 
