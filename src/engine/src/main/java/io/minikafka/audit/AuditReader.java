@@ -1,5 +1,6 @@
 package io.minikafka.audit;
 
+import io.minikafka.acl.AclSyntax;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.topic.Topics;
@@ -31,9 +32,14 @@ public record AuditReader(Topics topics, Audit audit, Executor executor) {
   public record Filter(long sinceMs, String user, String topic, String action) {
     boolean matches(AuditEvent event) {
       return event.time().toEpochMilli() >= sinceMs
-          && (user.isEmpty() || event.user().equals(user))
+          && matchesUser(event.user())
           && (topic.isEmpty() || event.topics().contains(topic))
           && matchesAction(event.action());
+    }
+
+    /** The filter may name the user as ACLs do. */
+    private boolean matchesUser(String other) {
+      return user.isEmpty() || user.equals(other) || user.equals(AclSyntax.USER + other);
     }
 
     private boolean matchesAction(String other) {

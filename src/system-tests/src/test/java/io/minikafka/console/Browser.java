@@ -30,6 +30,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.remote.RemoteWebDriver;
 
@@ -157,9 +158,38 @@ public final class Browser implements AutoCloseable {
     if (directory != null) {
       screenshot(WIDE, Path.of(directory, name + ".png"));
       emulatePhone(name);
-      devTools("{\"cmd\": \"Emulation.clearDeviceMetricsOverride\", \"params\": {}}");
-      await("the old width", () -> (Long) script("return innerWidth") > 390);
+      endPhone();
     }
+  }
+
+  /** Undoes {@link #emulatePhone}. */
+  public void endPhone() throws IOException, InterruptedException {
+    devTools("{\"cmd\": \"Emulation.clearDeviceMetricsOverride\", \"params\": {}}");
+    await("the old width", () -> (Long) script("return innerWidth") > 390);
+  }
+
+  /** While the browser is offline, its requests fail as they do when the broker is down. */
+  public void setOffline(boolean offline) throws IOException, InterruptedException {
+    devTools("{\"cmd\": \"Network.enable\", \"params\": {}}");
+    devTools(
+        """
+        {"cmd": "Network.emulateNetworkConditions",
+         "params": {"offline": %s, "latency": 0, "downloadThroughput": -1, "uploadThroughput": -1}}
+        """
+            .formatted(offline));
+  }
+
+  /** Runs the steps in a new tab, and returns to this one. */
+  public Browser inNewTab(Runnable steps) {
+    String tab = driver.getWindowHandle();
+    driver.switchTo().newWindow(WindowType.TAB);
+    try {
+      steps.run();
+    } finally {
+      driver.close();
+      driver.switchTo().window(tab);
+    }
+    return this;
   }
 
   private void devTools(String command) throws IOException, InterruptedException {
@@ -303,6 +333,12 @@ public final class Browser implements AutoCloseable {
   /** Fails on script errors and on violations of the content security policy. */
   public void assertNoErrors() {
     assertEquals(List.of(), errors());
+  }
+
+  /** Like {@link #assertNoErrors}, for a test that makes requests fail. */
+  public void assertNoErrorsExceptFailedRequests() {
+    String failedRequest = "(?s).*(net::ERR_|htmx:sendError|htmx:afterRequest|a status of 5).*";
+    assertEquals(List.of(), errors().stream().filter(one -> !one.matches(failedRequest)).toList());
   }
 
   /** Error statuses are part of normal use, such as a wrong password. */

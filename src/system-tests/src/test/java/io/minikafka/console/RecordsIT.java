@@ -251,7 +251,7 @@ class RecordsIT {
     }
     browser.open("/ui/groups/lag?group=timed").press("Reset offsets").choose("to", "time");
     browser.fill("time", copied).press("Preview");
-    browser.sees("times 0 4 2", "2026-10-25T01:30:21.750Z");
+    browser.sees("times 0 4 2", "2026-10-25T02:30:21.750+01:00");
   }
 
   private static KafkaConsumer<byte[], byte[]> consumer(String group) {

@@ -160,11 +160,9 @@ final class Responder {
     }
     exchange.setStatus(problem.status());
     Block body;
-    if (isForDialog() && exchange.isPost() && visitor.isEmpty()) {
-      // Nothing has run, so the form keeps its text for another attempt.
-      exchange.setHeader("HX-Retarget", "#dialog-title").setHeader("HX-Reswap", "afterend");
-      body = new Alert(Tone.BAD, problem.message());
-    } else if (isForDialog()) {
+    // The script knows the console's errors from those of a proxy by their HX-Reswap.
+    if (isForDialog() && !exchange.isPost()) {
+      exchange.setHeader("HX-Reswap", "innerHTML");
       body =
           new Dialog(problem.title(), Url.of(""))
               .error(problem.message())

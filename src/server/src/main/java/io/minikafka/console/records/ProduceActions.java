@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 
 /** Produces a new or edited record, and resends a stored one. */
 final class ProduceActions {
+  private static final String SAME_PARTITION = "With another topic or key, the key decides.";
+
   private ProduceActions() {}
 
   /** With the address of a record, the form starts as a copy of it. */
@@ -61,9 +63,8 @@ final class ProduceActions {
         .add(value.format(valueSchema))
         .add(
             Field.text("to-partition", "Partition")
-                .suggesting("By key")
-                .filledWith(
-                    original.isPresent() && origin.isEmpty() ? original.get().getPartition() : ""));
+                .suggesting(original.isPresent() && origin.isEmpty() ? "Same" : "By key")
+                .explained(original.isPresent() && origin.isEmpty() ? SAME_PARTITION : ""));
     if (valueSchema.hasRegistry()) {
       Stream.of(key, value).flatMap(input -> input.subjectFields().stream()).forEach(dialog::add);
     }
@@ -149,7 +150,13 @@ final class ProduceActions {
     Optional<FoundRecord> original = original(request);
     var produce = to(request);
     produce.getRecordBuilder().addAllHeaders(HeaderLines.parse(request.field("headers")));
-    new FieldInput(Role.KEY, original).addTo(produce, request);
+    var key = new FieldInput(Role.KEY, original);
+    key.addTo(produce, request);
+    if (!produce.hasPartition()
+        && produce.getTopic().equals(request.name())
+        && request.field("key").equals(key.text().value())) {
+      original.ifPresent(record -> produce.setPartition(record.getPartition()));
+    }
     new FieldInput(Role.VALUE, original).addTo(produce, request);
     DueTime.addTo(produce, request);
     original.ifPresent(_ -> produce.setEditOf(RecordAddress.of(request).location()));

@@ -36,7 +36,7 @@ public record RecordQuery(String topic, Url url) {
   /** Whether it can leave out records. */
   boolean isFiltered() {
     return List.of("offset", "time").contains(url.get("start"))
-        || partition().isPresent()
+        || !url.get("partition").isBlank()
         || hasConditions();
   }
 

@@ -1,11 +1,15 @@
 package io.minikafka.console.security;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.AuditEvent;
 import io.minikafka.admin.v1.AuditServiceGrpc;
 import io.minikafka.admin.v1.AuditServiceListRequest;
+import io.minikafka.admin.v1.AuditServiceListResponse;
 import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.security.AuditText;
+import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Block;
@@ -15,6 +19,7 @@ import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.text.Pasted;
 import io.minikafka.text.Printable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +32,12 @@ public final class AuditView {
   private AuditView() {}
 
   /**
+   * @param results the events, or why the filter is invalid
    * @param newest null on the first page
    * @param older null on the last page
    */
   record Events(
-      Url action, List<Field> fields, Block table, @Nullable Url newest, @Nullable Url older)
+      Url action, List<Field> fields, Block results, @Nullable Url newest, @Nullable Url older)
       implements Block {
     @Override
     public String template() {
@@ -40,14 +46,7 @@ public final class AuditView {
   }
 
   public static Page show(Request request) {
-    var found = AuditServiceGrpc.newBlockingStub(request.admin()).list(query(request));
     Page page = new Page("Audit");
-    if (!found.getEnabled()) {
-      page.add(new Alert(Tone.WARNING, AuditText.OFF));
-    }
-    found
-        .getProblemsList()
-        .forEach(problem -> page.add(new Alert(Tone.BAD, "Events are missing: " + problem)));
     List<Field> fields =
         List.of(
             Field.time("since", "Since"),
@@ -55,12 +54,29 @@ public final class AuditView {
             Field.text("topic", "Topic"),
             Field.text("action", "Action").suggesting("topic.delete"));
     fields.forEach(field -> field.filledWith(request.query(field.name())));
+    AuditServiceListResponse found;
+    try {
+      found = AuditServiceGrpc.newBlockingStub(request.admin()).list(query(request));
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
+        throw e;
+      }
+      return page.add(
+          new Events(AUDIT, fields, new Alert(Tone.BAD, Problem.of(e).message()), null, null));
+    }
+    if (!found.getEnabled()) {
+      page.add(new Alert(Tone.WARNING, AuditText.OFF));
+    }
+    found
+        .getProblemsList()
+        .forEach(problem -> page.add(new Alert(Tone.BAD, "Events are missing: " + problem)));
+    boolean filtered = fields.stream().anyMatch(field -> !field.value().isBlank());
     Url url = request.url();
     return page.add(
         new Events(
             AUDIT,
             fields,
-            table(found.getEventsList()),
+            filtered && found.getEventsCount() == 0 ? noMatch(found) : table(found.getEventsList()),
             request.query("page").isEmpty() ? null : url.with("page", ""),
             found.getNextPageToken().isEmpty()
                 ? null
@@ -72,8 +88,8 @@ public final class AuditView {
         AuditServiceListRequest.newBuilder()
             .setPageSize(PAGE_SIZE)
             .setPageToken(request.query("page"))
-            .setUser(request.query("user").strip())
-            .setTopic(request.query("topic").strip())
+            .setUser(Pasted.trim(request.query("user")))
+            .setTopic(Pasted.trim(request.query("topic")))
             .setAction(request.query("action").strip());
     String since = request.query("since").strip();
     if (!since.isEmpty()) {
@@ -86,6 +102,16 @@ public final class AuditView {
                               "Since is not a time; " + TimeConverter.ACCEPTED + "."))));
     }
     return query.build();
+  }
+
+  /** A request reads only a part of a long trail. */
+  private static Block noMatch(AuditServiceListResponse found) {
+    return new Table<>("matching events", List.of())
+        .ifEmpty(
+            found.getNextPageToken().isEmpty()
+                ? "Change or clear the filter. A user or topic must match exactly."
+                : "Press Older to search more of the trail.")
+        .first(0);
   }
 
   private static Block table(List<AuditEvent> events) {

@@ -164,7 +164,7 @@ public final class Table<T> {
   private View view(@Nullable Filter filter, List<Header> headers, List<T> shown, Pager pager) {
     List<List<Slot>> rows = new ArrayList<>();
     for (T item : shown) {
-      rows.add(columns.stream().map(c -> new Slot(c.style, c.cell.apply(item))).toList());
+      rows.add(columns.stream().map(c -> new Slot(c.label, c.style, c.cell.apply(item))).toList());
     }
     var empty =
         items.isEmpty()
@@ -175,7 +175,7 @@ public final class Table<T> {
 
   record Header(String label, String style, @Nullable Url url, String order) {}
 
-  record Slot(String style, Cell cell) {}
+  record Slot(String label, String style, Cell cell) {}
 
   record Filter(String path, String text, List<Hidden> kept) {}
 

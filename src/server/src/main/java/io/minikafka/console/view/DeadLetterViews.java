@@ -137,7 +137,6 @@ public final class DeadLetterViews {
         .number("Deliveries", one -> Cell.count(one.getDeliveryCount()))
         .minor()
         .text("Reason", one -> Cell.text(one.getMessage()))
-        .minor()
         .text(
             "Value",
             one ->

@@ -106,8 +106,6 @@ public final class ResetActions {
     return withForce(dialog.add(table(partitions)), plan.getMembersCount(), command)
         .review(request.form())
         .carry("token", plan.getToken())
-        .carry(
-            "time", wanted.hasTimestamp() ? Formats.instant(wanted.getTimestamp()).toString() : "")
         .destroy("Reset offsets");
   }
 

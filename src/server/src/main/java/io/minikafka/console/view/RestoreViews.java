@@ -1,5 +1,6 @@
 package io.minikafka.console.view;
 
+import com.google.protobuf.Timestamp;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.RestoredTopic;
@@ -19,6 +20,7 @@ import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.EmptyState;
+import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
@@ -28,7 +30,6 @@ import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.text.Pasted;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -106,6 +107,7 @@ public final class RestoreViews {
 
   public static Dialog ask(Request request) {
     return new Dialog("Restore " + request.query("topic"), POINTS)
+        .add(Facts.list("").add("As of", Cell.time(pointTime(request))))
         .add(Field.text("name", "Restore as").mandatory().filledWith(request.query("as")))
         .add(Field.checkbox("replace", "Replace").explained("Renames a topic that has this name."))
         .add(
@@ -114,13 +116,16 @@ public final class RestoreViews {
         .submit("Review");
   }
 
+  private static Timestamp pointTime(Request request) {
+    return TimeConverter.read(request.query("at"))
+        .map(Formats::toProto)
+        .orElseThrow(() -> Request.invalid("Choose a recovery point from the list."));
+  }
+
   private static TopicServiceRestoreRequest.Builder restore(Request request) {
-    Instant at =
-        TimeConverter.read(request.query("at"))
-            .orElseThrow(() -> Request.invalid("Choose a recovery point from the list."));
     return TopicServiceRestoreRequest.newBuilder()
         .setName(request.query("topic"))
-        .setAt(Formats.toProto(at))
+        .setAt(pointTime(request))
         .setNewName(Pasted.trim(request.field("name")))
         .setReplace(!request.field("replace").isEmpty())
         .setAcceptLoss(!request.field("accept-loss").isEmpty());

@@ -1,4 +1,4 @@
-// Times, dialogs, refreshing, streams, lists and charts. Templates ask for them with data attributes.
+// Times, dialogs, tables, refreshing, streams, lists and charts. Templates ask for them with data attributes.
 'use strict';
 
 const REFRESH_MS = 5000;
@@ -29,8 +29,11 @@ function all(root, selector) {
 
 function prepare(root) {
   all(root, 'time[datetime]').forEach(showLocalTime);
+  all(root, '.alert p').forEach(showLocalTimesInMessage);
+  all(root, '.command code').forEach(showLocalTimesInCommand);
   all(root, '[data-time]').forEach(explainTime);
   all(root, '[data-only-if]').forEach(showIfChosen);
+  all(root, '.scroll').forEach(fitTable);
   all(root, '[data-chart]').forEach(drawChart);
   all(root, 'form[data-start]').forEach(form => {
     delete form.dataset.start;
@@ -54,15 +57,37 @@ function showProblem(text, area = problem) {
   alert.className = 'alert bad';
   alert.textContent = text;
   area.replaceChildren(alert);
+  if (area.closest('form.dialog')) alert.scrollIntoView({block: 'nearest'});
+  return alert;
 }
 
-document.addEventListener('htmx:beforeRequest', () => problem.replaceChildren());
+/** Where a request of this element reports its failure. A dialog has its own area. */
+const problemAreaOf = element => element.closest('form')?.querySelector('[data-problem]') ?? problem;
+
+document.addEventListener('htmx:beforeRequest', event => problemAreaOf(event.target).replaceChildren());
 
 const UNREACHABLE = 'The broker cannot be reached. Check that it is running, then try again.';
 
-document.addEventListener('htmx:sendError', () => {
-  dialog.close();
-  showProblem(UNREACHABLE);
+document.addEventListener('htmx:sendError', event => showProblem(UNREACHABLE, problemAreaOf(event.target)));
+
+// A failed request replaces nothing, so a form keeps its text. A dialog that fails to open shows
+// the console's error in its place.
+document.addEventListener('htmx:beforeOnLoad', event => {
+  const {xhr} = event.detail;
+  const area = problemAreaOf(event.target);
+  const swap = xhr.getResponseHeader('HX-Reswap');
+  if (xhr.status < 400 || swap === 'innerHTML') return;
+  event.preventDefault();
+  if (swap) {
+    showProblem(parse(xhr.responseText).body.textContent, area);
+  } else if (!xhr.getResponseHeader('HX-Refresh')) {
+    showProblem(`The request failed with status ${xhr.status}. Check the broker and any proxy before it, then try again.`, area);
+  } else if (area === problem) {
+    location.reload();
+  } else {
+    showProblem('Your session has ended. Log in, then return to this tab and try again.', area)
+      .append(Object.assign(document.createElement('a'), {href: '/ui/login', target: '_blank', textContent: 'Log in'}));
+  }
 });
 
 // The HTTP port refuses a request line of more than 14 KiB with a blank page.
@@ -92,6 +117,20 @@ function showLocalTime(element) {
     element.replaceChildren(seconds, Object.assign(document.createElement('small'), {textContent: rest}));
   }
 }
+
+// The broker writes UTC. The words before a time tell it from a name that looks like one.
+const UTC_TIME = /\d{4}-\d\d-\d\dT[\d:.]{8,}Z/.source;
+const TIME_IN_MESSAGE = new RegExp(`(?<=\\s(?:as of|point of|at|since|from|before|after|until) )${UTC_TIME}`, 'g');
+const TIME_IN_COMMAND = new RegExp(`(?<= --(?:at|to-time) '?)${UTC_TIME}`, 'g');
+
+function replaceTimes(element, pattern, format) {
+  for (const node of [...element.childNodes].filter(node => node instanceof Text)) {
+    node.data = node.data.replace(pattern, text => (isNaN(Date.parse(text)) ? text : format(new Date(text))));
+  }
+}
+
+const showLocalTimesInMessage = element => replaceTimes(element, TIME_IN_MESSAGE, localTime);
+const showLocalTimesInCommand = element => replaceTimes(element, TIME_IN_COMMAND, time => localTime(time).replace(' ', 'T'));
 
 const DATE_TIME = /^(\d{4}-\d\d-\d\d)(?:[T\s]+(\d\d:\d\d(?::\d\d(?:\.\d+)?)?))?\s*(?:([+-]\d\d):?(\d\d))?\s*(Z|UTC)?$/i;
 
@@ -129,17 +168,26 @@ function pickTime(button) {
 
 document.addEventListener('input', event => all(event.target, '[data-time]').forEach(explainTime));
 
+/** By field name, what a dialog's later steps lack: passwords, and times as they were typed. */
+const typed = new Map();
+const KEPT_FIELDS = 'form.dialog :is([type=password], [data-time])';
+
 // It captures, so that it runs before htmx reads the form.
 document.addEventListener('submit', event => {
+  all(event.target, KEPT_FIELDS).forEach(input => typed.set(input.name, input.value));
   all(event.target, '[data-time]').forEach(input => (input.value = completeTime(input.value.trim())));
 }, true);
 
 // Dialogs and keys
 
-document.addEventListener('htmx:afterSwap', event => {
-  if (event.target === dialog) {
-    if (!dialog.open) dialog.showModal();
-    const first = selector => dialog.querySelector(selector);
+document.addEventListener('htmx:afterSwap', ({target}) => {
+  if (target === dialog && !dialog.open) {
+    typed.clear();
+    dialog.showModal();
+  }
+  if (target.matches('dialog, form.dialog')) {
+    all(target, KEPT_FIELDS).forEach(input => (input.value = typed.get(input.name) ?? input.value));
+    const first = selector => target.querySelector(selector);
     (first('[autofocus]') ?? first('input:not([type=hidden]), select, textarea, .end .button')).focus();
   }
 });
@@ -185,6 +233,61 @@ document.addEventListener('keydown', event => {
   }
 });
 
+// Returning to a list
+
+// The query of a page holds its filter, sort and columns. The tab's storage keeps the last query of
+// each path, for the way back after an action or by a breadcrumb.
+
+function savedQueries() {
+  try {
+    return JSON.parse(sessionStorage.getItem('queries')) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+function saveQuery() {
+  try {
+    sessionStorage.setItem('queries', JSON.stringify({...savedQueries(), [location.pathname]: location.search || undefined}));
+  } catch {
+    // The browser forbids storage, so only the current page keeps its query.
+  }
+}
+
+/** Adds the query that the page had last, unless that was about something else, such as another group. */
+function asLastSeen(href) {
+  const {pathname, searchParams} = new URL(href, location.href);
+  const query = pathname === location.pathname ? location.search : savedQueries()[pathname];
+  const last = new URLSearchParams(query);
+  return query && [...searchParams].every(([name, value]) => last.get(name) === value) ? pathname + query : href;
+}
+
+document.addEventListener('htmx:beforeOnLoad', event => {
+  const target = event.detail.xhr.getResponseHeader('HX-Redirect');
+  if (target) {
+    event.preventDefault();
+    event.detail.keepIndicators = true;
+    location.assign(asLastSeen(target));
+  }
+});
+
+document.addEventListener('click', event => {
+  const link = event.target.closest('.parent a, [data-back]');
+  if (link && link.pathname !== location.pathname) link.href = asLastSeen(link.href);
+});
+
+// Tables
+
+const narrowWindow = matchMedia('(max-width: 860px)');
+
+/** A table that is too wide for a narrow window wraps each row, so that its actions stay in sight. */
+function fitTable(frame) {
+  frame.classList.remove('stacked');
+  frame.classList.toggle('stacked', narrowWindow.matches && frame.scrollWidth > frame.clientWidth);
+}
+
+addEventListener('resize', () => all(document, '.scroll').forEach(fitTable));
+
 // Refreshing and streams
 
 /** Shows the error of a response that is not ok in the area, and otherwise clears the area. */
@@ -193,7 +296,8 @@ async function request(url, area, options) {
   if (response.ok) {
     area.replaceChildren();
   } else if (response.headers.has('HX-Refresh')) {
-    location.reload();
+    if (dialog.open) showProblem('Your session has ended. Reload the page to log in.', area);
+    else location.reload();
   } else if (response.headers.has('HX-Reswap')) {
     showProblem(parse(await response.text()).body.textContent, area);
   } else {
@@ -268,7 +372,7 @@ async function stream(form, submitter) {
   streams.set(form, control);
   form.setAttribute('aria-busy', 'true');
   all(form, 'template[data-on-start]').forEach(template => update(template.innerHTML));
-  const area = form.querySelector('[data-problem]') ?? problem;
+  const area = problemAreaOf(form);
   try {
     for (let refusals = 0; ;) {
       const {ok, status} = await post(form, submitter, area, control.signal);
@@ -376,6 +480,9 @@ try {
 } catch {
   // The browser forbids storage, so Back searches again.
 }
+
+// After saveList, which may clear the storage.
+addEventListener('pagehide', saveQuery);
 
 // Charts
 

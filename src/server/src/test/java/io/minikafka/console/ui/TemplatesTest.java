@@ -52,7 +52,7 @@ class TemplatesTest {
             new Layout(page, "/ui/", TEXT, true, true, new Alert(Tone.GOOD, TEXT), "1", _ -> true));
 
     assertFalse(html.contains("<evil") || html.contains("\"'"), html);
-    assertTrue(html.contains("<h1>&quot;&#39;&gt;&lt;evil&gt;{title}</h1>"), html);
+    assertTrue(html.contains("<h1 id=\"title\">&quot;&#39;&gt;&lt;evil&gt;{title}</h1>"), html);
   }
 
   @Test
