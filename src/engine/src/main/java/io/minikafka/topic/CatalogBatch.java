@@ -3,6 +3,7 @@ package io.minikafka.topic;
 import io.minikafka.result.Refusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -63,6 +64,19 @@ final class CatalogBatch {
     return edits.stream().mapToInt(Edit::newPartitions).sum();
   }
 
+  /** The topics as they will be after the next write. Copies the catalog for each edit. */
+  Map<String, TopicEntry> pendingTopics() {
+    return contentAfter(edits).topics();
+  }
+
+  private CatalogContent contentAfter(List<Edit> batch) {
+    CatalogContent next = catalog.content();
+    for (Edit edit : batch) {
+      next = edit.change.apply(next);
+    }
+    return next;
+  }
+
   private void write() {
     List<Edit> batch = edits;
     edits = new ArrayList<>();
@@ -70,10 +84,7 @@ final class CatalogBatch {
   }
 
   private void write(List<Edit> batch) {
-    CatalogContent next = catalog.content();
-    for (Edit edit : batch) {
-      next = edit.change.apply(next);
-    }
+    CatalogContent next = contentAfter(batch);
     Optional<Refusal> error =
         batch.stream().anyMatch(edit -> edit.newPartitions > 0)
             ? catalog.replace(next)

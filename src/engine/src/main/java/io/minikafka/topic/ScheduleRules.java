@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The rules for the configs of a schedule, which is a topic with {@code schedule.target.topic}.
@@ -73,10 +74,16 @@ public final class ScheduleRules {
   /**
    * Checks a new or changed topic. A target that does not exist yet is allowed.
    *
+   * @param before the topic's configs, unless it is new
+   * @param allTopics includes the changes that share a catalog write with this one
    * @param limit the number of schedules that the memory allows
    */
-  static Optional<Refusal> check(TopicEntry entry, Registry topics, int format, int limit) {
-    Optional<TopicSettings> before = topics.topic(entry.name()).map(old -> old.entry().own());
+  static Optional<Refusal> check(
+      TopicEntry entry,
+      Optional<TopicSettings> before,
+      Supplier<Map<String, TopicEntry>> allTopics,
+      int format,
+      int limit) {
     boolean isSchedule = entry.own().isSchedule();
     if (before.filter(TopicSettings::isSchedule).isPresent() && !isSchedule) {
       return invalid(
@@ -105,9 +112,8 @@ public final class ScheduleRules {
     if (target.isEmpty() || target.equals(oldTarget)) {
       return Optional.empty();
     }
-    return (target.get().equals(entry.name())
-            ? Optional.of(entry)
-            : topics.topic(target.get()).map(Topic::entry))
+    Map<String, TopicEntry> topics = allTopics.get();
+    return Optional.ofNullable(target.get().equals(entry.name()) ? entry : topics.get(target.get()))
         .flatMap(ScheduleRules::targetError)
         .flatMap(ScheduleRules::invalid)
         .or(() -> oldTarget.isEmpty() ? limitError(topics, limit) : Optional.empty());
@@ -119,15 +125,16 @@ public final class ScheduleRules {
    *
    * @param confirmed whether the request has asked for the conversion
    */
-  static Optional<Refusal> conversionError(Topic topic, Registry topics, boolean confirmed) {
+  static Optional<Refusal> conversionError(
+      Topic topic, Map<String, TopicEntry> topics, boolean confirmed) {
     if (topic.partitions().size() != 1) {
       return Optional.of(
           cannotConvert(
               topic,
               "it has %d partitions, and a schedule has one".formatted(topic.partitions().size())));
     }
-    if (topics.topics().stream()
-        .anyMatch(one -> one.entry().own().scheduleTarget().equals(Optional.of(topic.name())))) {
+    if (topics.values().stream()
+        .anyMatch(one -> one.own().scheduleTarget().equals(Optional.of(topic.name())))) {
       return Optional.of(cannotConvert(topic, "it is the target of a schedule"));
     }
     return confirmed
@@ -145,11 +152,9 @@ public final class ScheduleRules {
             .formatted(TARGET, topic.name(), reason));
   }
 
-  private static Optional<Refusal> limitError(Registry topics, int limit) {
+  private static Optional<Refusal> limitError(Map<String, TopicEntry> topics, int limit) {
     long active =
-        topics.topics().stream()
-            .filter(topic -> topic.entry().own().scheduleTarget().isPresent())
-            .count();
+        topics.values().stream().filter(topic -> topic.own().scheduleTarget().isPresent()).count();
     return active < limit
         ? Optional.empty()
         : Optional.of(

@@ -155,7 +155,7 @@ final class TopicChanges {
             .or(
                 () ->
                     own.isSchedule() && !entry.own().isSchedule()
-                        ? ScheduleRules.conversionError(before, published.now(), mayConvert)
+                        ? ScheduleRules.conversionError(before, batch.pendingTopics(), mayConvert)
                         : Optional.empty())
             .or(() -> scheduleError(changed));
     if (invalid.isPresent() || validateOnly) {
@@ -187,8 +187,14 @@ final class TopicChanges {
   }
 
   private Optional<Refusal> scheduleError(TopicEntry entry) {
+    Optional<TopicSettings> before =
+        published.now().topic(entry.name()).map(old -> old.entry().own());
     return ScheduleRules.check(
-        entry, published.now(), stores.meta().formatVersion(), published.maxSchedules());
+        entry,
+        before,
+        batch::pendingTopics,
+        stores.meta().formatVersion(),
+        published.maxSchedules());
   }
 
   private Optional<Refusal> registryError(TopicSettings before, TopicEntry after) {

@@ -3,11 +3,13 @@ package io.minikafka.topic;
 import static io.minikafka.topic.Fixtures.done;
 import static io.minikafka.topic.Fixtures.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +75,55 @@ class CatalogBatchTest {
 
     assertEquals(BrokerError.LIMIT_REACHED, refused(results.getLast()).error());
     assertEquals(2, topics.topics().size());
+  }
+
+  @Test
+  void theLimitOfSchedulesCountsThoseThatAreNotStoredYet() throws IOException {
+    stores.meta().raiseToLatestFormat();
+    topics.limitSchedules(2);
+    var idle = createSchedule("idle", "");
+    worker.runAll();
+    done(idle);
+
+    var first = createSchedule("a", "jobs");
+    var second = topics.alter("idle", target("jobs"), false);
+    var third = createSchedule("b", "jobs");
+    var withoutTarget = createSchedule("c", "");
+    worker.runAll();
+
+    done(first);
+    done(second);
+    assertEquals(BrokerError.LIMIT_REACHED, refused(third).error());
+    done(withoutTarget);
+  }
+
+  @Test
+  void theTargetOfAScheduleThatIsNotStoredYetCannotBeConverted() throws IOException {
+    stores.meta().raiseToLatestFormat();
+    var jobs = create("jobs");
+    worker.runAll();
+
+    var schedule = createSchedule("later", "jobs");
+    var converted =
+        topics.alter(
+            "jobs",
+            TopicPrecondition.NONE,
+            target("other"),
+            Optional.of(done(jobs).id()),
+            false,
+            _ -> {});
+    worker.runAll();
+
+    done(schedule);
+    assertTrue(refused(converted).message().contains("it is the target of a schedule"));
+  }
+
+  private CompletableFuture<Result<TopicEntry>> createSchedule(String name, String target) {
+    return topics.create(name, 1, target(target), false);
+  }
+
+  private static List<SettingChange> target(String name) {
+    return List.of(SettingChange.set("schedule.target.topic", name));
   }
 
   @Test
