@@ -15,6 +15,7 @@ import io.minikafka.disk.Replication;
 import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.log.backup.IncrementalSnapshot;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.log.backup.SegmentAllowance;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CheckpointFile;
@@ -568,6 +569,11 @@ public final class LogDirectory implements PartitionStores {
     }
     return new DirectorySnapshot(context, topics, checkpointer::entry)
         .takeIncremental(openLogs(), meta, baseline, heapBytes);
+  }
+
+  /** The heap with which a {@link #recoverySnapshot} omits nothing at present. */
+  public long recoverySnapshotBytes() {
+    return SegmentAllowance.neededBytes(openLogs());
   }
 
   public EpochStore epochs() {

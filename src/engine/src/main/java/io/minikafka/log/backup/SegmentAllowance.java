@@ -14,14 +14,25 @@ import java.util.List;
  *
  * @param bytesPerLog the most heap that one log's segments may take
  */
-record SegmentAllowance(boolean includesIndexes, long bytesPerLog) {
+public record SegmentAllowance(boolean includesIndexes, long bytesPerLog) {
   static final SegmentAllowance UNLIMITED = new SegmentAllowance(true, Long.MAX_VALUE);
 
   /** A file's path and its entries in the snapshot, the baseline and the point. */
   private static final long FILE_HEAP_BYTES = 380;
 
+  /** A segment has two index files. */
+  private static final long INDEXES_HEAP_BYTES = 2 * FILE_HEAP_BYTES;
+
   /** An extent of 4 MiB takes about 128 bytes with its pack. */
   private static final int DATA_BYTES_PER_HEAP_BYTE = 32 << 10;
+
+  /** The heap for all segments and their indexes. */
+  public static long neededBytes(Collection<OpenLog> logs) {
+    return logs.stream()
+        .flatMap(log -> log.state().content().local().stream())
+        .mapToLong(segment -> heapBytes(segment) + INDEXES_HEAP_BYTES)
+        .sum();
+  }
 
   static SegmentAllowance of(Collection<OpenLog> logs, long heapBytes) {
     List<List<SealedSegment>> segments =
@@ -39,8 +50,8 @@ record SegmentAllowance(boolean includesIndexes, long bytesPerLog) {
       }
       left -= needs[i];
     }
-    long indexes = 2 * segments.stream().mapToLong(List::size).sum();
-    return new SegmentAllowance(indexes * FILE_HEAP_BYTES <= left, Long.MAX_VALUE);
+    long count = segments.stream().mapToLong(List::size).sum();
+    return new SegmentAllowance(count * INDEXES_HEAP_BYTES <= left, Long.MAX_VALUE);
   }
 
   /** The oldest local segments, which do not fit. */

@@ -106,6 +106,11 @@ class SnapshotUploadTest {
     log.flush(1);
     int files = store().files().size();
 
+    rig.heapBytes = bench.directory.recoverySnapshotBytes();
+    assertEquals(files, store().files().size());
+    rig.heapBytes--;
+    assertEquals(files - 20, store().files().size());
+
     rig.heapBytes = 4000;
     RecoveryPoint point = store();
     assertEquals(List.of(), point.problems());

@@ -195,7 +195,11 @@ public final class BucketRuntime implements AutoCloseable {
             logs.meta(),
             baseline ->
                 topics.betweenChanges(
-                    names -> logs.recoverySnapshot(names, baseline, budget.recoveryPointBytes())),
+                    names ->
+                        logs.recoverySnapshot(
+                            names,
+                            baseline,
+                            budget.reserveForRecoveryPoint(logs.recoverySnapshotBytes()))),
             new LogSegments(logs, parts),
             new BucketBackup.Settings(
                 settings.recoveryPointIntervalMs(),

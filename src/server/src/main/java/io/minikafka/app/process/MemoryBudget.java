@@ -39,9 +39,6 @@ public final class MemoryBudget {
    */
   private static final int SCHEDULES_LOAN_PERCENT = 10;
 
-  /** Recovery points borrow this much before the schedules get that loan. */
-  private static final int RECOVERY_POINTS_FIRST_PERCENT = 20;
-
   /** What the heap is used for. */
   public enum Share {
     /**
@@ -97,6 +94,9 @@ public final class MemoryBudget {
   private final Map<String, Long> lowered = new ConcurrentSkipListMap<>();
   private final Map<Share, LongSupplier> lenders = new ConcurrentHashMap<>();
   private volatile BooleanSupplier hasSchedules = () -> false;
+
+  /** The unused memory that the last recovery point needed. */
+  private volatile long recoveryPointLoanBytes;
 
   public MemoryBudget(long heapBytes) {
     this.heapBytes = heapBytes;
@@ -245,8 +245,7 @@ public final class MemoryBudget {
   }
 
   private long schedulesLoan() {
-    long spare = unlentBytes() - percent(RECOVERY_POINTS_FIRST_PERCENT);
-    return Math.clamp(spare, 0, percent(SCHEDULES_LOAN_PERCENT));
+    return Math.clamp(unlentBytes() - recoveryPointLoanBytes, 0, percent(SCHEDULES_LOAN_PERCENT));
   }
 
   public void lendToSchedulesWhile(BooleanSupplier inUse) {
@@ -254,11 +253,15 @@ public final class MemoryBudget {
   }
 
   /**
-   * The heap for a recovery point's list of local segments: a fixed part, which the bucket's
-   * buffers and the margin cover, and what the other borrowers cannot take.
+   * Returns the heap for a recovery point's list of local segments: a fixed part, which the
+   * bucket's buffers and the margin cover, and what searches and compaction cannot take. Until the
+   * next call, schedules borrow only what the list does not need, because a point that lacks memory
+   * omits records.
    */
-  public long recoveryPointBytes() {
-    return heapBytes / 25 + unlentBytes() - (hasSchedules.getAsBoolean() ? schedulesLoan() : 0);
+  public long reserveForRecoveryPoint(long neededBytes) {
+    long fixedBytes = heapBytes / 25;
+    recoveryPointLoanBytes = Math.max(0, neededBytes - fixedBytes);
+    return fixedBytes + unlentBytes();
   }
 
   /** The unused memory that searches and compaction cannot take. */

@@ -65,18 +65,26 @@ class MemoryBudgetTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, 16, 4, 28", "13, 0, 11, 4, 20", "28, 0, 6, 4, 10", "38, 10, 2, 1, 0"})
-  void schedulesBorrowFromCompactionAndFromWhatRecoveryPointsCanSpare(
-      long topics, long groups, long schedules, long compaction, long recoveryPoints) {
+  @CsvSource({
+    "0, 0, 0, 16, 4",
+    "0, 0, 28, 16, 4",
+    "0, 0, 35, 9, 4",
+    "0, 0, 100, 6, 4",
+    "28, 0, 4, 12, 4",
+    "38, 10, 0, 2, 1"
+  })
+  void schedulesBorrowFromCompactionAndWhatRecoveryPointsDoNotNeed(
+      long topics, long groups, long recoveryPoint, long schedules, long compaction) {
     use(topics, groups);
-    long fixed = budget.heapBytes() / 25;
-    long withoutSchedules = Math.max(0, 38 - topics - groups);
-    assertEquals(fixed + withoutSchedules * PERCENT_BYTES, budget.recoveryPointBytes());
-
     budget.lendToSchedulesWhile(() -> true);
+    long fixed = budget.heapBytes() / 25;
+    long unused = Math.max(0, 38 - topics - groups);
+
+    assertEquals(
+        fixed + unused * PERCENT_BYTES,
+        budget.reserveForRecoveryPoint(fixed + recoveryPoint * PERCENT_BYTES));
     assertEquals(schedules * PERCENT_BYTES, budget.scheduleBytes());
     assertEquals(compaction * PERCENT_BYTES, compactionBytes.getAsLong());
-    assertEquals(fixed + recoveryPoints * PERCENT_BYTES, budget.recoveryPointBytes());
   }
 
   @Test
