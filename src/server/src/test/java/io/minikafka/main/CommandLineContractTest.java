@@ -84,7 +84,7 @@ class CommandLineContractTest {
           "schedule list",
           "schedule jobs s --key a --until +1h --max 5",
           "schedule cancel s a",
-          "schedule run s --key a --yes",
+          "schedule run s --key a --exact --yes",
           "schedule pause s",
           "schedule resume s",
           "transaction list --open",

@@ -54,7 +54,12 @@ abstract class JobChangeCommand extends ChangeCommand {
   public Integer call() throws IOException {
     if (!jobs.hasKeys(spec) && !jobs.hasConditions(spec)) {
       throw usageError(
-          "give the keys of the jobs to %s, or a condition such as --key".formatted(verb));
+          "give the keys of the jobs to %s, or a condition such as --filter".formatted(verb));
+    }
+    if (jobs.matchesPartOfKey(spec)) {
+      throw usageError(
+          "--key would %s every job whose key contains its text; add --exact for one key, or --regex for a pattern"
+              .formatted(verb));
     }
     try (var _ = admin.keepConnections()) {
       return jobs.hasKeys(spec) ? changeKeys() : changeMatches();

@@ -61,6 +61,12 @@ final class JobOptions {
     return !search(spec).build().equals(RecordServiceSearchRequest.getDefaultInstance());
   }
 
+  /** Whether {@code --key order-1} would also select order-10. */
+  boolean matchesPartOfKey(CommandSpec spec) {
+    var search = search(spec);
+    return search.hasKey() && !search.getKey().getWhole() && !search.getKey().hasRegex();
+  }
+
   /** The keys without repeats, in groups for one call each. */
   List<List<String>> keyGroups() {
     return keys.stream().distinct().gather(Gatherers.windowFixed(MAX_KEYS)).toList();

@@ -93,6 +93,13 @@ class ScheduleJobsIT {
     assertFails("cannot cancel 2 jobs", "schedule cancel later order-18 order-typo");
     assertFails("give the keys", "schedule cancel later --yes");
     assertFails("not both", "schedule cancel later order-1 --exact");
+
+    // As in a search, this would also select order-10 to order-1499.
+    assertFails("add --exact", "schedule cancel later --key order-1 --yes");
+    assertFails("add --exact", "schedule run later --key order-1 --yes");
+    String preview = "schedule cancel later --dry-run --key ";
+    assertContains("would cancel 1 job", ok("support", preview + "order-1 --exact"));
+    assertContains("would cancel 10 jobs", ok("support", preview + "^order-2.$ --regex"));
   }
 
   private void cancelOneCustomer() throws Exception {
