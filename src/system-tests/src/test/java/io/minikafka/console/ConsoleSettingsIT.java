@@ -155,7 +155,7 @@ class ConsoleSettingsIT {
             BrokerProcess.launch(
                 dir.resolve("data"),
                 "-Dminikafka.console.read-only=true",
-                "-Dminikafka.topics=orders",
+                "-Dminikafka.topics=orders,later:1:schedule.target.topic=orders",
                 "-Dminikafka.security.enabled=true",
                 "-Dminikafka.security.super-users=CN=ops",
                 "-Dminikafka.tls.cert-file=" + server.cert(),
@@ -178,6 +178,13 @@ class ConsoleSettingsIT {
       assertTrue(refused.body().contains("This console is read-only"), refused.body());
       assertEquals(404, ops.get("/ui/topics/new").statusCode());
       assertTrue(ops.post("/ui/verify").body().contains("found no problems"));
+
+      String jobs = "/ui/topics/later/jobs";
+      assertTrue(ops.post(jobs).body().contains("Only jobs that wait are listed"));
+      assertFalse(ops.get(jobs).body().contains(jobs + "/pause"));
+      for (String change : List.of("pause", "resume", "run", "cancel", "cancel-matches")) {
+        assertEquals(403, ops.post(jobs + "/" + change).statusCode(), change);
+      }
       assertTrue(
           new Clicks(ops)
               .followAllLinks()
