@@ -56,7 +56,8 @@ final class AssignedPartition {
     this.partition = claim.partition();
     this.groupAssigned = true;
     this.start = new StartPoint.Committed(source);
-    this.topic = new TopicInfo(partition.topic(), claim.topicId(), Names.MAX_PARTITIONS, false);
+    this.topic =
+        new TopicInfo(partition.topic(), claim.topicId(), Names.MAX_PARTITIONS, false, false);
   }
 
   /** The partition adds itself to this set whenever its fetch parameters change. */

@@ -80,7 +80,8 @@ record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner co
 
   private static TopicInfo info(Metadata.Topic topic) {
     boolean internal = (topic.flags() & Metadata.INTERNAL) != 0;
-    return new TopicInfo(topic.topic(), topic.id(), topic.partitions().size(), internal);
+    boolean schedule = (topic.flags() & Metadata.SCHEDULE) != 0;
+    return new TopicInfo(topic.topic(), topic.id(), topic.partitions().size(), internal, schedule);
   }
 
   CompletableFuture<TopicInfo> createTopic(
@@ -93,7 +94,8 @@ record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner co
             new CreateTopic.Request(name, partitions, validateOnly, list),
             requestTimeoutMs)
         .answer()
-        .thenApply(created -> new TopicInfo(name, created.id(), created.partitions(), false));
+        .thenApply(
+            created -> new TopicInfo(name, created.id(), created.partitions(), false, false));
   }
 
   CompletableFuture<Long> initProducer() {

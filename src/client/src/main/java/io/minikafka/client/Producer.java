@@ -313,6 +313,14 @@ public final class Producer implements AutoCloseable {
     return queuesOf(topic, -1).info().partitions();
   }
 
+  /**
+   * Whether the topic is a schedule, which holds each record until its timestamp. Always false with
+   * a broker older than 1.0. It blocks and throws as {@link #partitionCount} does.
+   */
+  public boolean isSchedule(String topic) {
+    return queuesOf(topic, -1).info().schedule();
+  }
+
   /** Calls {@link #close(Duration)} with a timeout of {@code requestTimeoutMs}. */
   @Override
   public void close() {

@@ -24,7 +24,7 @@ public final class Metadata {
 
   /**
    * @param error an {@link ErrorCode}; after an error, the ID is zero and there are no partitions
-   * @param flags see {@link #INTERNAL}
+   * @param flags see {@link #INTERNAL} and {@link #SCHEDULE}
    */
   public record Topic(int error, String topic, UUID id, int flags, List<Partition> partitions) {}
 
@@ -35,6 +35,9 @@ public final class Metadata {
 
   /** Flag of a topic that belongs to the broker. */
   public static final int INTERNAL = 1;
+
+  /** Flag of a topic that holds each record until its timestamp. */
+  public static final int SCHEDULE = 2;
 
   public static final Call<RequestV0, ResponseV0> V0 =
       new Call<>(

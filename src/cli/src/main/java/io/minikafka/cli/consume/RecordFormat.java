@@ -167,7 +167,8 @@ final class RecordFormat {
             record.offset(),
             record.timestamp(),
             record.headers().size(),
-            "");
+            "",
+            false);
     RecordJson.write(
         out,
         metadata,

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.minikafka.cli.output.Json;
+import io.minikafka.cli.recordjson.RecordJson;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Entry;
@@ -101,6 +102,7 @@ final class JsonRecords {
     String topic = null;
     long offset = -1;
     int partition = -1;
+    boolean waited = false;
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
       switch (field) {
@@ -111,6 +113,12 @@ final class JsonRecords {
         case "offset" -> {
           offset = json.getText().matches("[0-9]{1,18}") ? Long.parseLong(json.getText()) : -1;
           json.skipChildren();
+        }
+        case "state" -> {
+          waited = json.getText().equals(RecordJson.WAITING);
+          if (!waited) {
+            throw notARecord("state must be '%s' or absent".formatted(RecordJson.WAITING));
+          }
         }
         case "appendTime", "decodedKey", "transaction" -> json.skipChildren();
         case "decodedValue" -> {
@@ -140,7 +148,7 @@ final class JsonRecords {
     }
     isFirst = false;
     if (topic != null && offset >= 0) {
-      onOrigin.accept(new WaitingJobSink.Origin(topic, offset, timestamp));
+      onOrigin.accept(new WaitingJobSink.Origin(topic, offset, timestamp, waited));
     }
     ProducerRecord record = records.of(data.get("key"), data.get("value"), headers, line());
     record = timestamp < 0 ? record : record.at(timestamp);

@@ -198,7 +198,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
       // Report an unknown topic before reading any input.
       int partitionCount = producer.partitionCount(topic);
       checkPartition(partitionCount);
-      var guard = new ScheduleGuard(topic, this::optionalAdmin);
+      var guard = new ScheduleGuard(topic, producer, this::optionalAdmin);
       if (timestamp != null) {
         guard.checkDueTime(timestamp, err());
       }
@@ -244,8 +244,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
             records,
             keepPartitions ? partitionCount : null,
             editor == null ? null : jobs::setDecodedValue);
-    // A schedule has one partition, so other topics need no request to the HTTP port.
-    send((partitionCount == 1 ? source.reportingOrigins(jobs::setOrigin) : source)::next, jobs);
+    send(source.reportingOrigins(jobs::setOrigin)::next, jobs);
     jobs.printOmitted();
   }
 

@@ -1,59 +1,59 @@
 package io.minikafka.cli.produce;
 
-import io.minikafka.admin.v1.ScheduleServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.cli.command.AdminOption;
+import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
+import io.minikafka.client.ServerException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Stops the mistakes with which {@code produce} would run a job at once. It asks the broker only
- * when the input looks like such a mistake, and lets everything pass if it gets no response. One
- * thread.
+ * Stops the mistakes with which {@code produce} would run a job at once. The data port says which
+ * topics are schedules, because the HTTP port is often unknown. One thread.
  */
 final class ScheduleGuard {
   private static final String MAX_AHEAD = "message.timestamp.after.max.ms";
+  private static final Duration DEFAULT_MAX_AHEAD = Duration.ofHours(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final String topic;
+  private final Producer producer;
   private final Supplier<Optional<AdminOption>> admin;
-  private @Nullable Boolean isSchedule;
+  private final boolean isSchedule;
 
-  private interface Call<T> {
-    T send(AdminOption broker) throws IOException;
-  }
-
-  ScheduleGuard(String topic, Supplier<Optional<AdminOption>> admin) {
+  ScheduleGuard(String topic, Producer producer, Supplier<Optional<AdminOption>> admin) {
     this.topic = topic;
+    this.producer = producer;
     this.admin = admin;
+    this.isSchedule = producer.isSchedule(topic);
   }
 
   /** The broker does not limit the timestamps of the native protocol in an ordinary topic. */
   void checkDueTime(long dueMs, PrintWriter err) throws IOException {
     long aheadMs = dueMs - System.currentTimeMillis();
-    if (aheadMs <= 0) {
-      return;
-    }
-    var request = TopicServiceDescribeRequest.newBuilder().setName(topic).build();
-    OptionalLong limitMs =
-        ask(broker -> broker.call(stub -> stub.withDeadlineAfter(TIMEOUT).describe(request)))
-            .stream()
-            .filter(described -> !described.hasSchedule())
-            .flatMap(described -> described.getSettingsList().stream())
-            .filter(setting -> setting.getKey().equals(MAX_AHEAD))
-            .mapToLong(setting -> Long.parseLong(setting.getValue()))
-            .findFirst();
-    if (limitMs.isEmpty()) {
+    if (aheadMs <= 0 || isSchedule) {
       return;
     }
     String problem = "%s is not a schedule, so its consumers get records at once".formatted(topic);
-    if (aheadMs > limitMs.getAsLong()) {
+    if (admin().isEmpty() && aheadMs > DEFAULT_MAX_AHEAD.toMillis()) {
+      throw new IOException(
+          "%s, and --at is beyond the default of %s; add --admin if the topic has a higher limit"
+              .formatted(problem, MAX_AHEAD));
+    }
+    Optional<TopicServiceDescribeResponse> described = describe();
+    if (described.filter(TopicServiceDescribeResponse::hasSchedule).isPresent()) {
+      // The data port of release 0.11.0 does not mark schedules.
+      return;
+    }
+    if (described.stream()
+        .flatMap(response -> response.getSettingsList().stream())
+        .anyMatch(
+            one -> one.getKey().equals(MAX_AHEAD) && aheadMs > Long.parseLong(one.getValue()))) {
       throw new IOException(
           "%s, and --at is beyond its %s; 'minikafka schedule list' shows the schedules"
               .formatted(problem, MAX_AHEAD));
@@ -61,43 +61,46 @@ final class ScheduleGuard {
     err.println("warning: " + problem + ", whatever --at says");
   }
 
+  private Optional<TopicServiceDescribeResponse> describe() {
+    Optional<AdminOption> broker = admin();
+    var request = TopicServiceDescribeRequest.newBuilder().setName(topic).build();
+    try {
+      return broker.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              broker.get().call(stub -> stub.withDeadlineAfter(TIMEOUT).describe(request)));
+    } catch (IOException _) {
+      // Producing needs only the data port.
+      return Optional.empty();
+    }
+  }
+
   /** An empty line looks like a cancellation, but it would replace the job with one that is due. */
   void checkValue(ProducerRecord record) throws IOException {
-    if (record.timestamp().isEmpty()
+    if (isSchedule
+        && record.timestamp().isEmpty()
         && record.key().isPresent()
-        && record.value().filter(value -> value.length == 0).isPresent()
-        && isSchedule()) {
+        && record.value().filter(value -> value.length == 0).isPresent()) {
       throw new IOException(
           "an empty value is a job that runs now; to cancel a job, use 'minikafka schedule cancel %s KEY', or add --at to send it"
               .formatted(topic));
     }
   }
 
-  /** The list of schedules needs no right to read configs, which a producer often lacks. */
   boolean isSchedule() {
-    if (isSchedule == null) {
-      var all = ScheduleServiceListRequest.getDefaultInstance();
-      isSchedule =
-          ask(broker -> broker.schedules(stub -> stub.withDeadlineAfter(TIMEOUT).list(all)))
-              .stream()
-              .flatMap(listed -> listed.getSchedulesList().stream())
-              .anyMatch(schedule -> schedule.getTopic().equals(topic));
-    }
     return isSchedule;
   }
 
-  /** Call it only if the topic {@link #isSchedule}. */
-  AdminOption broker() {
-    return admin.get().orElseThrow();
+  /** False also for a topic that the broker lacks, or does not show to this user. */
+  boolean isOrdinaryTopic(String name) {
+    try {
+      return !producer.isSchedule(name);
+    } catch (ServerException | IllegalArgumentException _) {
+      return false;
+    }
   }
 
-  private <T> Optional<T> ask(Call<T> call) {
-    Optional<AdminOption> broker = admin.get();
-    try {
-      return broker.isEmpty() ? Optional.empty() : Optional.of(call.send(broker.get()));
-    } catch (IOException _) {
-      // Producing needs only the data port.
-      return Optional.empty();
-    }
+  Optional<AdminOption> admin() {
+    return admin.get();
   }
 }

@@ -5,6 +5,7 @@ import io.minikafka.admin.v1.JobState;
 import io.minikafka.admin.v1.JobStatus;
 import io.minikafka.admin.v1.JobVersion;
 import io.minikafka.admin.v1.ScheduleServiceDescribeJobsRequest;
+import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.command.CallFailedException;
 import io.minikafka.cli.recordjson.ResendRun;
 import io.minikafka.client.ProducerRecord;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * from one schedule into another, or back into the same. It keeps the order of the records.
  *
  * <p>The broker recognizes a job by its topic, offset and timestamp. One that it does not know,
- * such as a job of another broker, is sent. Cancellations are then sent too, because one may belong
- * to that job. One thread.
+ * such as a job of another broker, may have been delivered. It is sent only if {@code schedule
+ * jobs} has listed it as waiting. One thread.
  */
 final class WaitingJobSink implements RecordSink {
   /** Each batch makes the broker read the rest of the schedule, so batches are large. */
@@ -33,9 +34,9 @@ final class WaitingJobSink implements RecordSink {
 
   private static final int BATCH_BYTES = 4 << 20;
 
-  /** The source is on another broker or may not be read, or the broker's release is too old. */
+  /** The source is on another broker or may not be read. */
   private static final Set<Status.Code> UNANSWERABLE =
-      Set.of(Status.Code.NOT_FOUND, Status.Code.PERMISSION_DENIED, Status.Code.UNIMPLEMENTED);
+      Set.of(Status.Code.NOT_FOUND, Status.Code.PERMISSION_DENIED);
 
   private final ScheduleGuard destination;
   private final RecordSink next;
@@ -48,12 +49,14 @@ final class WaitingJobSink implements RecordSink {
   private @Nullable Origin origin;
   private @Nullable String decodedValue;
 
-  private boolean hasKnownJobs;
-  private boolean hasUnknownJobs;
   private long omitted;
 
-  /** Where a record of the input was read. */
-  record Origin(String topic, long offset, long timestamp) {}
+  /**
+   * Where a record of the input was read.
+   *
+   * @param waited whether it was a waiting job at that time
+   */
+  record Origin(String topic, long offset, long timestamp, boolean waited) {}
 
   private record Held(ProducerRecord record, Origin origin, @Nullable String decodedValue) {}
 
@@ -124,7 +127,6 @@ final class WaitingJobSink implements RecordSink {
     batch.clear();
     batchBytes = 0;
     Optional<List<JobState>> states = states(records);
-    hasKnownJobs |= states.stream().flatMap(List::stream).anyMatch(WaitingJobSink::isKnown);
     for (int i = 0; i < records.size(); i++) {
       Held held = records.get(i);
       if (states.isEmpty() || isSent(held, states.get().get(i))) {
@@ -137,8 +139,16 @@ final class WaitingJobSink implements RecordSink {
 
   /** Empty if the records come from an ordinary topic. */
   private Optional<List<JobState>> states(List<Held> records) throws IOException {
-    var request =
-        ScheduleServiceDescribeJobsRequest.newBuilder().setTopic(records.getFirst().origin.topic);
+    String source = records.getFirst().origin.topic;
+    if (destination.isOrdinaryTopic(source)) {
+      return Optional.empty();
+    }
+    var unknown = Collections.nCopies(records.size(), JobState.JOB_STATE_NOT_FOUND);
+    Optional<AdminOption> admin = destination.admin();
+    if (admin.isEmpty()) {
+      return Optional.of(unknown);
+    }
+    var request = ScheduleServiceDescribeJobsRequest.newBuilder().setTopic(source);
     for (Held held : records) {
       request.addVersions(
           JobVersion.newBuilder()
@@ -146,14 +156,11 @@ final class WaitingJobSink implements RecordSink {
               .setDueTimeMs(held.origin.timestamp));
     }
     try {
-      var response = destination.broker().schedules(stub -> stub.describeJobs(request.build()));
+      var response = admin.get().schedules(stub -> stub.describeJobs(request.build()));
       return Optional.of(response.getJobsList().stream().map(JobStatus::getState).toList());
     } catch (CallFailedException e) {
-      if (e.code() == Status.Code.FAILED_PRECONDITION) {
-        return Optional.empty();
-      }
       if (UNANSWERABLE.contains(e.code())) {
-        return Optional.of(Collections.nCopies(records.size(), JobState.JOB_STATE_NOT_FOUND));
+        return Optional.of(unknown);
       }
       throw e.withPrefix("cannot tell which jobs still wait: ");
     }
@@ -165,23 +172,19 @@ final class WaitingJobSink implements RecordSink {
           "an open transaction may change the job at offset %d of %s; retry when it has ended"
               .formatted(held.origin.offset, held.origin.topic));
     }
-    if (isKnown(state)) {
+    if (state != JobState.JOB_STATE_NOT_FOUND) {
       return state == JobState.JOB_STATE_WAITING;
     }
-    if (held.record.value().isEmpty()) {
-      return hasUnknownJobs || !hasKnownJobs;
+    // A cancellation is never found, and its job was not sent.
+    if (held.origin.waited || held.record.value().isEmpty()) {
+      return held.origin.waited;
     }
-    if (!hasUnknownJobs) {
-      err.println(
-          "warning: cannot look up some records in %s; jobs among them that were delivered run again"
-              .formatted(held.origin.topic));
-    }
-    hasUnknownJobs = true;
-    return true;
-  }
-
-  private static boolean isKnown(JobState state) {
-    return state != JobState.JOB_STATE_NOT_FOUND;
+    throw new IOException(
+        "cannot look up offset %d of %s%s, so it may be a job that was delivered or cancelled; copy the output of 'minikafka schedule jobs --max 0 --output json', or remove the field offset to send every record"
+            .formatted(
+                held.origin.offset,
+                held.origin.topic,
+                destination.admin().isEmpty() ? " without --admin" : " in this broker"));
   }
 
   private void pass(ProducerRecord record, @Nullable String decoded) throws IOException {

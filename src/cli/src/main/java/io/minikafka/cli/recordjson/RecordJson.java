@@ -16,6 +16,9 @@ import java.util.Optional;
 
 /** Writes the JSON lines that {@code produce --input json} reads. */
 public final class RecordJson {
+  /** The state of a job in the output of {@code schedule jobs}. */
+  public static final String WAITING = "waiting";
+
   private static final JsonFactory FACTORY =
       new JsonFactory()
           .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
@@ -25,6 +28,7 @@ public final class RecordJson {
 
   /**
    * @param transaction "aborted" or "pending"; empty for a record that every consumer sees
+   * @param isWaitingJob whether the record is known to be a job that waits in a schedule
    */
   public record Metadata(
       String topic,
@@ -32,7 +36,8 @@ public final class RecordJson {
       long offset,
       long timestamp,
       int headerCount,
-      String transaction) {
+      String transaction,
+      boolean isWaitingJob) {
     public static Metadata of(String topic, FoundRecord found) {
       String transaction =
           switch (found.getTransaction()) {
@@ -46,7 +51,12 @@ public final class RecordJson {
           found.getOffset(),
           found.getTimestampMs(),
           found.getHeaderCount(),
-          transaction);
+          transaction,
+          false);
+    }
+
+    public Metadata asWaitingJob() {
+      return new Metadata(topic, partition, offset, timestamp, headerCount, transaction, true);
     }
   }
 
@@ -75,6 +85,9 @@ public final class RecordJson {
       writeDecoded(json, out, "decodedValue", fields.next());
       if (!record.transaction.isEmpty()) {
         json.writeStringField("transaction", record.transaction);
+      }
+      if (record.isWaitingJob) {
+        json.writeStringField("state", WAITING);
       }
       json.writeEndObject();
       json.writeRaw('\n');

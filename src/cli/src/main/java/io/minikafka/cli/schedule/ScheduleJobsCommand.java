@@ -147,7 +147,7 @@ final class ScheduleJobsCommand extends AdminCommand {
     Optional<FieldSource> fields =
         admin.records(stub -> FoundRecords.whole(request.getSearch(), job, true, stub::read));
     if (fields.isPresent()) {
-      var metadata = RecordJson.Metadata.of(jobs.topic, job);
+      var metadata = RecordJson.Metadata.of(jobs.topic, job).asWaitingJob();
       EscapingOutput.print(out, terminal, to -> RecordJson.write(to, metadata, fields.get()));
     }
   }

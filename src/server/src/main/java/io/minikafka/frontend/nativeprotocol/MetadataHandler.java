@@ -131,7 +131,9 @@ final class MetadataHandler {
           new Metadata.Partition(
               partition.id().partition(), NativeErrors.code(error), node.node(), now.epoch()));
     }
-    int flags = topic.isInternal() ? Metadata.INTERNAL : 0;
+    int flags =
+        (topic.isInternal() ? Metadata.INTERNAL : 0)
+            | (topic.entry().own().isSchedule() ? Metadata.SCHEDULE : 0);
     return new Metadata.Topic(0, topic.name(), topic.id(), flags, partitions);
   }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,6 +93,28 @@ class ScheduleCommandsIT {
     }
   }
 
+  /** As with a login or --broker, unless the user adds --admin. */
+  @Test
+  void produceCatchesMistakesWithoutTheHttpPort() throws Exception {
+    try (var rig = new CommandLineRig(dir)) {
+      rig.ok("topic", "create", "jobs");
+      rig.ok("topic", "create", "later", "--config", "schedule.target.topic=jobs");
+      // The rig would replace the whole word.
+      String produce = " | env -u MINI''KAFKA_ADMIN MINIKAFKA produce ";
+      assertFails("not a schedule", rig.shell("echo x" + produce + "jobs --at +30d"));
+      assertFails("schedule cancel", rig.shell("echo" + produce + "later --key a"));
+      var sent = rig.shell("echo x" + produce + "later --key a --at +30d");
+      assertWarns("produced 1 record", sent);
+      assertFalse(sent.err().contains("warning"), sent::err);
+      assertWarns("not a schedule", rig.shell("echo x" + produce + "jobs --key b --at +50m"));
+
+      String copy = "MINIKAFKA %s --output json" + produce + "later --input json";
+      assertFails("without --admin", rig.shell(copy.formatted("consume later")));
+      assertWarns("produced 1 record", rig.shell(copy.formatted("schedule jobs later")));
+      assertWarns("produced 1 record", rig.shell(copy.formatted("consume jobs")));
+    }
+  }
+
   @Test
   void aPipeIntoAScheduleCopiesOnlyTheJobsThatWait() throws Exception {
     try (var rig = new CommandLineRig(dir)) {
@@ -120,10 +143,22 @@ class ScheduleCommandsIT {
       assertWarns(
           "1 record to other; skipped 5", rig.run("search", "later", "--resend-to", "other"));
 
-      // The broker cannot know the jobs of another one, so their cancellations follow them.
-      var foreign = produceJson(rig, "other", dump.replace("\"later\"", "\"elsewhere\""));
-      assertWarns("cannot look up", foreign);
-      assertWarns("produced 6 records", foreign);
+      // The broker cannot tell which jobs of another one still wait, unless the input says so.
+      rig.ok("topic", "create", "moved", "--config", "schedule.target.topic=");
+      String waiting = rig.ok("schedule", "jobs", "later", "--output", "json");
+      for (String source : List.of("\"elsewhere\"", "\"moved\"")) {
+        var foreign = produceJson(rig, "moved", dump.replace("\"later\"", source));
+        assertFails("minikafka schedule jobs", foreign);
+        assertEquals("", rig.ok("consume", "moved"));
+      }
+      var listed = produceJson(rig, "moved", waiting.replace("\"later\"", "\"elsewhere\""));
+      assertWarns("produced 1 record", listed);
+      assertFalse(listed.err().contains("warning"), listed::err);
+      assertContains("again waits", rig.ok("schedule", "jobs", "moved", "again"));
+      assertWarns(
+          "produced 6 records", produceJson(rig, "moved", dump.replaceAll("\"offset\":\\d+,", "")));
+      rig.ok("schedule", "cancel", "later", "again");
+      assertWarns("skipped 1 record", produceJson(rig, "moved", waiting));
       assertWarns("produced 6 records", produceJson(rig, "jobs", dump));
     }
   }
