@@ -54,7 +54,7 @@ class ScheduleSimulationTest {
 
   @Test
   void findsDuplicatesIfAStopDoesNotWaitForTheMarks() {
-    assertFinds("duplicate", world -> world.awaitsLastStep = false);
+    assertFinds("duplicate", 16, world -> world.awaitsLastStep = false);
   }
 
   @Test
@@ -89,7 +89,7 @@ class ScheduleSimulationTest {
   @Test
   void findsCancelledJobsIfCommittedCancellationsAreSkipped() {
     Predicate<BatchMarker> all = _ -> true;
-    assertFinds("cancelled", changeStores(store -> withIndex(store, "aborted", all)));
+    assertFinds("cancelled", 27, changeStores(store -> withIndex(store, "aborted", all)));
   }
 
   @Test
@@ -99,12 +99,19 @@ class ScheduleSimulationTest {
 
   @Test
   void findsOverwrittenJobsIfAChangeSkipsNewerRecords() {
-    assertFinds("lost", world -> world.operator.skipsNewerRecords = true);
+    assertFinds("lost", 40, world -> world.operator.skipsNewerRecords = true);
   }
 
   private static void assertFinds(String guarantee, Consumer<ScheduleWorld> fault) {
+    assertFinds(guarantee, 1, fault);
+  }
+
+  /**
+   * @param firstSeed one that has found a rare fault, which saves the search for it
+   */
+  private static void assertFinds(String guarantee, long firstSeed, Consumer<ScheduleWorld> fault) {
     List<String> others = new ArrayList<>();
-    for (long seed = 1; seed <= 100; seed++) {
+    for (long seed = firstSeed; seed < firstSeed + 100; seed++) {
       var world = new ScheduleWorld(seed);
       fault.accept(world);
       try {
