@@ -52,7 +52,10 @@ import org.openqa.selenium.Keys;
 class SchedulesIT {
   private static final String TARGET = "schedule.target.topic";
   private static final String JOBS = "#job-results table";
+
+  @SuppressWarnings("TimeInStaticInitializer") // The class shares one broker and its jobs.
   private static final Instant NOW = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+
   private static final Instant DUE = NOW.plus(Duration.ofDays(30)).plusMillis(250);
 
   @TempDir static Path dir;

@@ -69,7 +69,11 @@ class TruthfulConsoleIT {
   private static Browser browser;
 
   /** After the steps, the first match of the selector shows these texts. */
-  private record Case(String name, Executable steps, String selector, String... texts) {
+  record Case(String name, Executable steps, String selector, List<String> texts) {
+    Case(String name, Executable steps, String selector, String... texts) {
+      this(name, steps, selector, List.of(texts));
+    }
+
     @Override
     public String toString() {
       return name;
@@ -123,7 +127,7 @@ class TruthfulConsoleIT {
   @MethodSource({"groups", "security", "topics", "refreshes", "failures"})
   void aScreenSaysWhatIsTrue(Case screen) throws Throwable {
     screen.steps.execute();
-    browser.seesIn(screen.selector, screen.texts);
+    browser.seesIn(screen.selector, screen.texts.toArray(String[]::new));
     browser.screenshotWithPhone(screen.name.replaceAll("\\W+", "-"));
     browser.assertNoErrors();
   }

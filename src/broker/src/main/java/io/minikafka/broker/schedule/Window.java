@@ -1,7 +1,6 @@
 package io.minikafka.broker.schedule;
 
 import io.minikafka.broker.records.RawRecord;
-import io.minikafka.broker.schedule.KeyHasher.Key;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +27,7 @@ public final class Window {
 
   private final NavigableMap<Position, Job> byPosition = new TreeMap<>();
   private final KeyHasher hasher = new KeyHasher();
-  private Map<Key, Job> byKey = new HashMap<>();
+  private Map<KeyHasher.Key, Job> byKey = new HashMap<>();
   private Position horizon = Position.END;
 
   /** The candidates are between the horizon and this position. Without a refill, they are equal. */
@@ -39,7 +38,7 @@ public final class Window {
   /**
    * @param bytes the size of the job's copy
    */
-  public record Job(Position position, Key key, int bytes) {}
+  public record Job(Position position, KeyHasher.Key key, int bytes) {}
 
   public void setCapacity(int jobs) {
     boolean shrinks = jobs < capacity;
@@ -83,7 +82,7 @@ public final class Window {
       // Only an import can append such a record.
       return;
     }
-    Key key = hasher.hash(keyBytes);
+    KeyHasher.Key key = hasher.hash(keyBytes);
     Job other = byKey.get(key);
     if (other != null) {
       if (other.position.offset() >= position.offset()) {

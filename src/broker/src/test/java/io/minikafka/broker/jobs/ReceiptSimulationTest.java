@@ -155,7 +155,7 @@ class ReceiptSimulationTest {
           take();
         } else if (dice < 82 && !receipts.isEmpty()) {
           int age = random.nextInt(Math.min(receipts.size(), random.nextBoolean() ? 4 : 40));
-          settle(receipts.reversed().get(age), Action.values()[random.nextInt(4)]);
+          settle(receipts.reversed().get(age), List.of(Action.values()).get(random.nextInt(4)));
         } else if (dice < 93) {
           advance(100L * random.nextInt(8));
         } else if (dice < 95) {

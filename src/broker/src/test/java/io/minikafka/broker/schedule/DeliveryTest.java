@@ -62,7 +62,7 @@ class DeliveryTest {
     // Later records with earlier times must not add to the repeats either.
     for (int part = 0; part < 4; part++) {
       for (int i = 0; i < 1_250; i++) {
-        send("later", part + "-" + i, clock.millis() - part * 60_000, SMALL);
+        send("later", part + "-" + i, clock.millis() - part * 60_000L, SMALL);
       }
       run(3_000);
     }
@@ -120,7 +120,7 @@ class DeliveryTest {
     createSchedule("other");
     long firstMs = fill(shuffled);
     for (int i = 0; i < 120; i++) {
-      send("other", "other" + i, firstMs + 500 * i, SMALL);
+      send("other", "other" + i, firstMs + 500L * i, SMALL);
     }
     run(firstMs + 61_000 - clock.millis());
 

@@ -20,7 +20,7 @@ final class RefillCoverage implements FaultyStores.Reads {
     if (maxBytes != Delivery.READ_BYTES) {
       return;
     }
-    if (store != log) {
+    if (!store.equals(log)) {
       log = store;
       scannedTo = 0;
       isRefilling = false;

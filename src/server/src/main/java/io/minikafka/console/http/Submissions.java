@@ -78,8 +78,9 @@ final class Submissions {
     return first;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Each request has its own future.
   private synchronized boolean isKept(UUID key, CompletableFuture<Optional<Response>> result) {
-    return result.equals(recent.get(key));
+    return recent.get(key) == result;
   }
 
   private synchronized void forget(UUID key) {

@@ -122,9 +122,8 @@ record MatchingJobsAction(JobChange change) {
       }
       results.add(outcome(changed, previewed));
     } catch (StatusRuntimeException e) {
-      String message = "%s Then it stopped; search again to see which jobs are left. %s";
-      results.add(
-          new Alert(Tone.BAD, message.formatted(summary(changed), Problem.of(e).message())));
+      String stopped = " Then it stopped; search again to see which jobs are left. ";
+      results.add(new Alert(Tone.BAD, summary(changed) + stopped + Problem.of(e).message()));
     }
     results.addAll(FoundJobs.notes(last));
     if (!warning.isEmpty()) {

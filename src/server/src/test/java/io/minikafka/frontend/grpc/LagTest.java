@@ -180,7 +180,7 @@ class LagTest {
     Map<String, String> known = new TreeMap<>();
     List<PartitionLag> partitions = describe().getPartitionsList();
     for (int i = 0; i < lines.size(); i++) {
-      String[] words = lines.get(i).split(" ");
+      String[] words = lines.get(i).split(" ", -1);
       if (!words[1].equals("-") && partitions.get(i).hasCommittedOffset()) {
         known.put(words[0], words[1] + " " + (words[2].equals("-") ? "NaN" : words[2]));
       }

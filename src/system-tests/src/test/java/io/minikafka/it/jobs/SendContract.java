@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -85,7 +86,7 @@ abstract class SendContract {
         flood.add(open("/v1/topics/", "localhost", 0));
         assertResponse(flood.getLast(), 404, "Unknown path");
         // Without a request, a connection is in the same group as the two that are under test.
-        flood.add(new Socket("127.0.0.1", httpPort()));
+        flood.add(new Socket(InetAddress.getLoopbackAddress(), httpPort()));
       }
       send.getOutputStream().write('j');
       assertResponse(send, 200, "offset");
@@ -100,10 +101,12 @@ abstract class SendContract {
 
   /** Sends the headers of a POST. */
   Socket open(String path, String host, int bodyBytes) throws IOException {
-    var socket = new Socket("127.0.0.1", httpPort());
+    var socket = new Socket(InetAddress.getLoopbackAddress(), httpPort());
     socket.setSoTimeout(60_000);
-    String head = "POST %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\n\r\n";
-    socket.getOutputStream().write(head.formatted(path, host, bodyBytes).getBytes(UTF_8));
+    String head =
+        "POST %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\n\r\n"
+            .formatted(path, host, bodyBytes);
+    socket.getOutputStream().write(head.getBytes(UTF_8));
     return socket;
   }
 

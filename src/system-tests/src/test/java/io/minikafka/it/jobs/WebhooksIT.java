@@ -34,8 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Interop
 @Timeout(300)
 class WebhooksIT {
-  private static final String ALERTMANAGER =
-      """
+  private static SecuredBroker broker;
+
+  private static String alertmanagerConfig() {
+    return """
       route: {receiver: queue, group_wait: 0s}
       receivers:
         - name: queue
@@ -43,9 +45,9 @@ class WebhooksIT {
             - url: %s/topics/alerts/records
               http_config:
                 basic_auth: {username: hooks, password: "%s"}
-      """;
-
-  private static SecuredBroker broker;
+      """
+        .formatted(url(), PASSWORD);
+  }
 
   @BeforeAll
   static void start(@TempDir Path dir) throws Exception {
@@ -72,8 +74,7 @@ class WebhooksIT {
   @Test
   void alertmanagerDeliversAnAlert(@TempDir Path dir) throws Exception {
     String address = "127.0.0.1:" + FreePorts.next();
-    Path config =
-        Files.writeString(dir.resolve("config.yml"), ALERTMANAGER.formatted(url(), PASSWORD));
+    Path config = Files.writeString(dir.resolve("config.yml"), alertmanagerConfig());
     Program program =
         Program.installed("prometheus-alertmanager", "--version")
             .with("--config.file=" + config, "--storage.path=" + dir)

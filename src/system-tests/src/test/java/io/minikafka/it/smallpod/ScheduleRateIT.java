@@ -143,7 +143,7 @@ class ScheduleRateIT {
     List<Listing> listings = new ArrayList<>();
     try {
       for (int quarter = 1; quarter <= 3; quarter++) {
-        Thread.sleep(Math.max(0, firstMs + quarter * seconds * 250L - System.currentTimeMillis()));
+        Thread.sleep(Math.max(0, firstMs + 250L * quarter * seconds - System.currentTimeMillis()));
         long fromMs = System.currentTimeMillis();
         var result =
             Launcher.run("schedule", "jobs", "later", "--admin=127.0.0.1:" + broker.httpPort());
