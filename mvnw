@@ -163,6 +163,12 @@ say "Maven $mvn"
 [ ! -d "${MVNW_LOCAL_REPOSITORY:-}" ] || set -- "-Dmaven.repo.local=$MVNW_LOCAL_REPOSITORY" "$@"
 [ "${MVNW_MODE:-}" != offline=true ] || set -- -o "$@"
 
+# The version names the commit. A copy without its own .git must not take that of a surrounding repository.
+if [ -e "$dir/.git" ]; then
+  BUILD_COMMIT=$(git -C "$dir" describe --always --dirty --abbrev=40 --exclude='*' 2>/dev/null) || BUILD_COMMIT=
+  export BUILD_COMMIT
+fi
+
 # Surefire sees one module at a time, so it cannot tell that a name matches no test in any of them.
 case " $* " in
   *' -DskipTests '* | *'failIfNoSpecifiedTests=false '* | *' -f '*) exec "$mvn" "$@" ;;

@@ -1,6 +1,7 @@
 package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.BuildCommit;
 import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.cluster.ClusterCandidate;
 import io.minikafka.app.cluster.ClusterMember;
@@ -110,7 +111,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     this.vertx = vertx;
     this.http = http;
     this.tls = tls;
-    this.version = version;
+    this.version = BuildCommit.appendTo(version);
   }
 
   @Produces

@@ -1,11 +1,12 @@
 package io.minikafka.main;
 
+import io.minikafka.BuildCommit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version the build wrote, and the Java it runs on. */
+/** The version and commit of this build, and the Java that it runs on. */
 final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() throws IOException {
@@ -17,7 +18,8 @@ final class Version implements IVersionProvider {
       properties.load(in);
     }
     return new String[] {
-      "minikafka " + properties.getProperty("version"), "Java " + Runtime.version()
+      "minikafka " + BuildCommit.appendTo(properties.getProperty("version")),
+      "Java " + Runtime.version()
     };
   }
 }

@@ -1,5 +1,6 @@
 package io.minikafka.storagenode;
 
+import io.minikafka.BuildCommit;
 import io.minikafka.PoolSizes;
 import io.minikafka.cli.storage.StorageCommand;
 import io.minikafka.text.Printable;
@@ -19,7 +20,8 @@ import picocli.CommandLine.ParameterException;
 @SuppressWarnings("SystemOut")
 public final class StorageMain {
   private static final String VERSION =
-      Objects.toString(StorageMain.class.getPackage().getImplementationVersion(), "unknown");
+      BuildCommit.appendTo(
+          Objects.toString(StorageMain.class.getPackage().getImplementationVersion(), "unknown"));
 
   private StorageMain() {}
 

@@ -153,7 +153,7 @@ class ShippedUnitsIT {
     machine.await("tail *.log; grep -x '0*" + machine.run("wc -l <sent") + "' received");
   }
 
-  /** Compares the jars, because the version in the log does not identify a build. */
+  /** Compares the jars, because a version identifies only a build that knew its commit. */
   private static void assertInstalled(SystemdMachine machine, String release) throws Exception {
     machine.run(
         """
