@@ -264,6 +264,11 @@ public final class EmbeddedBroker implements AutoCloseable {
     bench.disk.beforeForce = _ -> action.run();
   }
 
+  /** The bytes that the broker has read from its files. */
+  public long readBytes() {
+    return bench.disk.readBytes.get();
+  }
+
   /** Makes the wall clock jump. */
   public void moveClock(long ms) {
     synchronized (bench) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The real disk, with the test's hand on opening, forcing and locking. */
 final class SteeredDisk extends ForwardingDisk {
@@ -19,6 +20,8 @@ final class SteeredDisk extends ForwardingDisk {
   volatile Hand beforeOpen = file -> {};
   volatile Hand beforeForce = file -> {};
   volatile Hand beforeWrite = file -> {};
+
+  final AtomicLong readBytes = new AtomicLong();
 
   record Volume(long totalBytes, long usableBytes) {}
 
@@ -51,6 +54,13 @@ final class SteeredDisk extends ForwardingDisk {
     SteeredFile(Path path, DiskFile file) {
       super(file);
       this.path = path;
+    }
+
+    @Override
+    public int read(ByteBuffer target, long position) throws IOException {
+      int bytes = file.read(target, position);
+      readBytes.addAndGet(Math.max(0, bytes));
+      return bytes;
     }
 
     @Override

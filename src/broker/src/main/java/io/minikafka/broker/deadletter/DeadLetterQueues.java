@@ -356,11 +356,9 @@ public final class DeadLetterQueues {
       LetterPage page,
       RedrivePlan plan,
       Audit.Change change) {
-    for (Letter letter : page.letters()) {
-      Optional<Refusal> refusal = plan.add(letter);
-      if (refusal.isPresent()) {
-        return Result.refusedFuture(refusal.get());
-      }
+    Optional<Refusal> refusal = plan.addPage(page.letters());
+    if (refusal.isPresent()) {
+      return Result.refusedFuture(refusal.get());
     }
     var counts =
         new Redriven(

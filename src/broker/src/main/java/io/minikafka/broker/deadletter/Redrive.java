@@ -50,9 +50,7 @@ record Redrive(
     Consumer<Appends> fill =
         out -> {
           while (!due.isEmpty() && errors.isEmpty() && out.bytes() < MAX_BYTES) {
-            RedrivePlan.Copy copy = due.removeFirst();
-            add(copy, out)
-                .ifPresentOrElse(why -> errors.add(error(copy, why)), () -> added.add(copy));
+            addFromOnePartition(due, out, added, errors);
           }
         };
     return Appends.durably(due.getFirst().to().partition(), executor, fill)
@@ -89,16 +87,39 @@ record Redrive(
             .formatted(letters.number(), copy.letter().offset(), copy.to().text(), why.message()));
   }
 
-  private Optional<Refusal> add(RedrivePlan.Copy copy, Appends out) {
-    long offset =
-        copy.renamed().isPresent() ? copy.letter().origin().offset() : copy.letter().offset();
-    return switch (RawRecord.read(
-        copy.renamed().orElse(letters),
-        offset,
-        record -> out.add(Origin.stripped(nowMs, record)))) {
-      case Result.Done<Optional<Refusal>>(var refusal) -> refusal;
-      case Result.Refused<Optional<Refusal>>(Refusal why) -> Optional.of(why);
-    };
+  /** Takes the next copies that have the same source, and reads them in one pass. */
+  private void addFromOnePartition(
+      Deque<RedrivePlan.Copy> due,
+      Appends out,
+      List<RedrivePlan.Copy> added,
+      List<Refusal> errors) {
+    Target source = source(due.getFirst());
+    List<Long> offsets =
+        due.stream()
+            .takeWhile(copy -> source(copy).partition().id().equals(source.partition().id()))
+            .map(Redrive::sourceOffset)
+            .toList();
+    RawRecord.readEach(
+        source,
+        offsets,
+        (_, record) -> {
+          RedrivePlan.Copy copy = due.removeFirst();
+          Optional<Refusal> refusal =
+              switch (record) {
+                case Result.Done<RawRecord>(var stored) -> out.add(Origin.stripped(nowMs, stored));
+                case Result.Refused<RawRecord>(Refusal why) -> Optional.of(why);
+              };
+          refusal.ifPresentOrElse(why -> errors.add(error(copy, why)), () -> added.add(copy));
+          return refusal.isEmpty() && out.bytes() < MAX_BYTES;
+        });
+  }
+
+  private Target source(RedrivePlan.Copy copy) {
+    return copy.renamed().orElse(letters);
+  }
+
+  private static long sourceOffset(RedrivePlan.Copy copy) {
+    return copy.renamed().isPresent() ? copy.letter().origin().offset() : copy.letter().offset();
   }
 
   private CompletableFuture<Result<GroupResult>> mark(

@@ -15,9 +15,12 @@ import io.minikafka.security.Operation;
 import io.minikafka.security.ResourceType;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -41,6 +44,11 @@ final class RedrivePlan {
   /** The offsets of the letters that have no original, including those in {@link #copies}. */
   final List<Long> missing = new ArrayList<>();
 
+  private record Lookup(long letterOffset, PartitionId source) {}
+
+  /** Whether a partition has the original of a letter. */
+  private final Map<Lookup, Result<Boolean>> lookups = new HashMap<>();
+
   private final Locator locator;
   private final Access access;
   private final Set<PartitionId> consumed;
@@ -58,7 +66,17 @@ final class RedrivePlan {
   }
 
   /** Returns why the whole page is refused. */
-  Optional<Refusal> add(Letter letter) {
+  Optional<Refusal> addPage(List<Letter> page) {
+    for (Letter letter : page) {
+      Optional<Refusal> refusal = add(letter, page);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Refusal> add(Letter letter, List<Letter> page) {
     Origin origin = letter.origin();
     Optional<Refusal> denied = access.check(Operation.READ, ResourceType.TOPIC, origin.topic());
     if (denied.isPresent()) {
@@ -74,7 +92,7 @@ final class RedrivePlan {
     if (!source.partition().snapshot().readable()) {
       return Optional.of(Refusal.of(BrokerError.PARTITION_OFFLINE, source.text() + " is offline"));
     }
-    Result<Boolean> found = hasOriginal(letter, source);
+    Result<Boolean> found = hasOriginal(letter, source, page);
     if (found instanceof Result.Refused<?>(Refusal why)
         && why.error() != BrokerError.OFFSET_OUT_OF_RANGE) {
       return Optional.of(why);
@@ -90,7 +108,7 @@ final class RedrivePlan {
     if (!mayAppend.test(letter) || source.topic().settings().store().cleanup().compacts()) {
       return Optional.empty();
     }
-    Optional<Target> renamed = letter.hasCopy() ? Optional.empty() : findRenamed(letter);
+    Optional<Target> renamed = letter.hasCopy() ? Optional.empty() : findRenamed(letter, page);
     if (!letter.hasCopy() && renamed.isEmpty()) {
       return Optional.empty();
     }
@@ -99,22 +117,41 @@ final class RedrivePlan {
   }
 
   /** Looks in the topics that restores have made of the letter's topic. */
-  private Optional<Target> findRenamed(Letter letter) {
+  private Optional<Target> findRenamed(Letter letter, List<Letter> page) {
     for (UUID id :
         letter.recordId().stream().map(RecordId::topic).flatMap(TopicIds::forRestoreOf).toList()) {
       if (locator.locate(id, letter.origin().partition())
               instanceof Result.Done<Target>(Target target)
           && access.allows(Operation.READ, ResourceType.TOPIC, target.topic().name())
-          && hasOriginal(letter, target).equals(Result.done(true))) {
+          && hasOriginal(letter, target, page).equals(Result.done(true))) {
         return Optional.of(target);
       }
     }
     return Optional.empty();
   }
 
-  private static Result<Boolean> hasOriginal(Letter letter, Target source) {
-    return RawRecord.read(
-        source, letter.origin().offset(), record -> isOriginal(letter, source, record));
+  /** One pass over the source checks all letters of the page that came from the same partition. */
+  private Result<Boolean> hasOriginal(Letter letter, Target source, List<Letter> page) {
+    var lookup = new Lookup(letter.offset(), source.partition().id());
+    if (!lookups.containsKey(lookup)) {
+      List<Letter> siblings =
+          page.stream()
+              .filter(other -> other.origin().topic().equals(letter.origin().topic()))
+              .filter(other -> other.origin().partition() == letter.origin().partition())
+              .sorted(Comparator.comparingLong(other -> other.origin().offset()))
+              .toList();
+      RawRecord.readEach(
+          source,
+          siblings.stream().map(sibling -> sibling.origin().offset()).toList(),
+          (index, record) -> {
+            Letter sibling = siblings.get(index);
+            lookups.put(
+                new Lookup(sibling.offset(), lookup.source),
+                record.map(stored -> isOriginal(sibling, source, stored)));
+            return true;
+          });
+    }
+    return Objects.requireNonNull(lookups.get(lookup));
   }
 
   /** A recreated, restored or truncated topic has another record at the same offset. */

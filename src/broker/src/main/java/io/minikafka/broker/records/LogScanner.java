@@ -19,10 +19,8 @@ import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.RecordCursor;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
-import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +70,11 @@ final class LogScanner {
   /** The offset at which the last scan stopped, also if it threw. */
   long position() {
     return position;
+  }
+
+  /** The offset after the entries that are being visited. */
+  long readEnd() {
+    return readEnd;
   }
 
   /** The refusal for a range that was skipped as unreadable. */
@@ -295,36 +298,5 @@ final class LogScanner {
     position = fields.offset + 1;
     records++;
     return more;
-  }
-
-  /** Applies a function to the record at an offset, whatever its transaction's outcome. */
-  static <T> Result<T> readRecord(Target target, long offset, Function<RecordFields, T> reader) {
-    LogScanner scanner = new LogScanner(Search.Visibility.ALL);
-    var found =
-        new Visitor() {
-          Result<T> result =
-              Result.refused(
-                  BrokerError.OFFSET_OUT_OF_RANGE,
-                  "%s has no record at offset %d".formatted(target.text(), offset));
-
-          @Override
-          public boolean visit(RecordFields record) {
-            result = Result.done(reader.apply(record));
-            return false;
-          }
-
-          @Override
-          public void skipped(Skipped range) {
-            if (range.reason() == Reason.CORRUPT) {
-              result = Result.refused(BrokerError.DAMAGED_RANGE, range.message());
-            } else if (range.reason() == Reason.UNREADABLE) {
-              result = Result.refused(scanner.refusal(range));
-            }
-          }
-        };
-    if (offset >= 0 && offset < target.partition().highWatermark()) {
-      scanner.scan(target, offset, offset + 1, ONE_ENTRY_BYTES, found);
-    }
-    return found.result;
   }
 }

@@ -1,7 +1,10 @@
 package io.minikafka.broker.records;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +20,7 @@ final class MatchQueue implements LogScanner.Visitor {
   private static final int FIRST_WINDOW_OFFSETS = 64;
 
   final ScanRange range;
-  private final boolean backward;
+  final boolean backward;
   private final int capacity;
   private final LogScanner scanner;
   private final ShownRecord shown;
@@ -71,6 +74,18 @@ final class MatchQueue implements LogScanner.Visitor {
   /** Null if {@link #scan} must come first. */
   @Nullable Hit peek() {
     return window != null ? null : backward ? hits.peekLast() : hits.peekFirst();
+  }
+
+  /** The offsets of the next matches, ascending. They end before the first that is not wanted. */
+  List<Long> nextOffsets(long maxCount, LongPredicate wanted) {
+    List<Long> offsets = new ArrayList<>();
+    for (Hit hit : backward ? hits.reversed() : hits) {
+      if (offsets.size() >= maxCount || hit.skipped != null || !wanted.test(hit.from)) {
+        break;
+      }
+      offsets.add(hit.from);
+    }
+    return backward ? offsets.reversed() : offsets;
   }
 
   void remove() {
@@ -140,7 +155,7 @@ final class MatchQueue implements LogScanner.Visitor {
     if (open.overflowed || open.bytes > 2 * WINDOW_BYTES) {
       windowOffsets = Math.max(1, windowOffsets / 2);
       range.stoppedEarly();
-    } else if (open.bytes < WINDOW_BYTES / 2) {
+    } else if (open.bytes < WINDOW_BYTES / 2 && hits.size() <= capacity / 2) {
       windowOffsets = Math.min(Integer.MAX_VALUE, 2 * windowOffsets);
     }
   }

@@ -2,20 +2,33 @@ package io.minikafka.broker.records;
 
 import io.minikafka.broker.data.Locator.Target;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Merges the matches of all partitions by timestamp. It queues only their positions and reads each
- * again when its turn comes, so its memory does not depend on the size of records.
+ * Merges the matches of all partitions by timestamp. It queues their positions and reads them again
+ * when their turn comes, so its memory does not depend on the size of records. Spare memory lets
+ * each partition queue more positions and {@link ReadAhead read ahead}.
  */
 final class MergingScan implements ScanOrder {
   /** Queued matches of all partitions together, and of one. Each partition gets at least one. */
   private static final int MAX_HITS = 512;
 
   private static final int MAX_PARTITION_HITS = 64;
+
+  /** More spare memory would not help: this holds the records of a large batch. */
+  private static final int MAX_SPARE_BYTES = 8 << 20;
+
+  /** A queued position, and its offset during a read. */
+  private static final int HIT_BYTES = 80;
+
+  /** Empty if the partitions have too little memory to read ahead. */
+  private final Map<MatchQueue, ReadAhead> readAheads = new HashMap<>();
 
   private final Queue<MatchQueue> partitions =
       new PriorityQueue<>(
@@ -31,16 +44,35 @@ final class MergingScan implements ScanOrder {
       LogScanner scanner,
       ShownRecord shown,
       RecordFilter filter,
-      SearchResults results) {
+      SearchResults results,
+      long spareBytes,
+      LongSupplier nanoTime) {
     this.shown = shown;
     this.results = results;
     boolean backward = search.order() == Search.Order.NEWEST_FIRST;
-    int capacity = Math.clamp(MAX_HITS / ranges.size(), 1, MAX_PARTITION_HITS);
-    ranges.stream()
-        .filter(range -> range.size() > 0)
-        .forEach(
-            range ->
-                partitions.add(new MatchQueue(range, backward, capacity, scanner, shown, filter)));
+    List<ScanRange> filled = ranges.stream().filter(range -> range.size() > 0).toList();
+    long share = spareBytes / Math.max(1, filled.size());
+    int spareHits = (int) (share / 8 / HIT_BYTES);
+    int capacity = Math.clamp(MAX_HITS / ranges.size(), 1, MAX_PARTITION_HITS) + spareHits;
+    long copyBytes = share - (long) spareHits * HIT_BYTES;
+    var timer = new StepTimer(nanoTime, true);
+    for (ScanRange range : filled) {
+      var matches = new MatchQueue(range, backward, capacity, scanner, shown, filter);
+      partitions.add(matches);
+      if (copyBytes >= 2 * ReadAhead.TYPICAL_BYTES) {
+        int number = range.target.number();
+        readAheads.put(
+            matches,
+            new ReadAhead(
+                matches, copyBytes, timer, record -> results.copy(shown.moveTo(number, record))));
+      }
+    }
+  }
+
+  /** The spare memory that a search can use. */
+  static long usefulBytes(Search search) {
+    long results = Math.min(search.limits().records(), MAX_SPARE_BYTES / ReadAhead.TYPICAL_BYTES);
+    return search.order() == Search.Order.ANY ? 0 : results * ReadAhead.TYPICAL_BYTES;
   }
 
   @Override
@@ -54,7 +86,7 @@ final class MergingScan implements ScanOrder {
       if (hit == null) {
         partition.scan();
       } else {
-        load(partition.range.target, hit);
+        load(partition, hit);
         partition.remove();
       }
     } finally {
@@ -65,11 +97,22 @@ final class MergingScan implements ScanOrder {
     return true;
   }
 
-  private void load(Target target, MatchQueue.Hit hit) {
+  private void load(MatchQueue partition, MatchQueue.Hit hit) {
     if (hit.skipped() != null) {
       results.add(hit.skipped());
       return;
     }
+    ReadAhead readAhead = readAheads.get(partition);
+    RecordPreview copy = readAhead == null ? null : readAhead.take(hit.from(), results.wanted());
+    if (copy == null) {
+      loadAlone(partition.range.target, hit);
+    } else {
+      results.add(copy);
+    }
+  }
+
+  /** Also reports a match that has been deleted or cannot be read any more. */
+  private void loadAlone(Target target, MatchQueue.Hit hit) {
     var visitor =
         new LogScanner.Visitor() {
           @Override

@@ -47,7 +47,7 @@ final class PieceFeed extends SteppedFeed<List<Piece>> {
       next =
           ended
               ? Result.done(Optional.empty())
-              : LogScanner.readRecord(target, offset, in -> Optional.of(new Response().fill(in)));
+              : OffsetReader.readOne(target, offset, in -> Optional.of(new Response().fill(in)));
     } finally {
       shown.dropDecoded();
     }

@@ -64,7 +64,16 @@ public record RawRecord(
 
   /** Refused with OFFSET_OUT_OF_RANGE if the offset has no record. Blocks. */
   public static <T> Result<T> read(Target target, long offset, Function<RawRecord, T> reader) {
-    return LogScanner.readRecord(target, offset, in -> reader.apply(of(in, in.timestamp)));
+    return OffsetReader.readOne(target, offset, in -> reader.apply(of(in, in.timestamp)));
+  }
+
+  /** Reads the records at the offsets, in that order. Ascending ones share their reads. Blocks. */
+  public static void readEach(
+      Target target, List<Long> offsets, RecordReceiver<RawRecord> receiver) {
+    OffsetReader.readEach(
+        target,
+        offsets,
+        (index, record) -> receiver.accept(index, record.map(in -> of(in, in.timestamp))));
   }
 
   /** Visits the records of one read, and returns the offset at which to go on. Blocks. */

@@ -75,12 +75,14 @@ public final class RecordAccess {
             ranges -> {
               long bytes =
                   (long) PARTITION_BYTES * ranges.size() + SearchResults.PAGE_BYTES + bytes(search);
+              long spare = spareBytes(search, bytes);
               ShownRecord shown = shown(caller, search.display(), search.topic());
               return this.<Feed<SearchPage>>admit(
                   search.follow() ? tails : searches,
                   caller,
-                  bytes,
-                  release -> new SearchFeed(search, ranges, shown, topics, dependencies, release));
+                  bytes + spare,
+                  release ->
+                      new SearchFeed(search, ranges, shown, topics, dependencies, spare, release));
             })
         .map(feed -> feed.after(audit(caller, search)));
   }
@@ -111,6 +113,16 @@ public final class RecordAccess {
     return admit(
             searches, caller, bytes, release -> call.get().whenComplete((_, _) -> release.run()))
         .compose(CompletableFuture::copy);
+  }
+
+  /**
+   * The heap that only makes a search faster. It comes from the first quarter of the memory, or
+   * from the least that a call counts as, so that it leaves room for other searches.
+   */
+  private long spareBytes(Search search, long neededBytes) {
+    long memory = memoryBytes();
+    long offered = Math.max(memory / MAX_CALLS, memory / 4 - searches.used() - tails.used());
+    return Math.clamp(offered - neededBytes, 0, MergingScan.usefulBytes(search));
   }
 
   /** The heap for the expressions of a search, and for one result. */

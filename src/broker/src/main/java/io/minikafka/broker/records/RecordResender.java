@@ -19,7 +19,9 @@ import io.minikafka.result.Result;
 import io.minikafka.security.TopicOrigin;
 import io.minikafka.topic.Topic;
 import java.lang.foreign.Arena;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -119,7 +121,7 @@ final class RecordResender {
     }
     return CompletableFuture.supplyAsync(
             () ->
-                LogScanner.readRecord(
+                OffsetReader.readOne(
                     source, offset, in -> new Original(source.number(), offset, in.timestamp)),
             dependencies.executor())
         .thenCompose(read -> read.compose(one -> jobRules.require(caller, source.topic(), to, one)))
@@ -230,11 +232,12 @@ final class RecordResender {
     Arena arena = Arena.ofShared();
     var bytes = new AtomicInteger();
     List<CompletableFuture<Result<AppendedRecord>>> outcomes = new ArrayList<>();
-    for (Result<Request> request : requests) {
+    Deque<Result<RecordCopy>> copies = new ArrayDeque<>();
+    for (int i = 0; i < requests.size(); i++) {
       // An exception must not skip the closing of the arena.
       outcomes.add(
-          CompletableFuture.completedFuture(request)
-              .thenCompose(next -> next.compose(valid -> send(valid, arena, bytes))));
+          CompletableFuture.completedFuture(requests.subList(i, requests.size()))
+              .thenCompose(rest -> sendFirst(rest, copies, arena, bytes)));
       if (outcomes.stream().anyMatch(RecordResender::hasFailed)
           || bytes.get() >= WINDOW_BYTES
           || !withinQuota.getAsBoolean()) {
@@ -252,19 +255,61 @@ final class RecordResender {
         && (outcome.isCompletedExceptionally() || outcome.join() instanceof Result.Refused<?>);
   }
 
-  private CompletableFuture<Result<AppendedRecord>> send(
-      Request request, Arena arena, AtomicInteger windowBytes) {
-    return LogScanner.readRecord(
-            request.source,
-            request.offset,
-            in ->
-                new RecordCopy(
-                    in, timestampOfCopy(request.source, request.topic, in.timestamp), arena))
+  /**
+   * @param copies those of the first requests, if an earlier one has read them
+   */
+  private CompletableFuture<Result<AppendedRecord>> sendFirst(
+      List<Result<Request>> requests,
+      Deque<Result<RecordCopy>> copies,
+      Arena arena,
+      AtomicInteger windowBytes) {
+    return requests
+        .getFirst()
         .compose(
-            copy -> {
-              windowBytes.addAndGet(copy.bytes());
-              return append(request, copy);
+            request -> {
+              if (copies.isEmpty()) {
+                List<Request> run = fromSamePartition(request.source, requests);
+                copies.addAll(read(run, arena, WINDOW_BYTES - windowBytes.get()));
+              }
+              return copies
+                  .remove()
+                  .compose(
+                      copy -> {
+                        windowBytes.addAndGet(copy.bytes());
+                        return append(request, copy);
+                      });
             });
+  }
+
+  private static List<Request> fromSamePartition(Target source, List<Result<Request>> requests) {
+    List<Request> run = new ArrayList<>();
+    for (Result<Request> next : requests) {
+      if (!(next instanceof Result.Done<Request>(Request request))
+          || !request.source.partition().id().equals(source.partition().id())) {
+        break;
+      }
+      run.add(request);
+    }
+    return run;
+  }
+
+  /** Copies the first records in one pass, up to the one that fails or reaches the size. */
+  private List<Result<RecordCopy>> read(List<Request> run, Arena arena, int maxBytes) {
+    List<Result<RecordCopy>> copies = new ArrayList<>();
+    var bytes = new AtomicInteger();
+    Target source = run.getFirst().source;
+    OffsetReader.readEach(
+        source,
+        run.stream().map(Request::offset).toList(),
+        (index, record) -> {
+          Topic to = run.get(index).topic;
+          copies.add(
+              record.map(
+                  in -> new RecordCopy(in, timestampOfCopy(source, to, in.timestamp), arena)));
+          return copies.getLast() instanceof Result.Done<RecordCopy>(RecordCopy copy)
+              && bytes.addAndGet(copy.bytes()) < maxBytes;
+        });
+    return copies;
   }
 
   private CompletableFuture<Result<AppendedRecord>> append(Request request, RecordCopy copy) {

@@ -49,6 +49,7 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
       ShownRecord shown,
       Topics topics,
       RecordAccess.Dependencies dependencies,
+      long spareBytes,
       Runnable onClose) {
     super(dependencies.executor(), onClose);
     this.search = search;
@@ -65,7 +66,8 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
     this.order =
         search.order() == Search.Order.ANY
             ? new SequentialScan(search, this.ranges, scanner, shown, filter, results)
-            : new MergingScan(search, this.ranges, scanner, shown, filter, results);
+            : new MergingScan(
+                search, this.ranges, scanner, shown, filter, results, spareBytes, timers::nanoTime);
     this.totalOffsets = ranges.stream().mapToLong(ScanRange::size).sum();
     this.startNanos = timers.nanoTime();
     this.sentNanos = startNanos;

@@ -30,8 +30,15 @@ final class SearchResults {
   }
 
   void add(ShownRecord record) {
+    add(copy(record));
+  }
+
+  RecordPreview copy(ShownRecord record) {
     timeLimit.reset();
-    RecordPreview copy = RecordPreview.copy(record, columns, limits.payloadBytes());
+    return RecordPreview.copy(record, columns, limits.payloadBytes());
+  }
+
+  void add(RecordPreview copy) {
     records.add(copy);
     bytes += copy.heapBytes();
     matched++;
@@ -44,6 +51,11 @@ final class SearchResults {
 
   long matched() {
     return matched;
+  }
+
+  /** The results that the search may still return. */
+  long wanted() {
+    return limits.records() - matched;
   }
 
   boolean isEmpty() {

@@ -60,7 +60,7 @@ final class ResendOption {
 
   private synchronized void send(ResendRun run, AdminOption admin, PrintWriter err, boolean json)
       throws IOException {
-    try {
+    try (var _ = admin.keepConnections()) {
       boolean more = true;
       while (more && !interrupted) {
         more = admin.records(run::step);

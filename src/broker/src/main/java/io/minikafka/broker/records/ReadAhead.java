@@ -1,0 +1,109 @@
+package io.minikafka.broker.records;
+
+import io.minikafka.result.Result;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the next matches of one partition in one pass, and holds them until their turn. The passes
+ * grow while their copies are used, and shrink when one runs out of memory or time. One thread at a
+ * time.
+ */
+final class ReadAhead {
+  /** The objects of a held copy, beyond those that its own estimate counts. */
+  private static final int ENTRY_BYTES = 400;
+
+  /** The heap for the copy of a small record. */
+  static final int TYPICAL_BYTES = 1 << 10;
+
+  private static final int FIRST_COUNT = 4;
+  private static final int GROWTH = 4;
+
+  private final MatchQueue matches;
+  private final long maxBytes;
+  private final StepTimer timer;
+  private final Function<RecordFields, RecordPreview> copier;
+  private final NavigableMap<Long, RecordPreview> copies = new TreeMap<>();
+  private long bytes;
+  private long count = FIRST_COUNT;
+
+  /** Whether the pass in progress has run out of memory or time. */
+  private boolean limited;
+
+  ReadAhead(
+      MatchQueue matches,
+      long maxBytes,
+      StepTimer timer,
+      Function<RecordFields, RecordPreview> copier) {
+    this.matches = matches;
+    this.maxBytes = maxBytes;
+    this.timer = timer;
+    this.copier = copier;
+  }
+
+  /**
+   * Returns the copy of the next match. Null if the pass could not read it, or did not reach it.
+   *
+   * @param wanted the results that the search may still return
+   */
+  @Nullable RecordPreview take(long offset, long wanted) {
+    if (!copies.containsKey(offset)) {
+      read(offset, Math.min(count, wanted));
+    }
+    return remove(offset);
+  }
+
+  private void read(long nextOffset, long maxCount) {
+    List<Long> offsets = matches.nextOffsets(maxCount, offset -> !copies.containsKey(offset));
+    int countBefore = copies.size();
+    limited = false;
+    timer.start();
+    OffsetReader.readEach(
+        matches.range.target,
+        offsets,
+        (_, record) -> record instanceof Result.Done<RecordFields>(var in) && add(in, nextOffset));
+    long added = copies.size() - countBefore;
+    if (limited || added < offsets.size()) {
+      count = Math.max(1, added / 2);
+    } else {
+      long fitting = maxBytes * copies.size() / bytes;
+      count = Math.max(1, Math.min(GROWTH * count, fitting - fitting / 8));
+    }
+  }
+
+  /** Returns whether the pass goes on. */
+  private boolean add(RecordFields record, long nextOffset) {
+    timer.beforeRecord();
+    RecordPreview copy = copier.apply(record);
+    copies.put(record.offset, copy);
+    bytes += heapBytes(copy);
+    // The next match may exceed the limit, because it is returned at once.
+    while (bytes > maxBytes && farthest() != nextOffset) {
+      remove(farthest());
+      limited = true;
+    }
+    boolean late = timer.isOverAfter(record);
+    limited |= late;
+    // A backward search needs the end of the pass first.
+    return !late && (matches.backward || !limited);
+  }
+
+  private long farthest() {
+    return matches.backward ? copies.firstKey() : copies.lastKey();
+  }
+
+  private @Nullable RecordPreview remove(long offset) {
+    RecordPreview copy = copies.remove(offset);
+    if (copy != null) {
+      bytes -= heapBytes(copy);
+    }
+    return copy;
+  }
+
+  private static long heapBytes(RecordPreview copy) {
+    return ENTRY_BYTES + copy.heapBytes();
+  }
+}
