@@ -26,6 +26,7 @@ import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.TopicSettings;
+import io.minikafka.topic.TopicSettings.EffectiveSetting;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
 import java.util.List;
@@ -209,6 +210,10 @@ public final class TopicAdministration {
         found.size() <= size
             ? new TopicPage(found, "")
             : new TopicPage(found.subList(0, size), found.get(size - 1).name()));
+  }
+
+  public List<EffectiveSetting> settings(TopicEntry entry) {
+    return topics.effectiveSettings(entry);
   }
 
   /** Empty if the topic has been deleted. */

@@ -83,7 +83,9 @@ final class TopicSection implements Section {
             topic.item, () -> create(plan, topic, nameIsAccepted ? validated : new HashMap<>()));
         continue;
       }
-      plan.check(topic.item, () -> configure(plan, topic, current.getId()));
+      if (!overrides(current).equals(Optional.of(topic.configs.values()))) {
+        plan.check(topic.item, () -> configure(plan, topic, current.getId()));
+      }
       int count = topic.partitions.orElse(current.getPartitionCount());
       if (count != current.getPartitionCount()) {
         plan.check(topic.item.get("partitions"), () -> addPartitions(plan, current, count));
@@ -218,13 +220,7 @@ final class TopicSection implements Section {
     }
     List<Map<String, Object>> items = new ArrayList<>();
     for (Topic topic : all.getTopicsList()) {
-      Map<String, String> values = new TreeMap<>(all.getDynamicDefaultsMap());
-      Configs configs = configs(topic.getName());
-      if (configs.own().containsKey(TARGET)) {
-        // A schedule ignores some defaults, and would refuse them as configs.
-        values.replaceAll(configs.effective()::getOrDefault);
-      }
-      values.putAll(configs.own());
+      Map<String, String> values = exportedConfigs(topic, all.getDynamicDefaultsMap());
       Map<String, Object> item = new LinkedHashMap<>();
       item.put("name", topic.getName());
       item.put("partitions", topic.getPartitionCount());
@@ -234,6 +230,26 @@ final class TopicSection implements Section {
       items.add(item);
     }
     return items;
+  }
+
+  private Map<String, String> exportedConfigs(Topic topic, Map<String, String> dynamicDefaults)
+      throws IOException {
+    Map<String, String> values = new TreeMap<>(dynamicDefaults);
+    Optional<Map<String, String>> listed = overrides(topic);
+    Map<String, String> own = listed.isPresent() ? listed.get() : configs(topic.getName()).own();
+    if (own.containsKey(TARGET) && !values.isEmpty()) {
+      // A schedule ignores some defaults, and would refuse them as configs.
+      values.replaceAll(configs(topic.getName()).effective()::getOrDefault);
+    }
+    values.putAll(own);
+    return values;
+  }
+
+  /** Empty if the caller may not see them, or the broker does not list them. */
+  private static Optional<Map<String, String>> overrides(Topic topic) {
+    return topic.hasOverrides()
+        ? Optional.of(topic.getOverrides().getSettingsMap())
+        : Optional.empty();
   }
 
   private Configs configs(String name) throws IOException {
@@ -248,7 +264,10 @@ final class TopicSection implements Section {
   private TopicServiceListResponse list() throws IOException {
     var all = TopicServiceListResponse.newBuilder();
     var request =
-        TopicServiceListRequest.newBuilder().setPageSize(1000).setIncludeCreationInfo(true);
+        TopicServiceListRequest.newBuilder()
+            .setPageSize(1000)
+            .setIncludeCreationInfo(true)
+            .setIncludeOverrides(true);
     do {
       TopicServiceListResponse page = admin.call(stub -> stub.list(request.build()));
       all.mergeFrom(page);

@@ -118,7 +118,7 @@ public class TopicGrpcService implements TopicService {
                                 access, request.getPageSize(), after, request.getIncludeInternal()))
                     .map(
                         found ->
-                            listed(found, topics, request.getIncludeUsage())
+                            listed(found, topics, request, access)
                                 .putAllDynamicDefaults(
                                     withDefaults ? topics.dynamicDefaults() : Map.of())
                                 .setMayCreateAny(mayCreateAny)
@@ -128,16 +128,17 @@ public class TopicGrpcService implements TopicService {
   }
 
   private static TopicServiceListResponse.Builder listed(
-      TopicPage page, TopicAdministration topics, boolean withUsage) {
+      TopicPage page, TopicAdministration topics, TopicServiceListRequest request, Access access) {
     var response = TopicServiceListResponse.newBuilder();
     for (TopicEntry entry : page.topics()) {
-      Topic topic = TopicMessages.topic(entry);
-      response.addTopics(
-          withUsage
-              ? topic.toBuilder()
-                  .setUsage(TopicMessages.usage(topics.partitions(entry.id())))
-                  .build()
-              : topic);
+      Topic.Builder topic = TopicMessages.topic(entry).toBuilder();
+      if (request.getIncludeUsage()) {
+        topic.setUsage(TopicMessages.usage(topics.partitions(entry.id())));
+      }
+      if (request.getIncludeOverrides() && access.allows(DESCRIBE_CONFIGS, TOPIC, entry.name())) {
+        topic.setOverrides(TopicMessages.overrides(topics.settings(entry)));
+      }
+      response.addTopics(topic);
     }
     return response;
   }

@@ -9,6 +9,7 @@ import io.minikafka.admin.v1.ScheduleCause;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
 import io.minikafka.admin.v1.Topic;
+import io.minikafka.admin.v1.TopicOverrides;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicUsage;
 import io.minikafka.broker.schedule.ScheduleStatus;
@@ -72,6 +73,15 @@ public final class TopicMessages {
 
   public static List<Setting> settings(TopicDescription description) {
     return description.settings().stream().map(TopicMessages::setting).toList();
+  }
+
+  public static TopicOverrides overrides(List<EffectiveSetting> settings) {
+    var overrides = TopicOverrides.newBuilder();
+    settings.stream()
+        .map(TopicMessages::setting)
+        .filter(setting -> setting.getSource() == SettingSource.SETTING_SOURCE_TOPIC)
+        .forEach(setting -> overrides.putSettings(setting.getKey(), setting.getValue()));
+    return overrides.build();
   }
 
   private static Setting setting(EffectiveSetting setting) {
