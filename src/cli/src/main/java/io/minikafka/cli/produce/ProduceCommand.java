@@ -203,8 +203,9 @@ public final class ProduceCommand extends BaseCommand implements Change {
         guard.checkDueTime(timestamp, err());
       }
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
-        try {
-          RecordSink sink = sink(producer, guard, progress);
+        AdminOption encoder = schemas.encodes() ? admin().orElseThrow() : null;
+        try (var _ = encoder == null ? null : encoder.keepConnections()) {
+          RecordSink sink = sink(producer, guard, progress, encoder);
           if (input == OutputOption.Kind.JSON) {
             sendJson(in, records, partitionCount, guard, sink);
           } else {
@@ -279,7 +280,8 @@ public final class ProduceCommand extends BaseCommand implements Change {
     return schemas.admin(broker).map(address -> AdminOption.beside(broker, address));
   }
 
-  private RecordSink sink(Producer producer, ScheduleGuard guard, Progress progress) {
+  private RecordSink sink(
+      Producer producer, ScheduleGuard guard, Progress progress, @Nullable AdminOption encoder) {
     RecordSink sink =
         record -> {
           if (outcome.failure() == null) {
@@ -294,7 +296,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
             outcome.show(progress);
           }
         };
-    return schemas.encodes() ? new EncodingSink(topic, schemas, admin().orElseThrow(), sink) : sink;
+    return encoder == null ? sink : new EncodingSink(topic, schemas, encoder, sink);
   }
 
   private ProducerRecord placeByKey(ProducerRecord record, Producer producer) throws IOException {

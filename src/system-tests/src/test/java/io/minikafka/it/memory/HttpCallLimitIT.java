@@ -43,6 +43,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -217,6 +218,47 @@ class HttpCallLimitIT {
     awaitMoreClosedThan(before);
   }
 
+  @Test
+  void onlyAnAuthenticatedEncodeWidensTheWindowOfItsConnection() throws Exception {
+    String encode = "/minikafka.admin.v1.SchemaService/Encode";
+    assertEquals(0, windowGrowth(encode, "wrong"));
+    assertEquals(0, windowGrowth("/minikafka.admin.v1.TopicService/List", TestAcls.PASSWORD));
+    assertEquals((1 << 20) - 65_535, windowGrowth(encode, TestAcls.PASSWORD));
+  }
+
+  /** Makes one empty call, and sums the connection's WINDOW_UPDATE frames before its response. */
+  private static int windowGrowth(String path, String password) throws Exception {
+    String login = Base64.getEncoder().encodeToString(("admin:" + password).getBytes(US_ASCII));
+    var headers = new DefaultHttp2Headers().method("POST").scheme("http").authority("h").path(path);
+    headers.add("content-type", "application/grpc").add("authorization", "Basic " + login);
+    ByteBuf block = Unpooled.buffer();
+    new DefaultHttp2HeadersEncoder().encodeHeaders(1, headers, block);
+    ByteBuf out = preface();
+    frame(out, Http2FrameTypes.HEADERS, END_HEADERS, 1, block);
+    frame(out, Http2FrameTypes.DATA, END_STREAM, 1, Unpooled.buffer().writeZero(5));
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), broker.httpPort())) {
+      socket.getOutputStream().write(ByteBufUtil.getBytes(out));
+      int growth = 0;
+      while (true) {
+        ByteBuf head = Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(9));
+        byte[] payload = socket.getInputStream().readNBytes(head.getMedium(0));
+        if (head.getByte(3) == Http2FrameTypes.HEADERS) {
+          return growth;
+        }
+        if (head.getByte(3) == Http2FrameTypes.WINDOW_UPDATE && head.getInt(5) == 0) {
+          growth += Unpooled.wrappedBuffer(payload).readInt();
+        }
+      }
+    }
+  }
+
+  private static ByteBuf preface() {
+    ByteBuf out = Unpooled.buffer();
+    out.writeCharSequence("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", US_ASCII);
+    frame(out, Http2FrameTypes.SETTINGS, 0, 0, Unpooled.EMPTY_BUFFER);
+    return out;
+  }
+
   private static double closedForMemory() throws Exception {
     String series = "minikafka_http_connections_refused_total{reason=\"memory limit\"} ";
     return broker
@@ -259,9 +301,7 @@ class HttpCallLimitIT {
     var headers = new DefaultHttp2Headers().method(method).scheme("http").authority("h").path(path);
     headers.add("content-type", get ? "text/plain" : "application/grpc");
     var encoder = new DefaultHttp2HeadersEncoder();
-    ByteBuf out = Unpooled.buffer();
-    out.writeCharSequence("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", US_ASCII);
-    frame(out, Http2FrameTypes.SETTINGS, 0, 0, Unpooled.EMPTY_BUFFER);
+    ByteBuf out = preface();
     for (int id = 1; id < 2 * streams; id += 2) {
       ByteBuf block = Unpooled.buffer();
       encoder.encodeHeaders(id, headers, block);

@@ -97,6 +97,9 @@ public class CallAuthentication {
     if (result.login() != null) {
       OpenCalls.of(routing.request()).ifPresent(OpenCalls::authenticated);
     }
+    if (result.login() != null || result.equals(AuthenticationResult.OPEN)) {
+      EncodeWindow.widenFor(routing.request());
+    }
     Vertx.currentContext().putLocal(AuthenticationResult.class, result);
     routing.next();
   }
