@@ -354,6 +354,17 @@ class ApplyIT {
   }
 
   @Test
+  void listedConfigsNeedDescribeConfigs() throws IOException {
+    String topic = "topics: [{name: t, config: {retention.ms: 30d}}]\n";
+    String acl = "acls: [{principal: ci, topic: t, operations: %s}]";
+    ok(apply(topic + "users: [{name: ci, passwordFile: first}]\n" + acl.formatted("describe")));
+    fails(run("ci", "first", "apply", "-f", file(topic)), "not authorized to DESCRIBE_CONFIGS");
+
+    ok(apply(acl.formatted("DescribeConfigs")));
+    assertEquals(UNCHANGED, ok(run("ci", "first", "apply", "-f", file(topic))));
+  }
+
+  @Test
   void callerIsNotLockedOutThroughAGroup() throws IOException {
     String grant = "acls: [{principal: 'Group:ops', cluster: true, operations: all}";
     ok(apply("users: [{name: ci, passwordFile: first, groups: [ops]}]\n" + grant + "]"));
