@@ -45,10 +45,10 @@ class Version1Test extends DataPortHarness {
     assertEquals(settings().maxFrameBytes(), answer.body().getInt());
     assertEquals(0, answer.body().get());
     assertEquals(0, answer.body().getInt());
-    assertEquals(13, answer.body().getInt());
+    assertEquals(14, answer.body().getInt());
     byte[] apis = {
       1, 0, 1, 2, 0, 1, 3, 0, 3, 4, 0, 2, 5, 0, 1, 6, 0, 1, 7, 0, 1, 8, 0, 1, 9, 0, 1, 10, 0, 1, 11,
-      1, 1, 12, 1, 1, 13, 1, 1
+      1, 1, 12, 1, 1, 13, 1, 1, 14, 1, 1
     };
     assertArrayEquals(apis, java.util.Arrays.copyOfRange(answer.bytes(), 0, apis.length));
   }

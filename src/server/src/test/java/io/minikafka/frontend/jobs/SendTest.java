@@ -44,6 +44,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(BufferLeaks.class)
 class SendTest {
   private static final String MAILS = "/v1/topics/mails/records";
+
+  /** The schedule's target, which can grow at any time. */
+  private static final String DUE = "mails.due";
+
   private static final String LATER = "/v1/topics/mails.later/records";
 
   private static EmbeddedBroker broker;
@@ -53,7 +57,8 @@ class SendTest {
   static void start(@TempDir Path directory) {
     broker = EmbeddedBroker.start(directory);
     broker.createTopic("mails", 1);
-    broker.createTopic("mails.later", 1, "schedule.target.topic", "mails");
+    broker.createTopic(DUE, 1);
+    broker.createTopic("mails.later", 1, "schedule.target.topic", DUE);
     broker.createTopic("wide", 7);
     broker.createTopic("lazy", 1, "flush.policy", "none");
     broker.createTopic("small", 1, "max.message.bytes", "1024");
@@ -321,7 +326,7 @@ class SendTest {
 
   private static List<Long> logEnds() {
     return broker.data().topics().topics().stream()
-        .filter(topic -> !topic.isInternal())
+        .filter(topic -> !topic.isInternal() && !topic.name().equals(DUE))
         .flatMap(topic -> topic.partitions().stream())
         .map(partition -> partition.snapshot().end())
         .toList();
