@@ -260,23 +260,34 @@ public final class GroupViews {
     return described.getPartitionsList().stream()
         .filter(one -> nextRecord(request, group, one).isPresent())
         .filter(one -> !one.hasBlockingTransaction() && waited.applyAsLong(one) >= STALLED_S)
-        .max(Comparator.comparingLong(waited))
+        .max(Comparator.comparing(PartitionLag::hasCommittedOffset).thenComparingLong(waited))
         .map(
             one ->
                 new Alert(
-                    Tone.WARNING,
-                    "The group has stayed at offset %d of %s partition %d for %s. %s"
-                        .formatted(
-                            Lag.position(one),
-                            one.getTopic(),
-                            one.getPartition(),
-                            Cell.duration(
-                                    Formats.toProto(Duration.ofSeconds(waited.applyAsLong(one))))
-                                .label(),
-                            group.getMemberCount() == 0
-                                ? "No consumer is running."
-                                : "Its consumer may be failing on that record."),
+                    one.hasCommittedOffset() ? Tone.WARNING : Tone.NEUTRAL,
+                    whyStalled(group, one, Duration.ofSeconds(waited.applyAsLong(one))),
                     Link.to("Show the record", nextRecord(request, group, one).orElseThrow())));
+  }
+
+  /** Without a commit, the broker cannot tell a failing consumer from one that began at the end. */
+  private static String whyStalled(Group group, PartitionLag lag, Duration waited) {
+    String position =
+        "offset %d of %s partition %d for %s"
+            .formatted(
+                Lag.position(lag),
+                lag.getTopic(),
+                lag.getPartition(),
+                Cell.duration(Formats.toProto(waited)).label());
+    String fact =
+        lag.hasCommittedOffset()
+            ? "The group has stayed at %s. "
+            : "The group has not committed %s. ";
+    String cause =
+        lag.hasCommittedOffset()
+            ? "Its consumer may be failing on that record."
+            : "That is normal if its consumer started at the latest offset or does not commit. Otherwise, check that record.";
+    return fact.formatted(position)
+        + (group.getMemberCount() == 0 ? "No consumer is running." : cause);
   }
 
   /** The page of the record that the group reads next; empty if there is none to show. */

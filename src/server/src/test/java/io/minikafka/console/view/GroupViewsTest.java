@@ -10,6 +10,7 @@ import io.minikafka.cli.output.Formats;
 import io.minikafka.console.http.Offers;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Alert;
+import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,6 +59,19 @@ class GroupViewsTest {
   }
 
   @Test
+  void aConsumerThatMayHaveStartedAtTheEndIsNotSaidToFail() {
+    PartitionLag uncommitted =
+        partition(0, 90, 0).toBuilder().clearCommittedOffset().clearCommittedAt().build();
+
+    Alert idle = stalled(1, uncommitted).orElseThrow();
+    Alert stuck = stalled(1, uncommitted, partition(1, 5, 5)).orElseThrow();
+
+    assertEquals(Tone.NEUTRAL, idle.tone());
+    assertTrue(idle.text().contains("normal if its consumer started at the latest"), idle.text());
+    assertTrue(stuck.text().contains("partition 1 for 5m. Its consumer may be"), stuck.text());
+  }
+
+  @Test
   void groupsThatAreAboutEquallyFarBehindAreSortedByName() {
     Stream<Lag> groups =
         Stream.of(behind("c", 9_001), behind("a", 2_000), behind("b", 8_999), behind("d", 60_000));
@@ -96,8 +110,12 @@ class GroupViewsTest {
   }
 
   private static Optional<Alert> stalled(PartitionLag... partitions) {
+    return stalled(0, partitions);
+  }
+
+  private static Optional<Alert> stalled(int members, PartitionLag... partitions) {
     var group = GroupServiceDescribeResponse.newBuilder().addAllPartitions(List.of(partitions));
-    group.getGroupBuilder().setName("g");
+    group.getGroupBuilder().setName("g").setMemberCount(members);
     var request = new Request(Url.of(""), "", Map.of(), null, Offers.ALL, false);
     return GroupViews.stalled(request, group.build());
   }
