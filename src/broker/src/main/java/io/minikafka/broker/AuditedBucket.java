@@ -7,6 +7,7 @@ import io.minikafka.limit.LimitUse;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.Result;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Adds audit events to the changes of a bucket. Any thread; no method blocks. */
@@ -49,24 +50,26 @@ public record AuditedBucket(BucketAdministration bucket, Audit audit)
   }
 
   @Override
-  public CompletableFuture<Result<Erased>> erase(Caller caller, boolean validateOnly) {
+  public CompletableFuture<Result<Erased>> erase(
+      Caller caller, OptionalLong expectedDeletions, boolean validateOnly) {
     return audit.change(
         caller,
         AuditAction.BUCKET_ERASE_HISTORY,
         "",
         validateOnly,
-        () -> bucket.history().erase(caller, validateOnly),
+        () -> bucket.history().erase(caller, expectedDeletions, validateOnly),
         (event, erased) -> event.before("points", erased.before().points()));
   }
 
   @Override
-  public CompletableFuture<Result<Status>> acceptLoss(Caller caller, boolean validateOnly) {
+  public CompletableFuture<Result<Status>> acceptLoss(
+      Caller caller, List<String> expected, boolean validateOnly) {
     return audit.change(
         caller,
         AuditAction.BUCKET_ACCEPT_LOSS,
         "",
         validateOnly,
-        () -> bucket.history().acceptLoss(caller, validateOnly),
+        () -> bucket.history().acceptLoss(caller, expected, validateOnly),
         (event, before) -> event.before("losses", before.losses().size()));
   }
 }

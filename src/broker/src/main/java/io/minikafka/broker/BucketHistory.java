@@ -20,8 +20,9 @@ public interface BucketHistory {
 
   /**
    * @param remaining the places that may still hold deleted records, and what to do about each
+   * @param deletions how many topics were deleted since the broker started
    */
-  record Erased(Status before, List<String> remaining) {}
+  record Erased(Status before, List<String> remaining, long deletions) {}
 
   /**
    * @param topic unless empty, only the points with a topic of this name are listed
@@ -31,9 +32,19 @@ public interface BucketHistory {
   /** The kinds of event that are at their limit or near it. */
   List<LimitUse> highLimits();
 
-  /** Drops all points but a new one, and the broker's other copies of deleted records. */
-  CompletableFuture<Result<Erased>> erase(Caller caller, boolean validateOnly);
+  /**
+   * Drops all points but a new one, and the broker's other copies of deleted records.
+   *
+   * @param expectedDeletions those of a preview; empty accepts any
+   */
+  CompletableFuture<Result<Erased>> erase(
+      Caller caller, OptionalLong expectedDeletions, boolean validateOnly);
 
-  /** Returns the status before. */
-  CompletableFuture<Result<Status>> acceptLoss(Caller caller, boolean validateOnly);
+  /**
+   * Returns the status before.
+   *
+   * @param expected the losses that a preview showed; empty accepts any
+   */
+  CompletableFuture<Result<Status>> acceptLoss(
+      Caller caller, List<String> expected, boolean validateOnly);
 }

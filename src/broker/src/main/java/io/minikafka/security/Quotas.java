@@ -48,6 +48,9 @@ public final class Quotas {
     }
   }
 
+  /** In bytes per second; 0 is unset. */
+  public record Rates(long produce, long fetch) {}
+
   Quotas(Security.Dependencies dependencies) {
     audit = dependencies.audit();
     stored =
@@ -96,16 +99,28 @@ public final class Quotas {
   /** Completes with the resulting quota once it is durable. */
   public CompletableFuture<Result<Quota>> alter(
       Caller caller, Change change, boolean validateOnly) {
+    return alter(caller, change, Optional.empty(), validateOnly);
+  }
+
+  /**
+   * @param expected the rates that a preview showed; empty accepts any
+   */
+  public CompletableFuture<Result<Quota>> alter(
+      Caller caller, Change change, Optional<Rates> expected, boolean validateOnly) {
     return audit.change(
         caller,
         AuditAction.QUOTA_SET,
         change.user.orElse("*"),
         validateOnly,
-        audited -> alter(caller, change, validateOnly, audited));
+        audited -> alter(caller, change, expected, validateOnly, audited));
   }
 
   private CompletableFuture<Result<Quota>> alter(
-      Caller caller, Change change, boolean validateOnly, Audit.Change audited) {
+      Caller caller,
+      Change change,
+      Optional<Rates> expected,
+      boolean validateOnly,
+      Audit.Change audited) {
     Optional<Refusal> invalid = check(change);
     if (invalid.isPresent() || validateOnly) {
       return CompletableFuture.completedFuture(
@@ -117,8 +132,12 @@ public final class Quotas {
     return stored
         .update(
             all -> {
-              before.set(find(all, change.user.orElse(Quota.DEFAULT)));
-              return Result.done(with(all, change.applyTo(all)));
+              Quota old = find(all, change.user.orElse(Quota.DEFAULT));
+              before.set(old);
+              var rates = new Rates(old.produceRate(), old.fetchRate());
+              return expected.orElse(rates).equals(rates)
+                  ? Result.done(with(all, change.applyTo(all)))
+                  : Result.refused(Refusal.sincePreview("the quota was changed"));
             })
         .thenApply(
             result ->

@@ -104,17 +104,17 @@ record PointChoice(Topics topics) {
           "topic '%s' exists and is protected; choose another name with --as, or set its config deletion.protection.enable to false"
               .formatted(request.target()));
     }
-    if (live.isEmpty()
-        || request.replace()
-        || (isDeleted(point)
-            && request.target().equals(point.name())
-            && !TopicIds.isRestored(live.get().id()))) {
+    if (request.replace() || live.filter(topic -> needsConsent(topic, point)).isEmpty()) {
       return live;
     }
     throw new RefusedException(
         BrokerError.TOPIC_EXISTS,
         "topic '%s' exists; choose another name with --as, or add --replace to rename it to '%s'"
             .formatted(request.target(), nameForReplaced(request.target())));
+  }
+
+  boolean needsConsent(Topic live, SavedTopic point) {
+    return !isDeleted(point) || !live.name().equals(point.name()) || TopicIds.isRestored(live.id());
   }
 
   String nameForReplaced(String name) {

@@ -1,6 +1,7 @@
 package io.minikafka.undo;
 
 import static io.minikafka.undo.RefusedException.orThrow;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.Counted;
 import io.minikafka.Timers;
@@ -82,6 +83,10 @@ final class TopicRestore {
   private final List<String> losses = new CopyOnWriteArrayList<>();
   private final Set<String> aborted = new TreeSet<>();
   private final UsedOffsets usedOffsets = new UsedOffsets();
+
+  /** The losses that a validation finds. Only the download finds corruption. */
+  private List<String> knownLosses = List.of();
+
   private long gap;
   private boolean replacesUnrelated;
   private String replacedAs = "";
@@ -158,6 +163,8 @@ final class TopicRestore {
       notes.add(scheduleNote(saved, paused));
     }
     requireAccepted();
+    knownLosses = List.copyOf(losses);
+    requirePreviewed(point, live);
     if (request.validateOnly()) {
       feed.expect(download.bytes());
       var draft =
@@ -169,7 +176,15 @@ final class TopicRestore {
               .orElse("");
       notes.addAll(lossAdvice(point, live));
       return new Outcome(
-          draft, choice.describe(point), 0, List.of(), List.of(), aside, losses, notes);
+          draft,
+          choice.describe(point),
+          0,
+          List.of(),
+          List.of(),
+          aside,
+          losses,
+          notes,
+          digest(point, live));
     }
     usedOffsets.read(history, uncaptured, request.target(), saved.partitions());
     origins.expect(origin);
@@ -197,13 +212,16 @@ final class TopicRestore {
           new TopicEntry(
               request.target(), ready.entry().id(), saved.partitions(), own.withPaused(paused));
       live = choice.replaced(request, point);
+      requirePreviewed(point, live);
       var epochs = new RestoredEpochs(engine, point, points);
       Result<List<Topic>> result = publish(staging, entry, origin, ready, epochs, live);
       if (live.isEmpty()
           && result instanceof Result.Refused<?>(Refusal why)
           && why.error() == BrokerError.STATE_MOVED) {
         // A client has auto-created it just now.
-        result = publish(staging, entry, origin, ready, epochs, choice.replaced(request, point));
+        Optional<Topic> created = choice.replaced(request, point);
+        requirePreviewed(point, created);
+        result = publish(staging, entry, origin, ready, epochs, created);
       }
       orThrow(result);
       List<Partition> restored = ready.partitions();
@@ -223,9 +241,27 @@ final class TopicRestore {
           suspended,
           replacedAs,
           losses,
-          notes);
+          notes,
+          "");
     } finally {
       origins.endRestore();
+    }
+  }
+
+  /** Leaves out a deleted topic's successor, which a client may create at any moment. */
+  private String digest(SavedTopic point, Optional<Topic> live) {
+    Optional<UUID> replaced = live.filter(one -> choice.needsConsent(one, point)).map(Topic::id);
+    String plan =
+        List.of(point.id(), point.timeMs(), replaced, new TreeSet<>(knownLosses)).toString();
+    return UUID.nameUUIDFromBytes(plan.getBytes(UTF_8)).toString();
+  }
+
+  private void requirePreviewed(SavedTopic point, Optional<Topic> live) throws RefusedException {
+    String expected = request.expectedDigest();
+    if (!expected.isEmpty() && !expected.equals(digest(point, live))) {
+      Refusal moved =
+          Refusal.sincePreview("the recovery point, its losses or the topic to replace changed");
+      throw new RefusedException(moved.error(), moved.message());
     }
   }
 

@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -71,6 +72,7 @@ public final class Topics {
           Cleanup.DEFAULT.minDirtyRatio(),
           Cleanup.DEFAULT.minLagMs());
 
+  private final AtomicLong deletedCount = new AtomicLong();
   private final PartitionStores stores;
   private final PartitionSettings defaults;
   private final Supplier<UUID> ids;
@@ -150,6 +152,11 @@ public final class Topics {
 
   /** The progress of {@link #start}, in partitions. */
   public record Progress(int opened, int total) {}
+
+  /** How many topics were deleted since the start. */
+  public long deletions() {
+    return deletedCount.get();
+  }
 
   public Progress progress() {
     return new Progress(opened.get(), total);
@@ -723,6 +730,7 @@ public final class Topics {
 
     @Override
     public CompletableFuture<Void> deleted(Topic topic) {
+      deletedCount.incrementAndGet();
       registry = registry.without(topic);
       return close(topic);
     }

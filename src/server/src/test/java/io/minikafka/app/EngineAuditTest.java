@@ -430,8 +430,8 @@ class EngineAuditTest {
     while (value(restore.next().join()).isPresent()) {}
     var administration = controls().bucket().orElseThrow();
     value(administration.claim(ALICE, false).join());
-    value(administration.history().acceptLoss(ALICE, false).join());
-    value(administration.history().erase(ALICE, false).join());
+    value(administration.history().acceptLoss(ALICE, List.of(), false).join());
+    value(administration.history().erase(ALICE, OptionalLong.empty(), false).join());
     broker.close();
 
     broker =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.offsets.OffsetPlan;
 import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
 import io.minikafka.broker.topics.LogStart;
@@ -15,6 +16,7 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.security.Quotas;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Path;
@@ -119,6 +121,49 @@ class PreconditionsTest {
     assertEquals(3, committed());
     assertEquals(OptionalLong.of(3), applied.partitions().getFirst().newOffset());
     assertEquals(5, applied.partitions().getFirst().replayed());
+  }
+
+  @Test
+  void aPlanIsRenewedAfterACommitButNotForALaterTopic() {
+    String shown = plan(6);
+    reset(2);
+    arriveAndExpire();
+    value(
+        controls
+            .resets()
+            .apply(BROKER, value(renew("g", shown).join()).token(), true, false)
+            .join());
+    assertEquals(6, committed());
+    assertRefused(BrokerError.UNKNOWN_PLAN, renew("other", shown));
+
+    value(topics.delete(BROKER, "t", false).join());
+    broker.createTopic("t", 1);
+    produce(10);
+    assertRefused(BrokerError.STATE_MOVED, renew("g", shown));
+  }
+
+  private CompletableFuture<Result<OffsetPlan>> renew(String group, String token) {
+    return controls
+        .resets()
+        .plan(Access.UNRESTRICTED, group, List.of(), new ResetTarget.FromPlan(token));
+  }
+
+  @Test
+  void aQuotaIsChangedOnlyIfItHasTheRatesThatWereShown() {
+    var quotas = controls.security().quotas();
+    var kim = Optional.of("kim");
+    value(
+        quotas
+            .alter(BROKER, new Quotas.Change(kim, OptionalLong.of(1), OptionalLong.of(2)), false)
+            .join());
+    var removal = new Quotas.Change(kim, OptionalLong.of(0), OptionalLong.of(0));
+
+    assertRefused(
+        BrokerError.STATE_MOVED,
+        quotas.alter(BROKER, removal, Optional.of(new Quotas.Rates(1, 0)), false));
+    assertEquals(1, quotas.list().size());
+    value(quotas.alter(BROKER, removal, Optional.of(new Quotas.Rates(1, 2)), false).join());
+    assertEquals(List.of(), quotas.list());
   }
 
   @Test

@@ -67,6 +67,27 @@ class ErasureTest extends UndoRig {
     assertEquals(concat(kept, later), read("t"));
   }
 
+  @Test
+  void aConfirmedErasureSparesATopicThatWasDeletedAfterItsPreview() throws Exception {
+    var history = administration().history();
+    List<String> values = produce("t", "a", 3);
+    OptionalLong outdated = previewErasure();
+    delete("t");
+    var refused = history.erase(Caller.BROKER, outdated, false).join();
+    assertTrue(refused.toString().contains("since the preview"), refused::toString);
+    restore(UNDELETE);
+    assertEquals(values, read("t"));
+
+    OptionalLong current = previewErasure();
+    produce("other", "b", 1);
+    RefusedException.orThrow(history.erase(Caller.BROKER, current, false).join());
+  }
+
+  private OptionalLong previewErasure() throws IOException {
+    var preview = administration().history().erase(Caller.BROKER, OptionalLong.empty(), true);
+    return OptionalLong.of(RefusedException.orThrow(preview.join()).deletions());
+  }
+
   @Slow
   @ParameterizedTest
   @ValueSource(strings = {"1024", "1000000"})
@@ -187,7 +208,8 @@ class ErasureTest extends UndoRig {
   }
 
   private String erase() throws IOException {
-    return RefusedException.orThrow(administration().history().erase(Caller.BROKER, false).join())
+    return RefusedException.orThrow(
+            administration().history().erase(Caller.BROKER, OptionalLong.empty(), false).join())
         .toString();
   }
 

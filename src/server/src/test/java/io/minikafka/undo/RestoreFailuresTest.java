@@ -129,6 +129,48 @@ class RestoreFailuresTest extends UndoRig {
   }
 
   @Test
+  void aConfirmedRestoreAcceptsNoLossThatItsPreviewLacked() throws Exception {
+    broker.createTopic("t", 1, "segment.bytes", "1024");
+    produceRemote("t", "a");
+    delete("t");
+    Request outdated = previewed(ACCEPTING_LOSS);
+    bucket.objects().keySet().removeIf(key -> key.startsWith("data/"));
+    assertRefused(outdated, BrokerError.STATE_MOVED, "since the preview");
+
+    Request current = previewed(ACCEPTING_LOSS);
+    broker.createTopic("t", 1);
+    assertEquals(1, restore(current).losses().size());
+  }
+
+  @Test
+  void aConfirmedRestoreReplacesOnlyTheTopicOfItsPreview() throws Exception {
+    List<String> values = produce("t", "a", 3);
+    delete("t");
+    broker.createTopic("copy", 1);
+    Request outdated = previewed(as("copy", true));
+    delete("copy");
+    broker.createTopic("copy", 1);
+    assertRefused(outdated, BrokerError.STATE_MOVED, "since the preview");
+
+    Request current = previewed(as("copy", true));
+    produce("copy", "b", 1);
+    restore(current);
+    assertEquals(values, read("copy"));
+  }
+
+  private Request previewed(Request r) throws Exception {
+    var trial = new Request(r.name(), r.atMs(), r.target(), r.replace(), r.acceptLoss(), true);
+    return new Request(
+        r.name(),
+        r.atMs(),
+        r.target(),
+        r.replace(),
+        r.acceptLoss(),
+        false,
+        restore(trial).digest());
+  }
+
+  @Test
   void aFailedRestoreLeavesNothingAndCanBeRepeated() throws Exception {
     List<String> values = produce("t", "a", 3);
     UUID id = entry("t").id();

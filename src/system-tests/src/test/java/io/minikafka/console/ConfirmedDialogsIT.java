@@ -30,6 +30,7 @@ import io.minikafka.it.fixture.BrokerProcess;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -224,6 +225,21 @@ class ConfirmedDialogsIT {
             () -> committed("reset-running"),
             10L),
         new Case(
+            "reset-forced",
+            () -> {
+              join("reset-forced");
+              groupPage("reset-forced").press("Reset offsets").choose("to", "latest");
+              browser.press("Preview").toggle("force");
+            },
+            () -> {
+              recreate("reset-forced");
+              commitAsMember("reset-forced", 4);
+            },
+            "Reset offsets",
+            "was deleted after planning",
+            () -> committed("reset-forced"),
+            4L),
+        new Case(
             "skip",
             () -> groupPage("skip", 2).press("Skip record"),
             () -> reset("skip", 7),
@@ -272,6 +288,14 @@ class ConfirmedDialogsIT {
             "Resend",
             RECREATED,
             () -> range("resend"),
+            "0-20"),
+        new Case(
+            "edit-later",
+            () -> recordPage("edit-later").press("Edit and send").fill("value", "new"),
+            () -> recreate("edit-later"),
+            "Produce",
+            RECREATED,
+            () -> range("edit-later"),
             "0-20"),
         new Case(
             "matches",
@@ -467,7 +491,11 @@ class ConfirmedDialogsIT {
   }
 
   private static void join(String group) {
-    var settings = client(group, "enable.auto.commit", "false");
+    if (member != null) {
+      member.close();
+    }
+    var settings = new HashMap<>(client(group, "enable.auto.commit", "false"));
+    settings.put("allow.auto.create.topics", "false");
     member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     member.subscribe(List.of(group));
     while (member.assignment().isEmpty()) {

@@ -181,6 +181,18 @@ class SchedulesIT {
   }
 
   @Test
+  void aDialogOfOneJobLeavesALaterScheduleOfTheSameNameAlone() {
+    createSchedule("single", order(1, 1));
+    browser.open("/ui/topics/single/jobs").pressIn("order-1", "Cancel job").sees("this job?");
+    var other = new Job("other", "v", order(1, 1).due);
+    deleteTopic("single");
+    createTopic("single", TARGET, "single.out");
+    append("single", other);
+    browser.press("Cancel job").await("its result", () -> browser.count(".alert") > 0);
+    assertEquals(List.of(other), waiting("single"));
+  }
+
+  @Test
   void aConversionLeavesALaterTopicOfTheSameNameAlone() {
     createTopic("twice.out");
     createTopic("twice");
@@ -355,6 +367,7 @@ class SchedulesIT {
       logIn("support");
       browser.open("/ui/topics/acl/jobs").seesIn(JOBS, "order-1");
       assertEquals(0, browser.count("main a[aria-haspopup]"));
+      assertFalse(browser.text("main").contains("acl.out"), "the target is a config");
       allow("WRITE", "acl.out");
       browser.open("/ui/topics/acl/jobs").press("Cancel job").seesIn("dialog", "order-1");
       browser.press("Cancel job").sees("Cancelled the job.", "No waiting jobs");

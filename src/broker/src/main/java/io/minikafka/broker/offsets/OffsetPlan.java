@@ -65,6 +65,17 @@ public record OffsetPlan(
         token, expiresAt, group, state, generation, members, effects, raised, topics, warnings);
   }
 
+  /** The offsets that it sets. */
+  ResetTarget.Offsets newOffsets() {
+    return new ResetTarget.Offsets(
+        changes.stream()
+            .map(
+                one ->
+                    new PartitionOffset(
+                        name(one.partition()).topic(), one.partition().partition(), one.offset()))
+            .toList());
+  }
+
   /** Names a partition of {@link #changes}, even if its topic has been deleted. */
   TopicPartition name(PartitionId id) {
     return new TopicPartition(

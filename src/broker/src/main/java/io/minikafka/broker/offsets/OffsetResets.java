@@ -95,6 +95,9 @@ public final class OffsetResets {
    */
   public CompletableFuture<Result<OffsetPlan>> plan(
       Access access, String group, List<PartitionSelection> partitions, ResetTarget target) {
+    if (target instanceof ResetTarget.FromPlan(String token)) {
+      return planAgain(access, group, token);
+    }
     CompletableFuture<Result<OffsetPlan>> response = new CompletableFuture<>();
     coordinator
         .query(
@@ -133,6 +136,26 @@ public final class OffsetResets {
               }
             });
     return response;
+  }
+
+  /** The topics are checked last, so that the new plan cannot be for later ones of their names. */
+  private CompletableFuture<Result<OffsetPlan>> planAgain(
+      Access access, String group, String token) {
+    Optional<OffsetPlan> found = plans.peek(token).filter(plan -> plan.group().equals(group));
+    if (found.isEmpty()) {
+      return Result.refusedFuture(unknownPlan());
+    }
+    OffsetPlan earlier = found.get();
+    Optional<Refusal> denied = checkApply(access, token);
+    if (denied.isPresent()) {
+      return Result.refusedFuture(denied.get());
+    }
+    if (earlier.changes().isEmpty()) {
+      return CompletableFuture.completedFuture(Result.done(earlier));
+    }
+    return plan(access, group, List.of(), earlier.newOffsets())
+        .thenApply(
+            planned -> checkTopicsExist(earlier).map(Result::<OffsetPlan>refused).orElse(planned));
   }
 
   /**

@@ -227,6 +227,7 @@ final class ResetPlanner {
     Partition partition = one.partition();
     return switch (request.target()) {
       case ResetTarget.None none -> throw new IllegalStateException("not checked");
+      case ResetTarget.FromPlan plan -> throw new IllegalStateException("not resolved");
       case ResetTarget.Earliest earliest -> Aim.at(partition.snapshot().start());
       case ResetTarget.Latest latest -> Aim.at(partition.lastStableOffset());
       case ResetTarget.Offset(long offset) -> Aim.at(offset);

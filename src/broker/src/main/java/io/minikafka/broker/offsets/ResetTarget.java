@@ -35,6 +35,9 @@ public sealed interface ResetTarget {
   /** The offsets that another group has committed. */
   record FromGroup(String group) implements ResetTarget {}
 
+  /** The new offsets of an earlier plan, which the group's commits may have outdated. */
+  record FromPlan(String token) implements ResetTarget {}
+
   /** An explicit offset for each listed partition. */
   record Offsets(List<PartitionOffset> offsets) implements ResetTarget {
     public Offsets {

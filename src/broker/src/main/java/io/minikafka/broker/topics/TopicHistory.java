@@ -37,6 +37,7 @@ public interface TopicHistory {
    * @param atMs empty for the last point of the deleted topic
    * @param target the name of the restored topic
    * @param replace whether a topic with that name and with records gets another name
+   * @param expectedDigest that of a validation; empty accepts any plan
    */
   record Request(
       String name,
@@ -44,7 +45,18 @@ public interface TopicHistory {
       String target,
       boolean replace,
       boolean acceptLoss,
-      boolean validateOnly) {}
+      boolean validateOnly,
+      String expectedDigest) {
+    public Request(
+        String name,
+        OptionalLong atMs,
+        String target,
+        boolean replace,
+        boolean acceptLoss,
+        boolean validateOnly) {
+      this(name, atMs, target, replace, acceptLoss, validateOnly, "");
+    }
+  }
 
   /**
    * @param outcome present in the last one
@@ -55,6 +67,7 @@ public interface TopicHistory {
    * What a restore did. A validation knows no groups, transactions and changed settings.
    *
    * @param replacedAs the new name of the topic that was replaced; otherwise empty
+   * @param digest identifies the plan of a validation; otherwise empty
    */
   record Outcome(
       TopicEntry topic,
@@ -64,7 +77,8 @@ public interface TopicHistory {
       List<SuspendedSetting> suspended,
       String replacedAs,
       List<String> losses,
-      List<String> notes) {}
+      List<String> notes,
+      String digest) {}
 
   /**
    * A setting that was overridden because it would have deleted restored records.

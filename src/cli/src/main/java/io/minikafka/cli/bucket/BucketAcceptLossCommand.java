@@ -21,14 +21,21 @@ import picocli.CommandLine.Command;
       "  minikafka bucket accept-loss --yes"
     })
 final class BucketAcceptLossCommand extends ConfirmedCommand {
+  /** Those of the preview, once it has run. */
+  private List<String> losses = List.of();
+
   BucketAcceptLossCommand() {
     super("accept the loss");
   }
 
   @Override
   protected Outcome send(boolean validateOnly) throws IOException {
-    var request = BucketServiceAcceptLossRequest.newBuilder().setValidateOnly(validateOnly).build();
-    List<String> losses = admin.bucket(stub -> stub.acceptLoss(request)).getLossesList();
+    var request =
+        BucketServiceAcceptLossRequest.newBuilder()
+            .setValidateOnly(validateOnly)
+            .addAllExpectedLosses(losses)
+            .build();
+    losses = admin.bucket(stub -> stub.acceptLoss(request)).getLossesList();
     String verb = validateOnly ? "would accept: " : "accepted: ";
     return new Outcome(
         !losses.isEmpty(),

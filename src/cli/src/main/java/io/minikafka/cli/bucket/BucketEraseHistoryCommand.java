@@ -28,15 +28,19 @@ final class BucketEraseHistoryCommand extends ConfirmedCommand {
   private static final String PROVIDER_COPIES =
       "if the bucket has versioning, soft delete or replication, its provider keeps copies until you remove them or they expire; on Azure and Google Cloud, soft delete is usually on";
 
+  /** The preview adds its precondition. */
+  private final BucketServiceEraseHistoryRequest.Builder request =
+      BucketServiceEraseHistoryRequest.newBuilder();
+
   BucketEraseHistoryCommand() {
     super("erase the history");
   }
 
   @Override
   protected Outcome send(boolean validateOnly) throws IOException {
-    var request =
-        BucketServiceEraseHistoryRequest.newBuilder().setValidateOnly(validateOnly).build();
-    var erased = admin.bucket(stub -> stub.eraseHistory(request));
+    request.setValidateOnly(validateOnly);
+    var erased = admin.bucket(stub -> stub.eraseHistory(request.build()));
+    request.setExpectedTopicDeletionCount(erased.getTopicDeletionCount());
     List<String> lines = new ArrayList<>();
     lines.add(
         "%s %s, %s"

@@ -1,10 +1,11 @@
 package io.minikafka.cli.security;
 
+import io.minikafka.admin.v1.Quota;
 import io.minikafka.admin.v1.QuotaServiceListRequest;
 import io.minikafka.admin.v1.QuotaServiceSetRequest;
 import io.minikafka.cli.option.ConsentOption;
 import java.io.IOException;
-import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -20,37 +21,41 @@ import picocli.CommandLine.Mixin;
 final class QuotaDeleteCommand extends QuotaChangeCommand {
   @Mixin ConsentOption consent;
 
+  private Optional<Quota> shown = Optional.empty();
+
   /** Lifting a limit deletes no records and removes no access, so a script needs no consent. */
   @Override
   boolean isConfirmed() throws IOException {
     if (!consent.asks()) {
       return true;
     }
-    currentRates().forEach(out()::println);
+    shown = current();
+    shown.ifPresent(
+        quota ->
+            out()
+                .println(
+                    "would remove: produce %s, fetch %s"
+                        .formatted(
+                            QuotaListCommand.rate(quota.getProduceBytesPerSecond()),
+                            QuotaListCommand.rate(quota.getFetchBytesPerSecond()))));
     return consent.isGiven(
         spec, isDefault ? "delete the default quota" : "delete the quota of " + user);
   }
 
-  private List<String> currentRates() throws IOException {
+  private Optional<Quota> current() throws IOException {
     String name = user.replaceFirst("^User:", "");
     return admin
         .quotas(stub -> stub.list(QuotaServiceListRequest.getDefaultInstance()))
         .getQuotasList()
         .stream()
         .filter(quota -> quota.getUser().equals(name))
-        .map(
-            quota ->
-                "would remove: produce %s, fetch %s"
-                    .formatted(
-                        QuotaListCommand.rate(quota.getProduceBytesPerSecond()),
-                        QuotaListCommand.rate(quota.getFetchBytesPerSecond())))
-        .toList();
+        .findFirst();
   }
 
   @Override
   QuotaServiceSetRequest.Builder rates() {
-    return QuotaServiceSetRequest.newBuilder()
-        .setProduceBytesPerSecond(0)
-        .setFetchBytesPerSecond(0);
+    var request = QuotaServiceSetRequest.newBuilder();
+    shown.ifPresent(request::setExpectedQuota);
+    return request.setProduceBytesPerSecond(0).setFetchBytesPerSecond(0);
   }
 }

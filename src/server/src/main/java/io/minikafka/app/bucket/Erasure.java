@@ -6,6 +6,7 @@ import io.minikafka.log.DirectoryErasure;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.PartMonitor;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -46,7 +48,8 @@ final class Erasure {
    *
    * @param onPointsDropped runs after step 3
    */
-  synchronized Result<List<String>> run(boolean validateOnly, Runnable onPointsDropped) {
+  synchronized Result<List<String>> run(
+      OptionalLong expectedDeletions, boolean validateOnly, Runnable onPointsDropped) {
     parts.checkNow().join();
     if (backup.status().problems() > 0 || !parts.missing().isEmpty()) {
       return Result.refused(BrokerError.NOT_POSSIBLE, BucketBackup.HISTORY_NEEDED);
@@ -65,6 +68,10 @@ final class Erasure {
                         .nameOf(corrupt.get().topicId())
                         .orElse(corrupt.get().topicId().toString()),
                     corrupt.get().partition()));
+      }
+      // Checked after step 1, which can take long.
+      if (expectedDeletions.isPresent() && expectedDeletions.getAsLong() != topics.deletions()) {
+        return Result.refused(Refusal.sincePreview("a topic was deleted or the broker restarted"));
       }
       List<String> remaining = describe(directory.rewriteFirstSegments());
       backup.eraseHistory().join();

@@ -12,6 +12,7 @@ import io.minikafka.log.recoverypoint.restore.TopicPoints;
 import io.minikafka.log.recoverypoint.store.HistoryEntry;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.SavedCatalog;
 import io.minikafka.topic.Topics;
@@ -19,6 +20,8 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -96,23 +99,32 @@ final class HistoryAdministration implements BucketHistory {
   }
 
   @Override
-  public CompletableFuture<Result<Erased>> erase(Caller caller, boolean validateOnly) {
+  public CompletableFuture<Result<Erased>> erase(
+      Caller caller, OptionalLong expectedDeletions, boolean validateOnly) {
     if (!backup.ownsBucket()) {
       return notOwner();
     }
     Status before = status(backup.status());
+    long deletions = topics.deletions();
     Runnable audit = () -> log("The history in {0} was erased by {1} at {2}", caller);
     return CompletableFuture.supplyAsync(
-        () -> erasure.run(validateOnly, audit).map(remaining -> new Erased(before, remaining)),
+        () ->
+            erasure
+                .run(expectedDeletions, validateOnly, audit)
+                .map(remaining -> new Erased(before, remaining, deletions)),
         executor);
   }
 
   @Override
-  public CompletableFuture<Result<Status>> acceptLoss(Caller caller, boolean validateOnly) {
+  public CompletableFuture<Result<Status>> acceptLoss(
+      Caller caller, List<String> expected, boolean validateOnly) {
     if (!backup.ownsBucket()) {
       return notOwner();
     }
     Status before = status(backup.status());
+    if (!expected.isEmpty() && !Set.copyOf(expected).containsAll(before.losses())) {
+      return Result.refusedFuture(Refusal.sincePreview("the losses changed"));
+    }
     if (validateOnly) {
       return CompletableFuture.completedFuture(Result.done(before));
     }

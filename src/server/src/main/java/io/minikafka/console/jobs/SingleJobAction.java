@@ -15,6 +15,7 @@ import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.ShownTopic;
 
 /** Changes the version of a job that the visitor has seen, and never one that has replaced it. */
 record SingleJobAction(JobChange change) {
@@ -37,6 +38,7 @@ record SingleJobAction(JobChange change) {
   }
 
   Dialog ask(Request request) {
+    String topicId = ShownTopic.id(request, request.name());
     JobChange.Outcome preview = call(request, true);
     if (preview.changed() == 0) {
       return new Dialog("This job cannot be changed", list(request))
@@ -47,6 +49,7 @@ record SingleJobAction(JobChange change) {
     Dialog dialog =
         change
             .confirmation("this job", list(request), false)
+            .carry(ShownTopic.FIELD, topicId)
             .add(
                 Facts.list("")
                     .add("Key", cells.key(job))
@@ -56,6 +59,7 @@ record SingleJobAction(JobChange change) {
   }
 
   Response apply(Request request) {
+    ShownTopic.require(request, request.name());
     JobChange.Outcome outcome = call(request, false);
     return outcome.changed() > 0
         ? new Response.Redirect(list(request), change.result("the job")).warning(outcome.warning())

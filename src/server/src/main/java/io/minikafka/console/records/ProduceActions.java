@@ -32,6 +32,8 @@ final class ProduceActions {
 
   /** With the address of a record, the form starts as a copy of it. */
   static Dialog askProduce(Request request) {
+    String topicId =
+        request.query("offset").isEmpty() ? "" : ShownTopic.id(request, request.name());
     Optional<FoundRecord> original = original(request);
     Optional<String> origin = original.flatMap(record -> origin(request, record));
     String topic = origin.orElse(request.name());
@@ -68,7 +70,7 @@ final class ProduceActions {
     if (valueSchema.hasRegistry()) {
       Stream.of(key, value).flatMap(input -> input.subjectFields().stream()).forEach(dialog::add);
     }
-    return dialog.submit("Produce");
+    return dialog.carry(ShownTopic.FIELD, topicId).submit("Produce");
   }
 
   private static Optional<FoundRecord> original(Request request) {
@@ -147,6 +149,7 @@ final class ProduceActions {
   }
 
   static Response produce(Request request) {
+    ShownTopic.require(request, request.name());
     Optional<FoundRecord> original = original(request);
     var produce = to(request);
     produce.getRecordBuilder().addAllHeaders(HeaderLines.parse(request.field("headers")));

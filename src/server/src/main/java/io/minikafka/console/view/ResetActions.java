@@ -100,30 +100,10 @@ public final class ResetActions {
                 partitions.stream().flatMap(one -> one.getWarningsList().stream()))
             .distinct()
             .toList());
-    if (plan.getMembersCount() > 0) {
-      dialog.previewed(toNewOffsets(wanted, partitions));
-    }
     return withForce(dialog.add(table(partitions)), plan.getMembersCount(), command)
         .review(request.form())
         .carry("token", plan.getToken())
         .destroy("Reset offsets");
-  }
-
-  /** The same reset with the plan's offsets as its target, if the plan has any. */
-  private static GroupServicePlanOffsetResetRequest toNewOffsets(
-      GroupServicePlanOffsetResetRequest wanted, List<PartitionReset> partitions) {
-    var fixed = GroupServicePlanOffsetResetRequest.newBuilder().setGroup(wanted.getGroup());
-    partitions.stream()
-        .filter(PartitionReset::hasNewOffset)
-        .forEach(
-            one ->
-                fixed
-                    .getOffsetsBuilder()
-                    .addOffsetsBuilder()
-                    .setTopic(one.getTopic())
-                    .setPartition(one.getPartition())
-                    .setOffset(one.getNewOffset()));
-    return fixed.hasOffsets() ? fixed.build() : wanted;
   }
 
   /** Also adds the options to the command. */
@@ -239,13 +219,12 @@ public final class ResetActions {
   private static Response apply(Request request) {
     var groups = GroupViews.groups(request);
     boolean force = !request.field("force").isEmpty();
-    // A running group has usually committed since the preview, which invalidates that plan.
-    String token =
-        force
-            ? groups
-                .planOffsetReset(request.previewed(GroupServicePlanOffsetResetRequest.parser()))
-                .getToken()
-            : request.field("token");
+    String token = request.field("token");
+    if (force) {
+      // A running group has usually committed since the preview, which invalidates that plan.
+      var again = GroupServicePlanOffsetResetRequest.newBuilder().setGroup(request.query("group"));
+      token = groups.planOffsetReset(again.setFromPlan(token).build()).getToken();
+    }
     var applied =
         groups.applyOffsetReset(
             GroupServiceApplyOffsetResetRequest.newBuilder()

@@ -37,6 +37,7 @@ import java.util.List;
 public final class RestoreViews {
   static final Url POINTS = Url.of("topics/~points");
   private static final Url TOPICS = Url.of("topics");
+  private static final String DIGEST = "plan-digest";
 
   private RestoreViews() {}
 
@@ -137,11 +138,11 @@ public final class RestoreViews {
       var running =
           new Dialog("Restore " + restore.getName(), TOPICS)
               .add(new Progress(false, "Starting", 0, List.of()));
-      List.of("name", "replace", "accept-loss")
+      List.of("name", "replace", "accept-loss", DIGEST)
           .forEach(field -> running.carry(field, request.field(field)));
       return running.running(new Url(Url.of("topics/~restore/run").path(), request.url().query()));
     }
-    var dialog = new Dialog("Restore " + restore.getName() + "?", POINTS);
+    var dialog = new Dialog("Restore " + restore.getName() + "?", POINTS).review(request.form());
     TopicServiceGrpc.newBlockingStub(request.admin())
         .withDeadline(Request.pageDeadline())
         .restore(restore)
@@ -149,6 +150,7 @@ public final class RestoreViews {
             message -> {
               if (message.hasResult()) {
                 alerts(message.getResult(), true).forEach(dialog::add);
+                dialog.carry(DIGEST, message.getResult().getPlanDigest());
               }
             });
     var command =
@@ -161,11 +163,11 @@ public final class RestoreViews {
     if (restore.getAcceptLoss()) {
       command.flag("--accept-loss");
     }
-    return dialog.command(command).review(request.form()).submit("Restore topic");
+    return dialog.command(command).submit("Restore topic");
   }
 
   public static Response run(Request request) {
-    var restore = restore(request).build();
+    var restore = restore(request).setExpectedPlanDigest(request.field(DIGEST)).build();
     return new Response.Updates(
         page -> {
           try {

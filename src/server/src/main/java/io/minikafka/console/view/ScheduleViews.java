@@ -81,11 +81,16 @@ public final class ScheduleViews {
 
   public static Facts describe(Schedule schedule, Facts facts) {
     String target = schedule.getTargetTopic();
+    Cell plain = Cell.text(schedule.getTargetHidden() ? "hidden by ACLs" : target);
     boolean exists = schedule.getCause() != ScheduleCause.SCHEDULE_CAUSE_TARGET_MISSING;
     return facts
-        .add("Target", exists && !target.isEmpty() ? Urls.topicLink(target) : Cell.text(target))
+        .add("Target", exists && !target.isEmpty() ? Urls.topicLink(target) : plain)
         .add("Next job due", Cell.time(schedule.getNextDueTime()).when(schedule.hasNextDueTime()))
         .add("Lateness", Cell.duration(schedule.getLateness()));
+  }
+
+  private static boolean hasNoTarget(Schedule schedule) {
+    return schedule.getTargetTopic().isEmpty() && !schedule.getTargetHidden();
   }
 
   public static boolean hasOverdueJobs(Schedule schedule) {
@@ -97,7 +102,7 @@ public final class ScheduleViews {
   public static List<Alert> problems(Request request, Schedule schedule) {
     String name = schedule.getTopic();
     boolean needsTarget =
-        schedule.getTargetTopic().isEmpty()
+        hasNoTarget(schedule)
             || schedule.getCause() == ScheduleCause.SCHEDULE_CAUSE_TARGET_MISSING
             || schedule.getCause() == ScheduleCause.SCHEDULE_CAUSE_TARGET_UNUSABLE;
     Link remedy =
@@ -114,7 +119,7 @@ public final class ScheduleViews {
           .filter(_ -> !reason.isEmpty());
     }
     String paused =
-        schedule.getTargetTopic().isEmpty()
+        hasNoTarget(schedule)
             ? "This schedule has no target, so it is paused"
             : "This schedule is paused";
     return Optional.of(

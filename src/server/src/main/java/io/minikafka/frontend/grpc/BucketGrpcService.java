@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -87,19 +88,31 @@ public class BucketGrpcService implements BucketService {
   public Uni<BucketServiceEraseHistoryResponse> eraseHistory(
       BucketServiceEraseHistoryRequest request) {
     return withBucket(
-        (bucket, caller) -> bucket.history().erase(caller, request.getValidateOnly()),
+        (bucket, caller) ->
+            bucket
+                .history()
+                .erase(
+                    caller,
+                    request.hasExpectedTopicDeletionCount()
+                        ? OptionalLong.of(request.getExpectedTopicDeletionCount())
+                        : OptionalLong.empty(),
+                    request.getValidateOnly()),
         erased ->
             BucketServiceEraseHistoryResponse.newBuilder()
                 .setHistoryPointCount(erased.before().points())
                 .setHistoryBytes(erased.before().bytes())
                 .addAllRemaining(erased.remaining())
+                .setTopicDeletionCount(erased.deletions())
                 .build());
   }
 
   @Override
   public Uni<BucketServiceAcceptLossResponse> acceptLoss(BucketServiceAcceptLossRequest request) {
     return withBucket(
-        (bucket, caller) -> bucket.history().acceptLoss(caller, request.getValidateOnly()),
+        (bucket, caller) ->
+            bucket
+                .history()
+                .acceptLoss(caller, request.getExpectedLossesList(), request.getValidateOnly()),
         before ->
             BucketServiceAcceptLossResponse.newBuilder().addAllLosses(before.losses()).build());
   }

@@ -39,11 +39,23 @@ public class QuotaGrpcService implements QuotaService {
               new UnknownNames(security, security.access(caller))
                   .inUser(request.getUser().replaceFirst("^User:", ""));
           return change(request, security)
-              .compose(change -> security.quotas().alter(caller, change, request.getValidateOnly()))
+              .compose(
+                  change ->
+                      security
+                          .quotas()
+                          .alter(caller, change, expected(request), request.getValidateOnly()))
               .thenApply(
                   result -> result.map(quota -> response(message(quota, security), unknown)));
         },
         response -> response);
+  }
+
+  private static Optional<Quotas.Rates> expected(QuotaServiceSetRequest request) {
+    Quota shown = request.getExpectedQuota();
+    return request.hasExpectedQuota()
+        ? Optional.of(
+            new Quotas.Rates(shown.getProduceBytesPerSecond(), shown.getFetchBytesPerSecond()))
+        : Optional.empty();
   }
 
   /** A quota that is removed, or has a warning of its own, gets none about its user. */

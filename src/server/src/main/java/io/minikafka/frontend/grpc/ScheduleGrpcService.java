@@ -1,5 +1,7 @@
 package io.minikafka.frontend.grpc;
 
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.ResourceType.TOPIC;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.admin.v1.JobSelection;
@@ -25,6 +27,7 @@ import io.minikafka.broker.schedule.admin.ScheduleAdministration;
 import io.minikafka.frontend.grpc.convert.ScheduleMessages;
 import io.minikafka.frontend.grpc.convert.TopicMessages;
 import io.minikafka.result.Result;
+import io.minikafka.security.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
@@ -44,13 +47,18 @@ public class ScheduleGrpcService implements ScheduleService {
   @Override
   public Uni<ScheduleServiceListResponse> list(ScheduleServiceListRequest request) {
     return calls.ask(
-        (controls, caller) ->
-            completedFuture(
-                Result.done(controls.schedules().list(controls.security().access(caller)))),
-        found ->
-            ScheduleServiceListResponse.newBuilder()
-                .addAllSchedules(found.stream().map(TopicMessages::schedule).toList())
-                .build());
+        (controls, caller) -> {
+          Access access = controls.security().access(caller);
+          var response = ScheduleServiceListResponse.newBuilder();
+          for (ScheduleStatus one : controls.schedules().list(access)) {
+            response.addSchedules(
+                access.allows(DESCRIBE_CONFIGS, TOPIC, one.name())
+                    ? TopicMessages.schedule(one)
+                    : TopicMessages.scheduleWithoutTarget(one));
+          }
+          return completedFuture(Result.done(response.build()));
+        },
+        Function.identity());
   }
 
   /** Starts on a worker, because it compiles patterns. */

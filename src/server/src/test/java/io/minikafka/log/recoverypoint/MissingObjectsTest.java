@@ -102,7 +102,15 @@ class MissingObjectsTest {
     rig.produce(5, 7);
     await(() -> rig.admin().status().offload().offloadedBytes() > 0);
     await(() -> problems().toString().contains("earlier recovery point"));
-    rig.admin().history().acceptLoss(Caller.BROKER, false).join();
+    var history = rig.admin().history();
+    var outdated = history.acceptLoss(Caller.BROKER, List.of("another loss"), false).join();
+    assertContains("since the preview", outdated.toString());
+    history
+        .acceptLoss(Caller.BROKER, List.of(), true)
+        .thenCompose(
+            preview ->
+                preview.compose(shown -> history.acceptLoss(Caller.BROKER, shown.losses(), false)))
+        .join();
     await(() -> problems().isEmpty());
     assertEquals(List.of(0, 2, 3, 4, 5, 6), rig.consume());
   }

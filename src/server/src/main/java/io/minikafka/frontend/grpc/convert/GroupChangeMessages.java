@@ -48,6 +48,7 @@ public final class GroupChangeMessages {
           new ResetTarget.Ago(request.getDuration().getSeconds(), request.getDuration().getNanos());
       case SHIFT -> new ResetTarget.Shift(request.getShift());
       case FROM_GROUP -> new ResetTarget.FromGroup(request.getFromGroup());
+      case FROM_PLAN -> new ResetTarget.FromPlan(request.getFromPlan());
       case OFFSETS ->
           new ResetTarget.Offsets(
               request.getOffsets().getOffsetsList().stream()

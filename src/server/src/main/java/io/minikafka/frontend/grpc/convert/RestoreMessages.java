@@ -43,7 +43,8 @@ public final class RestoreMessages {
             request.getNewName().isEmpty() ? request.getName() : request.getNewName(),
             request.getReplace(),
             request.getAcceptLoss(),
-            request.getValidateOnly()));
+            request.getValidateOnly(),
+            request.getExpectedPlanDigest()));
   }
 
   public static CompletableFuture<TopicServiceListPointsResponse> points(
@@ -97,7 +98,8 @@ public final class RestoreMessages {
             .addAllAbortedTransactions(outcome.abortedTransactions())
             .setReplacedAs(outcome.replacedAs())
             .addAllLosses(outcome.losses())
-            .addAllNotes(outcome.notes());
+            .addAllNotes(outcome.notes())
+            .setPlanDigest(outcome.digest());
     outcome
         .suspended()
         .forEach(

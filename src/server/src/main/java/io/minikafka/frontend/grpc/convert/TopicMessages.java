@@ -54,6 +54,21 @@ public final class TopicMessages {
     return message.build();
   }
 
+  /** For a caller who may not read configs, of which the target is one. */
+  public static Schedule scheduleWithoutTarget(ScheduleStatus status) {
+    return schedule(status).toBuilder()
+        .clearTargetTopic()
+        .setTargetHidden(!status.target().isEmpty())
+        .setBlockedReason(
+            switch (status.cause()) {
+              case TARGET_MISSING -> "the target does not exist";
+              case TARGET_UNUSABLE -> "the target cannot receive jobs";
+              case STORAGE -> "a log cannot be read or written";
+              default -> status.problem();
+            })
+        .build();
+  }
+
   public static TopicUsage usage(List<PartitionDescription> partitions) {
     TopicUsage.Builder sum = TopicUsage.newBuilder();
     for (PartitionDescription one : partitions) {
