@@ -40,7 +40,9 @@ final class BucketEraseHistoryCommand extends ConfirmedCommand {
   protected Outcome send(boolean validateOnly) throws IOException {
     request.setValidateOnly(validateOnly);
     var erased = admin.bucket(stub -> stub.eraseHistory(request.build()));
-    request.setExpectedTopicDeletionCount(erased.getTopicDeletionCount());
+    if (asks()) {
+      request.setExpectedTopicDeletionCount(erased.getTopicDeletionCount());
+    }
     List<String> lines = new ArrayList<>();
     lines.add(
         "%s %s, %s"

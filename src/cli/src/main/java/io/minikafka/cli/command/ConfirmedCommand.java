@@ -26,6 +26,11 @@ public abstract class ConfirmedCommand extends ChangeCommand {
 
   protected abstract Outcome send(boolean validateOnly) throws IOException;
 
+  /** Whether a person confirms the plan. With {@code --yes}, it is not shown. */
+  protected final boolean asks() {
+    return consent.asks();
+  }
+
   @Override
   public Integer call() throws IOException {
     Outcome plan = send(true);
