@@ -68,7 +68,9 @@ final class FieldDecoder {
     ByteBuffer found = null;
     record.rewindHeaders();
     while (record.nextHeader()) {
-      for (ByteBuffer name : names) {
+      // An iterator would be allocated for each header unless the JIT compiler removes it.
+      for (int i = 0; i < names.size(); i++) {
+        ByteBuffer name = names.get(i);
         if (name.remaining() == record.nameLength
             && name.equals(record.buffer.slice(record.nameAt, record.nameLength))) {
           found = record.slice(record.headerValueAt, record.headerValueLength);
