@@ -80,14 +80,15 @@ public class TopicGrpcService implements TopicService {
     List<String> scheduleWarnings = new ArrayList<>();
     return ask(
         (topics, caller) ->
-            topics
-                .create(
+            collectWarnings(
+                topics.create(
                     caller,
                     request.getName(),
                     request.getPartitionCount(),
                     TopicMessages.changes(request.getSettingsMap()),
-                    request.getValidateOnly())
-                .thenApply(collect(topics.scheduleWarnings(caller), scheduleWarnings)),
+                    request.getValidateOnly()),
+                topics.scheduleWarnings(caller),
+                scheduleWarnings),
         field -> path(field, "settings"),
         topic ->
             TopicServiceCreateResponse.newBuilder()
@@ -235,8 +236,8 @@ public class TopicGrpcService implements TopicService {
         (DeletionPreviews previews, TopicDescription changed) ->
             previews.ofConfigs(changed.entry()),
         (topics, caller) ->
-            topics
-                .updateConfig(
+            collectWarnings(
+                topics.updateConfig(
                     caller,
                     request.getName(),
                     new TopicPrecondition(
@@ -244,8 +245,9 @@ public class TopicGrpcService implements TopicService {
                     TopicMessages.changes(request),
                     request.getAllowScheduleConversion(),
                     request.getValidateOnly(),
-                    warning::append)
-                .thenApply(collect(topics.scheduleWarnings(caller), scheduleWarnings)),
+                    warning::append),
+                topics.scheduleWarnings(caller),
+                scheduleWarnings),
         field -> path(field, "set"),
         topic ->
             TopicServiceUpdateConfigResponse.newBuilder()
@@ -345,14 +347,21 @@ public class TopicGrpcService implements TopicService {
   }
 
   /** Adds the warnings about a created or changed topic to a list, and passes the result on. */
-  private static UnaryOperator<Result<TopicDescription>> collect(
-      ScheduleWarnings warnings, List<String> into) {
-    return result -> {
-      if (result instanceof Result.Done<TopicDescription>(var topic)) {
-        into.addAll(warnings.ofConfigs(topic.entry()));
-      }
-      return result;
-    };
+  private static CompletableFuture<Result<TopicDescription>> collectWarnings(
+      CompletableFuture<Result<TopicDescription>> change,
+      ScheduleWarnings warnings,
+      List<String> into) {
+    var collected =
+        change.thenApply(
+            result -> {
+              if (result instanceof Result.Done<TopicDescription>(var topic)) {
+                into.addAll(warnings.ofConfigs(topic.entry()));
+              }
+              return result;
+            });
+    // A cancelled call must also cancel a change that has not started.
+    var _ = collected.whenComplete((_, _) -> change.cancel(false));
+    return collected;
   }
 
   /** Maps the broker's name of a field to its path in the request. */
