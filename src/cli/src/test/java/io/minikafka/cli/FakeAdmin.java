@@ -9,6 +9,7 @@ import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -19,7 +20,7 @@ public final class FakeAdmin implements AutoCloseable {
 
   public FakeAdmin(BindableService service) throws IOException {
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(service)
             .addTransportFilter(
                 new ServerTransportFilter() {

@@ -65,7 +65,7 @@ final class ReadAhead {
         matches.range.target,
         offsets,
         (_, record) -> record instanceof Result.Done<RecordFields>(var in) && add(in, nextOffset));
-    long added = copies.size() - countBefore;
+    int added = copies.size() - countBefore;
     if (limited || added < offsets.size()) {
       count = Math.max(1, added / 2);
     } else {
@@ -104,6 +104,6 @@ final class ReadAhead {
   }
 
   private static long heapBytes(RecordPreview copy) {
-    return ENTRY_BYTES + copy.heapBytes();
+    return (long) ENTRY_BYTES + copy.heapBytes();
   }
 }
