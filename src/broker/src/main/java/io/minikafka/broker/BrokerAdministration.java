@@ -106,9 +106,13 @@ public final class BrokerAdministration {
             dependencies.worker);
   }
 
-  /** Ends every retention hold, and the pause after a restore. Returns what was held. */
+  /**
+   * Ends every retention hold, and the pause after a restore. Returns what was held.
+   *
+   * @param previewed the reasons that the caller has seen; empty accepts any
+   */
   public CompletableFuture<Result<Optional<HeldDeletions>>> resumeRetention(
-      Caller caller, boolean validateOnly) {
+      Caller caller, List<String> previewed, boolean validateOnly) {
     return dependencies.audit.change(
         caller,
         AuditAction.BROKER_RESUME_RETENTION,
@@ -117,6 +121,10 @@ public final class BrokerAdministration {
         () ->
             CompletableFuture.<Result<Optional<HeldDeletions>>>supplyAsync(
                 () -> {
+                  if (!previewed.isEmpty() && isHeldForOtherReasons(previewed)) {
+                    return Result.refused(
+                        Refusal.sincePreview("retention was held for another reason"));
+                  }
                   try {
                     Optional<HeldDeletions> held =
                         validateOnly
@@ -133,6 +141,14 @@ public final class BrokerAdministration {
         (event, held) ->
             held.ifPresent(
                 due -> due.topics().forEach(event.detail("records", due.records())::topic)));
+  }
+
+  private boolean isHeldForOtherReasons(List<String> known) {
+    return dependencies
+        .retention
+        .held()
+        .filter(now -> !known.containsAll(now.reasons()))
+        .isPresent();
   }
 
   private CompletableFuture<OptionalInt> groupCount(Status groups) {

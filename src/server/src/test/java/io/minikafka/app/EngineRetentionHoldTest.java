@@ -3,10 +3,12 @@ package io.minikafka.app;
 import static io.minikafka.app.EngineBench.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
 import io.minikafka.directory.HeldDeletions;
+import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,11 +55,31 @@ class EngineRetentionHoldTest {
         assertFalse(held(broker).naming(_ -> false).summary().contains("clicks"));
         assertEquals(0, start(admin, "clicks"));
 
-        broker.controls().broker().resumeRetention(Caller.BROKER, false).join();
+        broker.controls().broker().resumeRetention(Caller.BROKER, List.of(), false).join();
         await(() -> start(admin, "clicks") == 100);
         assertEquals(0, start(admin, "ledger"));
         broker.awaitGauge("minikafka.retention.held", 0);
       }
+    }
+  }
+
+  @Test
+  void aConfirmationEndsOnlyTheHoldsThatItsPreviewShowed() throws Exception {
+    try (var broker = EmbeddedBroker.start(root, OFTEN)) {
+      fill(broker, "ledger");
+      broker.restart("log.retention-ms", "1");
+      List<String> previewed = held(broker).reasons();
+      broker.moveClock(86_400_000);
+      List<String> current = held(broker).reasons();
+      var administration = broker.controls().broker();
+
+      var outdated = administration.resumeRetention(Caller.BROKER, previewed, false).join();
+      assertInstanceOf(Result.Refused.class, outdated);
+      assertEquals(current, held(broker).reasons());
+
+      var confirmed = administration.resumeRetention(Caller.BROKER, current, false).join();
+      assertInstanceOf(Result.Done.class, confirmed);
+      broker.awaitGauge("minikafka.retention.held", 0);
     }
   }
 

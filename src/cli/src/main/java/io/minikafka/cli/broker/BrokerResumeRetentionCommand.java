@@ -19,6 +19,8 @@ import picocli.CommandLine.Command;
       "  minikafka broker resume-retention --yes"
     })
 final class BrokerResumeRetentionCommand extends ConfirmedCommand {
+  private List<String> previewedReasons = List.of();
+
   BrokerResumeRetentionCommand() {
     super("resume retention now, and delete what is on hold");
   }
@@ -26,8 +28,14 @@ final class BrokerResumeRetentionCommand extends ConfirmedCommand {
   @Override
   protected Outcome send(boolean validateOnly) throws IOException {
     var request =
-        BrokerServiceResumeRetentionRequest.newBuilder().setValidateOnly(validateOnly).build();
+        BrokerServiceResumeRetentionRequest.newBuilder()
+            .addAllExpectedReasons(previewedReasons)
+            .setValidateOnly(validateOnly)
+            .build();
     var response = admin.broker(stub -> stub.resumeRetention(request));
+    if (asks()) {
+      previewedReasons = response.getHold().getReasonsList();
+    }
     boolean held = response.hasHold();
     List<String> change =
         validateOnly

@@ -159,7 +159,9 @@ public class BrokerGrpcService implements BrokerService {
   public Uni<BrokerServiceResumeRetentionResponse> resumeRetention(
       BrokerServiceResumeRetentionRequest request) {
     return ask(
-        (broker, caller) -> broker.resumeRetention(caller, request.getValidateOnly()),
+        (broker, caller) ->
+            broker.resumeRetention(
+                caller, request.getExpectedReasonsList(), request.getValidateOnly()),
         held -> {
           var response = BrokerServiceResumeRetentionResponse.newBuilder();
           held.map(BrokerMessages::hold).ifPresent(response::setHold);

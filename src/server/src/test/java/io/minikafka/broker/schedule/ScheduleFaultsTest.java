@@ -94,7 +94,7 @@ class ScheduleFaultsTest {
       Poll.await(() -> log.lines().toString().contains("minikafka broker resume-retention"));
     }
 
-    done(broker.controls().broker().resumeRetention(Caller.BROKER, false).get());
+    done(broker.controls().broker().resumeRetention(Caller.BROKER, List.of(), false).get());
     jobs.await("jobs", job);
     Poll.await(() -> findings().isEmpty());
   }

@@ -54,7 +54,8 @@ class EarlierPointTest {
       assertTrue(rig.admin().status().problems().toString().contains("resume-retention"));
       rig.broker.awaitGauge("minikafka.bucket.retention.paused", 1);
       for (boolean dryRun : List.of(true, false)) {
-        var held = rig.broker.controls().broker().resumeRetention(Caller.BROKER, dryRun).join();
+        var held =
+            rig.broker.controls().broker().resumeRetention(Caller.BROKER, List.of(), dryRun).join();
         assertEquals(Result.done(true), held.map(Optional::isPresent));
       }
       await(() -> rig.admin().status().problems().isEmpty());
@@ -73,7 +74,8 @@ class EarlierPointTest {
 
       assertEquals(List.of(0, 1, 2, 3, 4), rig.consume());
       for (boolean paused : List.of(true, false)) {
-        var held = rig.broker.controls().broker().resumeRetention(Caller.BROKER, false).join();
+        var held =
+            rig.broker.controls().broker().resumeRetention(Caller.BROKER, List.of(), false).join();
         assertEquals(Result.done(paused), held.map(Optional::isPresent));
       }
     }
