@@ -107,7 +107,8 @@ public class GroupCommandLineIT {
             + "        0      0             100      100         20   80        0\n",
         rig.ok("offsets", "t", "--group", "g"));
     assertEquals(
-        "{\"topic\":\"t\",\"partition\":0,\"logStartOffset\":0,\"highWatermark\":100,\"recordCount\":100}\n",
+        "{\"topic\":\"t\",\"partition\":0,\"logStartOffset\":0,\"highWatermark\":100,\"recordCount\":100,"
+            + "\"lagRecords\":100}\n",
         rig.ok("offsets", "t", "--group", "other", "--output", "json"));
   }
 

@@ -235,6 +235,7 @@ public class ProduceConsumeIT {
     try (Stream<Path> files = Files.walk(dir.resolve("data"))) {
       Path segment =
           files
+              .filter(Files::isRegularFile)
               .filter(file -> file.toString().endsWith(".log") && contains(file, value))
               .findFirst()
               .orElseThrow();
