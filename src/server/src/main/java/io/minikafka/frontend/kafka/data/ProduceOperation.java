@@ -306,7 +306,7 @@ final class ProduceOperation {
     }
   }
 
-  /** Names the first partition that failed, and the client, which is told nothing. */
+  /** Names the first failed partition and the client, because acks=0 has no response. */
   private String describeFailure() {
     for (TopicProduceResponse topic : response.responses()) {
       for (PartitionProduceResponse result : topic.partitionResponses()) {
