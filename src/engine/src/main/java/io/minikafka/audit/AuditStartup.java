@@ -18,7 +18,7 @@ import java.util.Optional;
 public final class AuditStartup {
   private static final System.Logger LOG = System.getLogger(AuditStartup.class.getName());
 
-  /** The end of the trail when a start could last not write its event. */
+  /** An i64: the end of the trail's partition 0 when a start could last not write its event. */
   private static final String UNRECORDED_RUN = "audit-unrecorded-run";
 
   /** One user needs this many days to fill a partition. */

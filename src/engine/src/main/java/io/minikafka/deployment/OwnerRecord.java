@@ -13,6 +13,11 @@ import java.util.TreeSet;
 /**
  * The stored owner of a prefix or a cluster ID.
  *
+ * <p>It is stored as Java properties, in the object {@code deployment} or the znode {@code
+ * /minikafka/CLUSTER-ID/0/deployment}. The object is replaced with a condition if the server
+ * supports one. An owner without a name writes it only if its interval between recovery points is
+ * not the default.
+ *
  * @param name empty while the data has no identity
  * @param token changes with each new owner, so that a takeover setting works only once
  * @param pointIntervalMs between the owner's recovery points; 0 if unknown

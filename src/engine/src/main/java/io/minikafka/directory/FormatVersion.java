@@ -3,6 +3,14 @@ package io.minikafka.directory;
 /**
  * The format versions of a data directory, which docs/internals/storage-format.md lists. A build
  * reads every version up to its {@link #LATEST}, and writes none below {@link #BASELINE}.
+ *
+ * <p>The version is stored in both checkpoints and in each {@code MKM1} file in {@code meta/}, so
+ * losing some of them does not lose it. A raise rewrites them in that order and ends with {@code
+ * meta/format}, which has an empty value. Startup completes an interrupted raise. If the disk is
+ * too full for that, the broker serves reads, and writes the new version before any other change.
+ *
+ * <p>The topic catalog also has its own version: 6, or the highest that one of its configs needs.
+ * {@code SettingKey} gives the version of each config.
  */
 public final class FormatVersion {
   /** The version of a directory that has stored none. */

@@ -29,6 +29,10 @@ import java.util.function.Predicate;
  * <pre>
  * u32 leader epoch of a restore, u32 gap that its first start must add, list(id topic, u32 partition, u64 offset)
  * </pre>
+ *
+ * <p>The gap is a batch that holds nothing else, as in an import. Control batches and imported
+ * batches do not cause it. A restore with {@code --at} first raises these offsets to those of the
+ * latest recovery point. A start deletes a corrupt file, and warns.
  */
 public final class ResumeOffsets {
   public static final String NAME = "resume-offsets";

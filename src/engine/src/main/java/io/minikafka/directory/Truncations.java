@@ -20,6 +20,8 @@ import java.util.function.Predicate;
  * u32 highest epoch, list(id topic, u32 partition, list(u32 leader epoch, u32 log epoch, u64 offset))
  * </pre>
  *
+ * <p>It holds the last eight epochs of each partition. A start deletes a corrupt file, and warns.
+ *
  * @param highestEpoch outlives its topic, because clients remember epochs by topic name
  */
 record Truncations(int highestEpoch, Map<PartitionId, List<Truncations.Start>> partitions) {

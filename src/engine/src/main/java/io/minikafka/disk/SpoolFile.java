@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The file is never fsynced. The kernel therefore reports no failed write-back, and a block
  * could return the bytes of its previous entry. Each entry has a checksum for that reason.
+ *
+ * <p>It takes at most {@link #MAX_BYTES}, and a quarter of the free space above the volume's
+ * reserve.
  */
 public final class SpoolFile implements Spool {
   private static final System.Logger LOG = System.getLogger(SpoolFile.class.getName());

@@ -11,6 +11,8 @@ import java.util.List;
  * Checks batches as another broker served them, and gives them their stored form. Missing offsets
  * take the forms that compaction leaves. The records keep their bytes and timestamps. The producer
  * and its transaction are removed, because their ids belong to the other broker.
+ *
+ * <p>Offsets between batches become a batch header with one gap.
  */
 public final class ImportedBatches {
   private final List<ByteBuffer> batches = new ArrayList<>();

@@ -34,7 +34,38 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a {@link RegistryRecord}, as docs/internals/storage-format.md describes them. */
+/**
+ * The bytes of a {@link RegistryRecord} in {@code __minikafka_schemas}, little-endian. Each change
+ * is one batch.
+ *
+ * <pre>
+ * key      u8 type, str subject, u32 number
+ * meaning  u32 ID, id GUID, i64 fingerprint
+ *
+ * type  subject           number   value
+ *    1  empty             ID       meaning, str format, str text,
+ *                                  list(str name, str subject, u32 version) references;
+ *                                  only the meaning once no version has the ID
+ *    2  subject           version  meaning, u8 soft-deleted, i64 registration time
+ *    3  subject or empty  0        str compatibility, str normalize, str mode; empty if unset
+ *    3  U+0000 subject    0        empty str, str validateNewSchemas, empty str
+ *    3  U+0001 fields     0        empty str, str "true", empty str
+ *    4  empty             0        list(u32): the first and last ID of up to 256 forgotten ranges
+ * </pre>
+ *
+ * <p>The fields of a {@link Submission} are separated by NUL: the subject, the decimal schema ID,
+ * the role, the user and, for a token, its groups or one empty name. Its tombstone means that the
+ * version was deleted permanently. {@link RegistryRecord} explains the other tombstones.
+ *
+ * <p>Unless an import supplies it, the GUID is the MD5 of the text, followed by each reference's
+ * name, subject and big-endian version. The fingerprint is the first 8 bytes, read big-endian, of a
+ * SHA-256 over the same input with the canonical text, followed by the references' fingerprints and
+ * the format's name. No counter of IDs is stored; see {@link IdAllocator}.
+ *
+ * <p>The log raises no format version: older releases reserve its name, and keep it as a compacted
+ * internal topic. A record with an unknown type or further fields stops the registry, but not the
+ * broker.
+ */
 final class RegistryRecordCodec {
   private static final int SCHEMA = 1;
   private static final int VERSION = 2;

@@ -8,6 +8,9 @@ import java.util.function.Consumer;
 /**
  * Moves a frame to the spool if it arrives slowly while other frames wait for memory. A slow link
  * thus holds memory no longer than a fast one. Event loop only.
+ *
+ * <p>Only a produce request moves, and only after its client has logged in. Once it is complete, it
+ * queues again with its original age.
  */
 final class SlowFrameTimer {
   /** Enough for a request of the default size on a local network. */

@@ -20,6 +20,8 @@ import java.util.zip.CRC32C;
  * That reveals a copy of any age, unless it was made below the file system.
  *
  * <p>It is overwritten in place within one sector, which also works on a full disk.
+ *
+ * <pre>i64 counter, i64 change time in seconds, u32 crc32c; all big-endian</pre>
  */
 final class WriteCounter {
   private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;

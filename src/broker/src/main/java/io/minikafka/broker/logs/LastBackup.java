@@ -8,7 +8,11 @@ import java.nio.ByteOrder;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The stored time at which a client last read a whole backup archive. Both methods block. */
+/**
+ * The stored time at which a client last read a whole backup archive. Both methods block.
+ *
+ * <p>The metadata value is an {@code i64}, in Unix milliseconds.
+ */
 public final class LastBackup {
   private static final System.Logger LOG = System.getLogger(LastBackup.class.getName());
   private static final String NAME = "last-backup";

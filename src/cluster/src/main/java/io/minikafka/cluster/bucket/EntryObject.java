@@ -12,6 +12,9 @@ import java.util.zip.CRC32C;
  * An object with consecutive entries of a ledger, of which at least the header has been downloaded.
  * The header is an {@link Envelope} with {@code u64 first, u64 confirmed}, and {@code u32 length,
  * u32 checksum} for each entry. The entries follow. An object without entries is a seal. Immutable.
+ *
+ * <p>An object is written once, with {@code If-None-Match: *}. It holds at most 256 entries and 4
+ * MiB of them. The checksums are CRC-32C.
  */
 final class EntryObject {
   static final int MAX_ENTRIES = 256;

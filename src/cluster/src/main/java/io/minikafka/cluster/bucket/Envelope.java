@@ -13,6 +13,9 @@ import java.util.zip.CRC32C;
  * The header that starts every object: {@code "MKCB", u16 version, u32 length, fields, u32
  * checksum}. The checksum also covers the key, so an object that was copied to another key counts
  * as corrupt.
+ *
+ * <p>Numbers are little-endian. The checksum is the CRC-32C of the key, relative to the
+ * generation's directory, followed by all earlier bytes.
  */
 final class Envelope {
   static final int OVERHEAD_BYTES = 14;

@@ -12,7 +12,7 @@ final class ObjectKeys {
 
   /**
    * The key of the write test. It lies beside the log's objects, so that the same access policy
-   * applies to it.
+   * applies to it. A standby whose leader cannot write stores zeros there, and deletes them.
    */
   static final String WRITE_TEST = "entries/test";
 

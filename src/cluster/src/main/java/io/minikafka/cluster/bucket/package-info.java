@@ -24,6 +24,9 @@
  * is to order changes, because the shared log already keeps their order. An idle log writes
  * nothing. On a slow link, producers may have only about a second's worth of unconfirmed data; see
  * {@code PutTimes}.
+ *
+ * <p>Nothing reveals the loss of the objects after a crashed leader's last lease renewal, or of a
+ * deleted ledger's seal.
  */
 @NullMarked
 package io.minikafka.cluster.bucket;

@@ -25,6 +25,8 @@ import java.util.List;
  * list(u64 first, u64 end, u8 count), not empty
  * list(u32 index of a range, u8 failure, i64 releaseTime), left out if empty
  * </pre>
+ *
+ * <p>A range's count is its number of deliveries, or 255 if it is finished. Locks are not stored.
  */
 final class DeliveriesCodec {
   /** By stored code. */

@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each instance is used once, by one thread. It writes nothing if the group is a single segment
  * that needs no change.
+ *
+ * <p>A group has at most {@code segment.bytes}. Gaps that a repair wrote stay unchanged. A
+ * truncation after a batch that has lost its final records rewrites the segment, to add the gap
+ * inside it.
  */
 public final class GroupCleaning implements SegmentPass.Visitor {
   /** The header flags of a batch that has lost records. */

@@ -17,8 +17,8 @@ import java.util.Optional;
 
 /**
  * The file that says which entries of the shared journal recovery must replay. The journal is a
- * sequence of numbered frames in two alternating files; see docs/internals/storage-format.md.
- * Without the manifest there is no journal.
+ * sequence of numbered frames in two alternating files; see {@code JournalFrame}. Without the
+ * manifest there is no journal.
  *
  * @param salt the number that starts every frame; clients do not know it, so a record value cannot
  *     pose as a frame

@@ -9,7 +9,13 @@ import java.nio.ByteOrder;
 /**
  * Builds the entries of one commit round in a reused buffer. One thread at a time.
  *
- * <pre>u64 salt, u32 crc32c of the rest, u32 frame length, u64 sequence, entries</pre>
+ * <pre>
+ * frame: u64 salt, u32 crc32c of the rest, u32 frame length, u64 sequence, entries
+ * entry: u64 topicIdHigh, u64 topicIdLow, u32 partition, u64 segmentBase, u32 position, u32 length,
+ *        u64 endOffset, bytes
+ * </pre>
+ *
+ * <p>A frame has at most {@link #MAX_BYTES}, and starts at a multiple of {@link #ALIGNMENT}.
  */
 public final class JournalFrame {
   static final int CRC = 8;

@@ -27,6 +27,8 @@ import java.util.concurrent.Executor;
  * <p>Bytes are written even if the segment seems to have them: after a failed fsync the page cache
  * can hold data that the disk does not. No file is created. A segment's name is durable before its
  * first entry, so a missing segment was deleted.
+ *
+ * <p>The file that the manifest names is replayed first. The manifest is deleted before both files.
  */
 public final class JournalReplay {
   private static final int MAX_EXTRA_THREADS = 16;

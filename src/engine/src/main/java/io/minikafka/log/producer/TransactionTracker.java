@@ -22,6 +22,15 @@ import java.util.stream.Stream;
 /**
  * The transactions of one log, derived from its batch headers. An outcome counts only once it is
  * durable, so no crash invalidates a snapshot. Thread-safe; never blocks.
+ *
+ * <p>Recovery replays the headers after the snapshot, or the whole log if one of the index's files
+ * is missing or corrupt. If the replay meets a corrupt range, the transactions that are open there
+ * have no known outcome, and committed reads fail from their start. After a repair, their records
+ * before the range count as aborted.
+ *
+ * <p>Before a repair, the coordinator durably aborts the partition's undecided transactions. Of
+ * those that are still open in the log afterwards, a skip aborts the ones that began before its
+ * end, and a truncation aborts all.
  */
 public final class TransactionTracker {
   /** Limits the aborted transactions in memory. */

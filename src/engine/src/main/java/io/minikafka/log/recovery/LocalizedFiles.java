@@ -39,6 +39,8 @@ import java.util.UUID;
  *
  * <p>Step 2 is repeatable, and is durable before step 3 begins. After a crash, the next startup can
  * therefore finish a partial renaming. Blocks, and runs on one thread.
+ *
+ * <p>A restore from an archive or a recovery point also writes ASCII digits.
  */
 public final class LocalizedFiles {
   private final Disk disk;

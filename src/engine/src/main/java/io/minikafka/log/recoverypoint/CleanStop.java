@@ -29,6 +29,8 @@ import java.util.List;
  * does, so no session of the clean point gets an acknowledgement that the point lacks.
  *
  * <p>All methods block.
+ *
+ * <p>Each of the two objects holds one zero byte.
  */
 public final class CleanStop {
   /** An i64: {@link #STOPPED}, {@link #RUNNING}, or the leader epoch of a lossless restore. */

@@ -11,6 +11,16 @@ import java.util.UUID;
  * A segment in the bucket: the concatenation of its parts. It keeps its ID when it grows. The times
  * are {@code Long.MIN_VALUE} if it has no batch.
  *
+ * <p>Adjacent segments, concatenated, are a valid segment, so this one can replace several. A part
+ * has a random ID, and holds whole batches: at most 4 MiB, or one larger batch. The last part of
+ * each upload ends with a footer, whose indexes are sampled to 48 KiB. Older footers are ignored.
+ * After an accepted loss, a part with one lost gap replaces each missing range, and the last of
+ * those parts holds the new footer.
+ *
+ * <p>The log start can lie inside a remote segment. Compaction and a skipping repair upload their
+ * result under a new ID, and a truncating repair is refused. A missing or short object, or a
+ * corrupt footer, is a storage error, which is never recorded as corruption.
+ *
  * @param footer the newest footer, which lists all parts
  */
 public record RemoteSegment(

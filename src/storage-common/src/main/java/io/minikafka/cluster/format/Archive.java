@@ -3,6 +3,9 @@ package io.minikafka.cluster.format;
 /**
  * Where a file's bytes lie in an archive ledger, which holds one or more files back to back.
  *
+ * <p>The ledger has no header. Deleted bytes stay in it until they exceed half of it, and a
+ * snapshot has moved the rest.
+ *
  * @param position of the file's first byte
  * @param ledgerBytes the size of the whole ledger
  */

@@ -11,6 +11,12 @@ import java.util.List;
  * An entry of a log or snapshot ledger: {@code u8 version, u64 position, operations}. Positions
  * count the bytes of operations, so a reader notices an entry that is missing or repeated.
  *
+ * <p>A snapshot's operations create every name, set the archives, and write the bytes of all other
+ * files. A snapshot may already contain later overwrites and truncations, so it is valid only with
+ * the log after it. With a bucket, it may omit the content of a segment that this log deletes. It
+ * then writes only the last byte, as zero, to record the length. It may also name an archive ledger
+ * that has been deleted, if the log deletes or moves all the ledger's files and changes none.
+ *
  * @param position where its operations begin
  * @param end where those of the next entry begin
  */

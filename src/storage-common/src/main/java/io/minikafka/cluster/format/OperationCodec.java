@@ -13,7 +13,21 @@ import io.minikafka.cluster.format.Operation.Write;
 import io.minikafka.codec.MalformedException;
 import java.nio.ByteBuffer;
 
-/** Encodes an {@link Operation} as a type byte and its fields, in little-endian buffers. */
+/**
+ * Encodes an {@link Operation} as a type byte and its fields, in little-endian buffers.
+ *
+ * <pre>
+ * 1 create directory  path
+ * 2 create file       i64 file, path
+ * 3 link              i64 file, path
+ * 4 rename            from path, to path
+ * 5 delete            path
+ * 6 write             i64 file, i64 position, u32 length, data
+ * 7 truncate          i64 file, i64 length
+ * 8 set archive       i64 file, i64 length, i64 ledger, i64 position in it, i64 size of the ledger
+ * path                u16 length, UTF-8
+ * </pre>
+ */
 final class OperationCodec {
   private static final byte CREATE_DIRECTORY = 1;
   private static final byte CREATE_FILE = 2;

@@ -12,6 +12,11 @@ import java.util.zip.CRC32C;
 /**
  * The root record: the data directory is its snapshot followed by its log ledgers.
  *
+ * <pre>
+ * "MKCR", u16 version 1, i64 snapshot ledger, i64 snapshot bytes, i64 log position, i64 time,
+ * an i64 for each log ledger, u32 crc32c of all earlier bytes
+ * </pre>
+ *
  * @param logs in order; only the last can be open
  */
 public record Root(Snapshot snapshot, List<Long> logs) {

@@ -20,7 +20,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks docs/guarantees.md while an operator follows the manual, with security on and with every
  * {@link Client} running. A seed fixes the steps, but not their timing. A failed run keeps its
- * directory. docs/internals/contributing.md lists the system properties.
+ * directory. These system properties shorten a run:
+ *
+ * <pre>
+ * -Dweek.setups=SINGLE_WITH_BUCKET -Dweek.seeds=7 -Dweek.steps=4 -Dweek.only=UNDELETE,RESTORE
+ * </pre>
  */
 @Chaos
 class OperatorWeekIT {

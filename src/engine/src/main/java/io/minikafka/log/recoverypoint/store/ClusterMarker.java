@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * that the recovery point may lack acknowledged writes. A takeover and a restore each replace it by
  * its ETag, so only one of them continues from a stop.
  *
+ * <p>It is stored as Java properties, of which readers ignore unknown ones. Without this object,
+ * the only generation with a root record counts as active.
+ *
+ * <p>While the state is active, a restore needs {@code --accept-loss} and an expired lease.
+ *
  * @param generation names the directory of the cluster's objects; each restore starts a new one
  * @param clusterId empty until a broker has taken over a restored cluster
  * @param timeoutMs within which a running leader changes its lease

@@ -16,6 +16,8 @@ import java.util.UUID;
  * The recovery points that a prefix keeps. The list is part of each {@link Head}, so it changes
  * atomically, and a late request cannot bring back a point whose objects were deleted.
  *
+ * <p>When records pass their retention, the owner gives a point a new index with higher log starts.
+ *
  * @param clockMs how long owners have run. All ages use this clock, so neither a wrong wall clock
  *     nor a long stop expires a point.
  * @param entries in the order of their writing; the last one is the latest point
