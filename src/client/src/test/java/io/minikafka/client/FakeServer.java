@@ -247,14 +247,15 @@ final class FakeServer implements AutoCloseable {
     List<Fetch.Partition> fetched =
         body instanceof Fetch.RequestV2 fetch ? updateSession(connection, fetch) : List.of();
     Request request = new Request(this, connection, call, correlationId, body, fetched);
-    synchronized (arrivals) {
-      received.add(request);
-      arrivals.notifyAll();
-    }
     ArrayDeque<Behaviour> script = scripts.computeIfAbsent(api, key -> new ArrayDeque<>());
     Behaviour behaviour;
     synchronized (script) {
       behaviour = script.poll();
+    }
+    // Only now, so that what a test scripts after it has seen this request applies to the next one.
+    synchronized (arrivals) {
+      received.add(request);
+      arrivals.notifyAll();
     }
     if (behaviour != null) {
       behaviour.on(request);

@@ -12,8 +12,10 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -124,31 +126,21 @@ class ProducerBatchingTest {
 
   @Test
   void inFlightBatchesOfAPartitionAreLimited() throws Exception {
-    CountDownLatch released = new CountDownLatch(1);
-    try (FakeServer server = new FakeServer().topic("t", 1);
+    BlockingQueue<Runnable> responses = new LinkedBlockingQueue<>();
+    try (FakeServer server = new FakeServer().topic("t", 1).topic("uncached", 1);
         Producer producer = producer(server, s -> s.batchRecords(1))) {
-      FakeServer.Behaviour held =
-          request ->
-              Thread.ofVirtual()
-                  .start(
-                      () -> {
-                        try {
-                          released.await();
-                          request.answer();
-                        } catch (Exception e) {
-                          throw new AssertionError(e);
-                        }
-                      });
+      // Only the responses wait. Batches that are appended out of order would be sent again.
+      FakeServer.Behaviour held = request -> responses.add(server.append(request));
       server.next(Api.PRODUCE, held, held, held, held, held);
       for (int i = 0; i < 20; i++) {
         producer.send(record("r" + i));
       }
       server.awaitReceived(Api.PRODUCE, 5);
       // What is sent on the same connection later than a sixth batch would be shows there is none.
-      producer.partitionCount("t");
+      producer.partitionCount("uncached");
       assertEquals(5, server.received(Api.PRODUCE).size());
 
-      released.countDown();
+      responses.forEach(Runnable::run);
       producer.flush();
 
       assertEquals(20, server.received(Api.PRODUCE).size());

@@ -134,16 +134,26 @@ class ProducerTest {
     }
   }
 
+  /**
+   * Makes the caller's thread send later batches. Batches that wait for the producer id are sent by
+   * the connection's thread, which may then also report their failure, after close has returned.
+   */
+  private static void awaitProducerId(FakeServer server, Producer producer) {
+    server.topic("other", 1);
+    producer.send(ProducerRecord.of("other", bytes("v"))).join();
+  }
+
   @Test
   void closeFailsPendingRecordsInOrderAtItsTimeout() throws Exception {
     try (FakeServer server = new FakeServer().topic("t", 1)) {
+      Producer producer = producer(server, s -> s.batchRecords(1).maxInFlight(2));
+      awaitProducerId(server, producer);
       server.next(Api.PRODUCE, request -> {}, request -> {});
       Outcomes outcomes = new Outcomes(3);
-      Producer producer = producer(server, s -> s.batchRecords(1).maxInFlight(2));
       producer.send(record("a"), outcomes.of("a"));
       producer.send(record("b"), outcomes.of("b"));
       producer.send(record("c"), outcomes.of("c"));
-      server.awaitReceived(Api.PRODUCE, 2);
+      server.awaitReceived(Api.PRODUCE, 3);
 
       producer.close(Duration.ZERO);
 
@@ -155,10 +165,11 @@ class ProducerTest {
   void closeFailsQueuedRequestsAsNotSent() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
     try (FakeServer server = new FakeServer().topic("t", 2)) {
-      server.next(Api.PRODUCE, request -> over.await());
       Producer producer = producer(server);
+      awaitProducerId(server, producer);
+      server.next(Api.PRODUCE, request -> over.await());
       CompletableFuture<Ack> sent = producer.send(record("a"));
-      server.awaitReceived(Api.PRODUCE, 1);
+      server.awaitReceived(Api.PRODUCE, 2);
       // More than the sockets hold, so that what follows waits in the client.
       CompletableFuture<Ack> half = producer.send(record("x".repeat(15 << 20)));
       CompletableFuture<Ack> unsent =
