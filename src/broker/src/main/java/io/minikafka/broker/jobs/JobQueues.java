@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /** Takes jobs and settles their receipts. Both need READ on the group and topic. Thread-safe. */
 public final class JobQueues {
@@ -30,9 +31,18 @@ public final class JobQueues {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final DataPlane data;
+  private final RandomGenerator random;
 
   public JobQueues(DataPlane data) {
+    this(data, RANDOM);
+  }
+
+  /**
+   * @param random creates the requests' tokens, which also decide the order of the partitions
+   */
+  JobQueues(DataPlane data, RandomGenerator random) {
     this.data = data;
+    this.random = random;
   }
 
   /**
@@ -48,7 +58,7 @@ public final class JobQueues {
       Executor thread,
       Consumer<Reply<Optional<Job<H>>>> done) {
     Session session = data.openForRequest(caller, new RequestPeer(thread));
-    var token = new UUID(RANDOM.nextLong(), RANDOM.nextLong());
+    var token = new UUID(random.nextLong(), random.nextLong());
     var fetch = new JobFetch<>(data, session, request, token, done);
     fetch.start();
     return fetch::abandon;

@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -52,6 +53,7 @@ final class JobsRig implements AutoCloseable {
   final TestDataPlane broker;
   DataPlane data;
   Topic topic;
+  private final Random tokens = new Random(1);
   private JobQueues queues;
 
   /** A job whose memory has been released. */
@@ -105,7 +107,7 @@ final class JobsRig implements AutoCloseable {
             UNOBSERVED,
             data.leaderEpochs(),
             data.writes());
-    queues = new JobQueues(data);
+    queues = new JobQueues(data, tokens);
     return queues;
   }
 
