@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.schedule.admin.JobSelection;
+import io.minikafka.broker.schedule.admin.JobStatus;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
 import io.minikafka.caller.Caller;
 import io.minikafka.disk.LocalDisk;
@@ -21,7 +22,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,11 @@ class ScheduleRestoreTest extends UndoRig {
     schedule("waiting", nowMs + DELAY_MS);
     schedule("delivered", nowMs);
     awaitJobs("delivered");
-    await(() -> status("t").nextDueMs().equals(OptionalLong.of(nowMs + DELAY_MS)));
+    // The copy is visible before its mark is stored. This call waits for the step that does both.
+    var job = new JobSelection.Keys(List.of(UTF_8.encode("delivered")));
+    var described = broker.controls().schedules().describeJobs(Caller.BROKER, "t", job);
+    assertEquals(
+        JobStatus.State.DELIVERED, RefusedException.orThrow(described.get()).getFirst().state());
     delete("t");
   }
 
