@@ -49,6 +49,10 @@ class KeptInputIT {
   private static final String FORM = "form.dialog";
   private static final String SUBMIT = FORM + " button.primary";
   private static final String ERROR = ".alert.bad";
+
+  /** A refresh replaces a link and its class, but the link has the focus until its dialog opens. */
+  private static final String PENDING = ".htmx-request, [aria-haspopup=dialog]:focus";
+
   private static final String TEXT_FIELDS =
       "document.querySelectorAll('form.dialog :is(textarea, [type=text], [type=password])')";
 
@@ -207,6 +211,8 @@ class KeptInputIT {
   void aDialogKeepsItsTextThroughAnOutageAndATooLargeValue(String page, String steps)
       throws Exception {
     perform(page, steps).await("the form", () -> browser.count(SUBMIT) > 0);
+    // A list that is still loading would report the outage too.
+    browser.await("the list", () -> browser.count("[data-start], [aria-busy]") == 0);
     browser.script(TEXT_FIELDS + ".forEach(field => field.value = 'my ' + field.name)");
     Object typed = typedText();
     browser.setOffline(true);
@@ -311,7 +317,7 @@ class KeptInputIT {
           topics/orders/records?q=total&columns=value.total     | Produce, value=new, to-partition=0, Produce            | Appended
           topics/orders/records?q=tot&columns=value.total       | [data-expand], Edit and send, Produce                  | Appended
           topics/orders/records?partition=2&columns=value.total | 0, Edit and send, Produce                              | Appended
-          topics/orders/records?partition=1&columns=value.total | 0, [href$='/orders/records']                           | newest first
+          topics/orders/records?partition=1&columns=value.total | 0, [href$='/orders/records']:is(.parent *)             | newest first
           """)
   void aListKeepsItsFilterSortAndColumns(String page, String steps, String shown) {
     perform(page, steps).sees(shown);
@@ -418,7 +424,7 @@ class KeptInputIT {
         }
       }
       // The next step must not find the same label on the page that is being replaced.
-      browser.await("the response", () -> browser.count(".htmx-request") == 0);
+      browser.await("the response", () -> browser.count(PENDING) == 0);
     }
     return browser;
   }
