@@ -8,11 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** A self-signed certificate for the loopback address, and how each program is told to use it. */
+/** A self-signed certificate for the loopback addresses, and how each program is told to use it. */
 record Certificate(Path cert, Path key) {
   private static final String OPENSSL =
       "openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=bench -days 1"
-          + " -addext subjectAltName=IP:127.0.0.1,DNS:localhost -keyout tls.key -out tls.crt";
+          + " -addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2,DNS:localhost"
+          + " -keyout tls.key -out tls.crt";
 
   static Certificate create(Path directory) throws IOException, InterruptedException {
     Path dir = Files.createDirectories(directory).toAbsolutePath();

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.minikafka.client.ServerAddress;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
@@ -14,20 +14,22 @@ import java.util.function.Consumer;
 final class HttpJobClient implements JobClient {
   private static final byte[] NO_BODY = {};
 
-  private final Socket socket;
+  private final ByteChannel channel;
   private final ServerAddress server;
   private final String topic;
+  private final String authorization;
   private final byte[] response = new byte[16 << 10];
 
   // The last response.
   private String head = "";
   private int length;
 
-  HttpJobClient(ServerAddress server, String topic) throws IOException {
-    this.socket = new Socket(server.host(), server.port());
-    this.server = server;
-    this.topic = topic;
-    socket.setTcpNoDelay(true);
+  HttpJobClient(TrialBroker broker, TrialTopic topic) throws IOException {
+    this.server = broker.http();
+    this.channel = TlsChannel.connect(server, broker.certificate());
+    this.topic = topic.name();
+    this.authorization =
+        broker.security().map(user -> "\r\nAuthorization: " + user.basicCredentials()).orElse("");
   }
 
   @Override
@@ -53,13 +55,16 @@ final class HttpJobClient implements JobClient {
                 + path
                 + " HTTP/1.1\r\nHost: "
                 + server
+                + authorization
                 + "\r\nContent-Length: "
                 + body.length
                 + "\r\n\r\n")
             .getBytes(ISO_8859_1);
     byte[] request = Arrays.copyOf(start, start.length + body.length);
     System.arraycopy(body, 0, request, start.length, body.length);
-    socket.getOutputStream().write(request);
+    for (var rest = ByteBuffer.wrap(request); rest.hasRemaining(); ) {
+      channel.write(rest);
+    }
     receive();
     if (!head.startsWith("HTTP/1.1 20")) {
       throw new IOException(new String(response, 0, length, ISO_8859_1));
@@ -80,8 +85,8 @@ final class HttpJobClient implements JobClient {
   }
 
   private void read() throws IOException {
-    int bytes = socket.getInputStream().read(response, length, response.length - length);
-    if (bytes <= 0) {
+    int bytes = channel.read(ByteBuffer.wrap(response).position(length));
+    if (bytes < 0 || length == response.length) {
       throw new EOFException("the broker closed the connection, or its response is too long");
     }
     length += bytes;
@@ -99,6 +104,6 @@ final class HttpJobClient implements JobClient {
 
   @Override
   public void close() throws IOException {
-    socket.close();
+    channel.close();
   }
 }

@@ -8,13 +8,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,9 +20,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.Uuid;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -52,6 +47,9 @@ final class HttpJobs implements Callable<Integer> {
   @Option(names = "--reps", description = "Rounds per protocol.")
   int reps = 3;
 
+  @Option(names = "--setup", description = "The broker's setup: ${COMPLETION-CANDIDATES}.")
+  TrialBroker.Setup setup = TrialBroker.Setup.PLAIN;
+
   @Option(names = "--program", description = "The minikafka launcher; it inherits JAVA_OPTS.")
   Path program = Path.of("target/minikafka");
 
@@ -69,13 +67,12 @@ final class HttpJobs implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Files.createDirectories(out);
     List<Round> rounds = new ArrayList<>();
-    try (var side = OurSide.start("minikafka", List.of(program.toString()), out, Optional.empty());
-        var admin = Admin.create(Map.of("bootstrap.servers", side.bootstrap()))) {
+    try (var broker = TrialBroker.start(setup, program, out)) {
       for (int rep = -warmUps; rep < reps; rep++) {
         for (Protocol protocol : Protocol.values()) {
-          Round round = runRound(side, admin, protocol, protocol + "-" + (rep + warmUps));
+          Round round =
+              runRound(broker, protocol, TrialBroker.PREFIX + protocol + "-" + (rep + warmUps));
           if (rep >= 0) {
             rounds.add(round);
           }
@@ -83,8 +80,11 @@ final class HttpJobs implements Callable<Integer> {
       }
     }
     System.out.printf(
-        "%d connections, load %.1f; the median and range of %d rounds%n%n",
-        connections, ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(), reps);
+        "%s, %d connections, load %.1f; the median and range of %d rounds%n%n",
+        setup,
+        connections,
+        ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
+        reps);
     System.out.println("| | Kafka's protocol | HTTP | Ratio |\n|---|---|---|---|");
     print("Sends/s", "%,.0f", rounds, round -> round.sends.perSecond);
     print("Broker CPU per send, µs", "%.0f", rounds, round -> round.sends.brokerCpuMicros);
@@ -95,12 +95,11 @@ final class HttpJobs implements Callable<Integer> {
     return 0;
   }
 
-  private Round runRound(OurSide side, Admin admin, Protocol protocol, String name)
-      throws Exception {
+  private Round runRound(TrialBroker broker, Protocol protocol, String name) throws Exception {
     byte[] job = RecordValues.value(JOB_BYTES);
     Rate sends;
     Rate jobs;
-    try (var backlog = new Queue(side, admin, protocol, name + "-backlog")) {
+    try (var backlog = new Queue(broker, protocol, name + "-backlog")) {
       sends =
           backlog.measure(
               client -> {
@@ -109,29 +108,28 @@ final class HttpJobs implements Callable<Integer> {
               });
       jobs = backlog.measure(client -> client.work(0, _ -> {}));
     }
-    try (var idle = new Queue(side, admin, protocol, name + "-idle")) {
+    try (var idle = new Queue(broker, protocol, name + "-idle")) {
       return new Round(protocol, sends, jobs, idle.measureLatency());
     }
   }
 
   /** A new topic of one partition, with its connections. */
   private final class Queue implements AutoCloseable {
-    private final OurSide side;
-    private final String topic;
+    private final TrialBroker broker;
+    private final TrialTopic topic;
     private final List<JobClient> clients = new ArrayList<>();
 
     /** Sends while the others wait for jobs. */
     private final JobClient sender;
 
-    Queue(OurSide side, Admin admin, Protocol protocol, String topic) throws Exception {
-      this.side = side;
-      this.topic = topic;
-      Uuid id = admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).topicId(topic).get();
+    Queue(TrialBroker broker, Protocol protocol, String name) throws Exception {
+      this.broker = broker;
+      this.topic = TrialTopic.create(broker, name, 1, Map.of());
       while (clients.size() <= connections) {
         clients.add(
             switch (protocol) {
-              case KAFKA -> new KafkaJobClient(side.bootstrap(), topic, id);
-              case HTTP -> new HttpJobClient(side.broker().http(), topic);
+              case KAFKA -> new KafkaJobClient(broker, topic);
+              case HTTP -> new HttpJobClient(broker, topic);
             });
       }
       this.sender = clients.removeLast();
@@ -139,7 +137,7 @@ final class HttpJobs implements Callable<Integer> {
 
     Rate measure(Step step) {
       var count = new LongAdder();
-      double cpuBefore = side.usage().cpuNanos().orElseThrow();
+      double cpuBefore = broker.cpuNanos();
       long began = System.nanoTime();
       repeat(
               client -> {
@@ -150,7 +148,7 @@ final class HttpJobs implements Callable<Integer> {
           .join();
       return new Rate(
           count.doubleValue() * 1e9 / (double) (System.nanoTime() - began),
-          (side.usage().cpuNanos().orElseThrow() - cpuBefore) / 1e3 / count.doubleValue());
+          (broker.cpuNanos() - cpuBefore) / 1e3 / count.doubleValue());
     }
 
     /** Each job carries its due time, so a stall counts against every job that it delays. */
@@ -206,7 +204,7 @@ final class HttpJobs implements Callable<Integer> {
       for (JobClient client : clients) {
         client.close();
       }
-      OurSide.remove(side.broker().http(), topic);
+      topic.close();
     }
   }
 

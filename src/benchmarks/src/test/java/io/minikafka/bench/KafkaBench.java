@@ -21,7 +21,8 @@ import picocli.CommandLine.Command;
       SlowBuckets.class,
       NetworkFaults.class,
       BackPressure.class,
-      HttpJobs.class
+      HttpJobs.class,
+      CommandCosts.class
     })
 final class KafkaBench {
   private KafkaBench() {}

@@ -3,7 +3,6 @@ package io.minikafka.bench;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
@@ -43,10 +42,13 @@ final class KafkaJobClient implements JobClient {
   private int sessionEpoch;
 
   /** The group has the topic's name. */
-  KafkaJobClient(String bootstrap, String topic, Uuid topicId) throws IOException {
-    this.socket = new KafkaSocket(bootstrap, Optional.empty(), 64 << 10);
-    this.topic = topic;
-    this.topicId = topicId;
+  KafkaJobClient(TrialBroker broker, TrialTopic topic) throws IOException {
+    this.socket = new KafkaSocket(broker.data().toString(), broker.certificate(), 64 << 10);
+    this.topic = topic.name();
+    this.topicId = topic.id();
+    if (broker.security().isPresent()) {
+      socket.logIn(Security.USER, broker.security().get().password());
+    }
   }
 
   @Override

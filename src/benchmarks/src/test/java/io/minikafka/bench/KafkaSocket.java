@@ -1,18 +1,22 @@
 package io.minikafka.bench;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.minikafka.client.ServerAddress;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
-import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
@@ -29,10 +33,7 @@ final class KafkaSocket implements AutoCloseable {
 
   KafkaSocket(String bootstrap, Optional<Certificate> tls, int maxResponseBytes)
       throws IOException {
-    ServerAddress server = ServerAddress.parse(bootstrap);
-    var socket = SocketChannel.open(new InetSocketAddress(server.host(), server.port()));
-    socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    channel = tls.isPresent() ? new TlsChannel(socket, tls.get()) : socket;
+    channel = TlsChannel.connect(ServerAddress.parse(bootstrap), tls);
     response = ByteBuffer.allocateDirect(maxResponseBytes);
   }
 
@@ -56,7 +57,20 @@ final class KafkaSocket implements AutoCloseable {
   /** Encodes and sends one request, and returns the body of its response. */
   ByteBufferAccessor call(ApiMessage request, short version) throws IOException {
     send(encode(request, version, ByteBuffer::allocate));
-    return receive();
+    return receive(ApiKeys.forId(request.apiKey()).responseHeaderVersion(version));
+  }
+
+  /** Uses SASL PLAIN. The mechanism does not affect the cost of later requests. */
+  void logIn(String user, String password) throws IOException {
+    short version = 1;
+    var handshake = new SaslHandshakeRequestData().setMechanism("PLAIN");
+    Errors.forCode(new SaslHandshakeResponseData(call(handshake, version), version).errorCode())
+        .maybeThrow();
+    var login =
+        new SaslAuthenticateRequestData()
+            .setAuthBytes(("\0" + user + "\0" + password).getBytes(UTF_8));
+    Errors.forCode(new SaslAuthenticateResponseData(call(login, version), version).errorCode())
+        .maybeThrow();
   }
 
   void send(ByteBuffer frame) throws IOException {
@@ -67,8 +81,12 @@ final class KafkaSocket implements AutoCloseable {
 
   /** The body of the next response, valid until the next call. */
   ByteBufferAccessor receive() throws IOException {
+    return receive(RESPONSE_HEADER_VERSION);
+  }
+
+  private ByteBufferAccessor receive(short headerVersion) throws IOException {
     read(read(Integer.BYTES).getInt());
-    ResponseHeader.parse(response, RESPONSE_HEADER_VERSION);
+    ResponseHeader.parse(response, headerVersion);
     return new ByteBufferAccessor(response);
   }
 

@@ -56,7 +56,7 @@ record OurSide(String system, OwnBroker broker) implements Side {
   @Override
   public void awaitNoTopics() {}
 
-  static void remove(ServerAddress http, String topic) {
+  private static void remove(ServerAddress http, String topic) {
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress(http.host(), http.port()).usePlaintext().build();
     try {

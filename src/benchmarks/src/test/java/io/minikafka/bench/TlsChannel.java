@@ -1,13 +1,17 @@
 package io.minikafka.bench;
 
+import io.minikafka.client.ServerAddress;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -28,7 +32,14 @@ final class TlsChannel implements ByteChannel {
   /** The rest of a record that did not fit the caller's buffer. */
   private final ByteBuffer decrypted = ByteBuffer.allocateDirect(RECORD_BYTES).flip();
 
-  TlsChannel(SocketChannel socket, Certificate trusted) throws IOException {
+  /** Returns a plain channel if there is no certificate. */
+  static ByteChannel connect(ServerAddress server, Optional<Certificate> tls) throws IOException {
+    var socket = SocketChannel.open(new InetSocketAddress(server.host(), server.port()));
+    socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    return tls.isPresent() ? new TlsChannel(socket, tls.get()) : socket;
+  }
+
+  private TlsChannel(SocketChannel socket, Certificate trusted) throws IOException {
     this.socket = socket;
     this.engine =
         SslContextBuilder.forClient()
