@@ -37,14 +37,23 @@ public final class ActiveIndexes {
     synchronized (this) {
       count(id, indexes);
       long share = Math.max(maxBytes / logs.size(), MIN_BYTES_PER_LOG);
-      if (bytes > share * logs.size()) {
-        // Shrink to half the share, so that this pass over all logs is rare.
-        logs.forEach(
-            (other, usage) -> {
-              usage.indexes.shrinkTo(share / 2);
-              count(other, usage.indexes);
-            });
+      long limit = share * logs.size();
+      // An append waits for this, so shrink only as many logs as the limit requires.
+      if (bytes > limit) {
+        shrinkIfAbove(share, id, indexes);
       }
+      for (var others = logs.entrySet().iterator(); bytes > limit && others.hasNext(); ) {
+        var other = others.next();
+        shrinkIfAbove(share, other.getKey(), other.getValue().indexes);
+      }
+    }
+  }
+
+  /** Shrinks to half the share, so that the indexes can double before they are shrunk again. */
+  private void shrinkIfAbove(long share, PartitionId id, SegmentIndexes indexes) {
+    if (indexes.memoryBytes() > share) {
+      indexes.shrinkTo(share / 2);
+      count(id, indexes);
     }
   }
 
