@@ -1,18 +1,19 @@
 package io.minikafka.time;
 
 import io.minikafka.Timers;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Repeats work with a fixed delay between the end of one run and the start of the next, so runs
- * never overlap. A failed run does not stop the task.
+ * Repeats work with a delay between the end of one run and the start of the next, so runs never
+ * overlap. A failed run does not stop the task.
  */
 public final class PeriodicTask {
   private final Timers timers;
-  private final long delayMs;
+  private final Supplier<Duration> delay;
   private final Executor executor;
   private final Supplier<CompletableFuture<?>> work;
 
@@ -21,9 +22,12 @@ public final class PeriodicTask {
   private Timers.Timer timer = () -> {};
 
   private PeriodicTask(
-      Timers timers, long delayMs, Executor executor, Supplier<CompletableFuture<?>> work) {
+      Timers timers,
+      Supplier<Duration> delay,
+      Executor executor,
+      Supplier<CompletableFuture<?>> work) {
     this.timers = timers;
-    this.delayMs = delayMs;
+    this.delay = delay;
     this.executor = executor;
     this.work = work;
   }
@@ -31,9 +35,14 @@ public final class PeriodicTask {
   /** For work that may block. It runs on the executor, which also receives its exceptions. */
   public static PeriodicTask blocking(
       Timers timers, long delayMs, Executor executor, Runnable work) {
+    return blocking(timers, () -> Duration.ofMillis(delayMs), executor, work);
+  }
+
+  private static PeriodicTask blocking(
+      Timers timers, Supplier<Duration> delay, Executor executor, Runnable work) {
     return new PeriodicTask(
         timers,
-        delayMs,
+        delay,
         executor,
         () -> {
           work.run();
@@ -41,17 +50,25 @@ public final class PeriodicTask {
         });
   }
 
+  /**
+   * For work that may block and returns the delay until its next run. The first delay is a second,
+   * and a failed run keeps the previous one.
+   */
+  public static PeriodicTask paced(Timers timers, Executor executor, Supplier<Duration> work) {
+    var delay = new AtomicReference<>(Duration.ofSeconds(1));
+    return blocking(timers, delay::get, executor, () -> delay.set(work.get()));
+  }
+
   /** For work that starts on the timer thread and ends when its future completes. */
   public static PeriodicTask async(
       Timers timers, long delayMs, Supplier<CompletableFuture<?>> work) {
-    return new PeriodicTask(timers, delayMs, Runnable::run, work);
+    return new PeriodicTask(timers, () -> Duration.ofMillis(delayMs), Runnable::run, work);
   }
 
   /** Schedules the first run, one delay from now. Call it once. */
   public synchronized void start() {
     if (!stopped) {
-      timer =
-          timers.after(TimeUnit.MILLISECONDS.toNanos(delayMs), () -> executor.execute(this::run));
+      timer = timers.after(delay.get().toNanos(), () -> executor.execute(this::run));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.minikafka.HandTimers;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,18 @@ class PeriodicTaskTest {
     task.stop();
     assertThrows(IllegalStateException.class, worker.remove()::run);
     assertEquals(0, timers.waiting());
+  }
+
+  @Test
+  void aPacedRunChoosesTheNextDelay() {
+    var worker = new ArrayDeque<Runnable>();
+    PeriodicTask.paced(timers, worker::add, () -> Duration.ofMillis(30)).start();
+    timers.advanceMs(1000);
+    worker.remove().run();
+    timers.advanceMs(29);
+    assertEquals(0, worker.size());
+    timers.advanceMs(1);
+    assertEquals(1, worker.size());
   }
 
   @Test

@@ -27,12 +27,12 @@ final class DeletedSegmentCheck {
     this.checkedEnd = log.state().end();
   }
 
-  /** Checks the segments that were written since the last check. */
-  void run() {
+  /** Checks the segments that were written since the last check; false if there were none. */
+  boolean run() {
     LogState state = log.state();
     // A cluster's files are only a cache of its records.
     if (state.end() == checkedEnd || state.isOffline() || log.context().mode().evictsSegments()) {
-      return;
+      return false;
     }
     try {
       if (findDeleted(state).isPresent()) {
@@ -42,6 +42,7 @@ final class DeletedSegmentCheck {
     } catch (IOException e) {
       LOG.log(Level.DEBUG, "Cannot check the segments of {0}: {1}", log.id(), e.getMessage());
     }
+    return true;
   }
 
   /**

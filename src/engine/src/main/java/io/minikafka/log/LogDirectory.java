@@ -66,8 +66,8 @@ import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -114,6 +114,7 @@ public final class LogDirectory implements PartitionStores {
   private final LogCleaner cleaner;
   private final FirstSegmentRounds firstSegments;
   private final Housekeeper housekeeper;
+  private final FileChecks fileChecks;
   private final RetentionMonitor retention;
   private final LocalMeta meta;
   private final Reserve reserve;
@@ -347,6 +348,7 @@ public final class LogDirectory implements PartitionStores {
     this.offloader = bucket.map(_ -> new Offloader(context));
     this.firstSegments = new FirstSegmentRounds(context);
     this.housekeeper = new Housekeeper(context, logs::values);
+    this.fileChecks = new FileChecks(context, lock, logs.values());
     this.retention = new RetentionMonitor(context, meta, logs.values(), housekeeper::soon);
     this.unreplayed = replayJournal();
     unreplayed.forEach(
@@ -708,17 +710,12 @@ public final class LogDirectory implements PartitionStores {
 
   /**
    * Looks for files that another program has deleted, because writes and fsyncs of such files still
-   * succeed. Also looks for logs that need a restart ({@link RestartCheck}). May block.
+   * succeed, and for logs that need a restart. One call is a step of {@link FileChecks}. May block.
+   *
+   * @return the delay until the next call
    */
-  public void checkFiles() {
-    if (lock.isDeleted()) {
-      context
-          .failure()
-          .report("the data directory", new NoSuchFileException(LogFiles.lock(data).toString()));
-    } else {
-      logs.values().forEach(PartitionLog::goOfflineIfDeleted);
-      logs.values().forEach(log -> RestartCheck.run(log.openLog()));
-    }
+  public Duration checkFiles() {
+    return fileChecks.step();
   }
 
   private void onForceFailed(String what, Throwable cause) {

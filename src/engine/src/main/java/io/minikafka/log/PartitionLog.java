@@ -458,9 +458,9 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
     }
   }
 
-  /** See {@link DeletedSegmentCheck}. */
-  void goOfflineIfDeleted() {
-    deletedSegments.run();
+  /** See {@link DeletedSegmentCheck#run}. */
+  boolean checkWrittenSegments() {
+    return deletedSegments.run();
   }
 
   void applyTrim() throws IOException {

@@ -21,6 +21,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -179,6 +180,29 @@ class DeletedSegmentsTest {
     bench.append(store, "small");
     bench.directory.checkFiles();
     assertEquals(List.of(bench.logFile(2)), measured);
+  }
+
+  @Test
+  void manyWrittenLogsAreCheckedInStepsThatFillOneInterval() throws IOException {
+    int step = FileChecks.WRITTEN_LOGS_PER_STEP;
+    bench.append(store, "a");
+    List<PartitionStore> others = new ArrayList<>();
+    for (int partition = 1; partition < 4 * step; partition++) {
+      bench.writeAs = new PartitionId(LogBench.ID.topicId(), partition);
+      others.add(bench.directory.open(bench.writeAs, LogBench.storeSettings()));
+      bench.append(others.getLast(), "a");
+    }
+    measured.clear();
+
+    for (int steps = 1; steps <= 4; steps++) {
+      assertEquals(FileChecks.INTERVAL.dividedBy(4), bench.directory.checkFiles());
+      assertEquals(steps * step, Set.copyOf(measured).size());
+    }
+
+    assertEquals(FileChecks.INTERVAL, bench.directory.checkFiles(), "idle logs take one step");
+    for (PartitionStore other : others) {
+      other.close();
+    }
   }
 
   @Test

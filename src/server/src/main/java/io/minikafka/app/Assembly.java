@@ -77,7 +77,6 @@ import org.eclipse.microprofile.config.ConfigProvider;
  * its own; {@link Engine} orders the stages and stops the parts. One thread at a time.
  */
 final class Assembly {
-  private static final long DIRECTORY_CHECK_MS = 1_000;
 
   private final Resources resources;
   private final Storage storage;
@@ -157,9 +156,7 @@ final class Assembly {
                   resources.observers(),
                   fatal),
               bucket != null ? Optional.of(bucket.forLogs()) : Optional.empty());
-      PeriodicTask.blocking(
-              threads.timers(), DIRECTORY_CHECK_MS, threads.worker(), logs::checkFiles)
-          .start();
+      PeriodicTask.paced(threads.timers(), threads.worker(), logs::checkFiles).start();
       return logs;
     } catch (AlreadyLockedException e) {
       throw new StartRefused(
