@@ -15,8 +15,8 @@ import java.util.TreeSet;
  *
  * <p>It is stored as Java properties, in the object {@code deployment} or the znode {@code
  * /minikafka/CLUSTER-ID/0/deployment}. The object is replaced with a condition if the server
- * supports one. An owner without a name writes it only if its interval between recovery points is
- * not the default.
+ * supports one. An owner without a name writes it only if its interval between recovery points
+ * differs from the stored one, or from the default if none is stored.
  *
  * @param name empty while the data has no identity
  * @param token changes with each new owner, so that a takeover setting works only once

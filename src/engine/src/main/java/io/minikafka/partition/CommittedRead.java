@@ -10,9 +10,8 @@ import java.util.function.Predicate;
 /**
  * The result of a {@code read_committed} read, which stays below the last stable offset.
  *
- * <p>The broker omits aborted batches from its response, and lists each aborted transaction as
- * starting at its abort marker. If nothing remains, an abort marker at the last omitted offset
- * moves the client on.
+ * <p>A native fetch returns aborted batches as gaps. A Kafka fetch omits them; if nothing remains,
+ * an abort marker at the last omitted offset moves the client on.
  *
  * @param aborted identifies the batches in the result that the caller must leave out
  */

@@ -27,6 +27,7 @@ sealed interface RegistryRecord {
   record VersionSet(String subject, int number, Meaning meaning, boolean deleted, long timestampMs)
       implements RegistryRecord {}
 
+  /** The tombstone of a version that was deleted permanently or replaced. */
   record VersionRemoved(String subject, int number) implements RegistryRecord {}
 
   /** Of a subject, or of the registry if that is empty. A tombstone if it sets nothing. */

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Merges a group of adjacent segments into one, without the records that compaction removes. A
  * batch that loses all its records is removed, unless the producer state still needs its header.
  * Each run of removed batches is replaced by one gap entry, a placeholder for offsets without
- * records.
+ * records. Gaps that a repair wrote stay unchanged. Segments are merged only up to {@code
+ * segment.bytes}.
  *
  * <p>The new segment's last entry must extend to the next segment's base offset, so that readers
  * advance to that segment. If compaction removes the final records of the last batch, a gap entry
@@ -37,10 +38,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each instance is used once, by one thread. It writes nothing if the group is a single segment
  * that needs no change.
- *
- * <p>A group has at most {@code segment.bytes}. Gaps that a repair wrote stay unchanged. A
- * truncation after a batch that has lost its final records rewrites the segment, to add the gap
- * inside it.
  */
 public final class GroupCleaning implements SegmentPass.Visitor {
   /** The header flags of a batch that has lost records. */

@@ -28,9 +28,7 @@ import java.util.List;
  * <p>A broker must also start while the bucket is down. It then fences its clients as a restore
  * does, so no session of the clean point gets an acknowledgement that the point lacks.
  *
- * <p>All methods block.
- *
- * <p>Each of the two objects holds one zero byte.
+ * <p>Each of the two objects holds one zero byte. All methods block.
  */
 public final class CleanStop {
   /** An i64: {@link #STOPPED}, {@link #RUNNING}, or the leader epoch of a lossless restore. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It is stored as Java properties, of which readers ignore unknown ones. Without this object,
  * the only generation with a root record counts as active.
  *
- * <p>While the state is active, a restore needs {@code --accept-loss} and an expired lease.
+ * <p>{@code ClusterRetirement} decides when a restore may take the prefix from a cluster.
  *
  * @param generation names the directory of the cluster's objects; each restore starts a new one
  * @param clusterId empty until a broker has taken over a restored cluster

@@ -11,8 +11,7 @@ import java.util.UUID;
 /**
  * The content of an object under {@code owner/}.
  *
- * <p>A head that starts with {@code MKO1} is from format version 4, and has no history. A restore's
- * generation is 1,000 above every epoch that it finds, and becomes the leader epoch.
+ * <p>A head that starts with {@code MKO1} is from format version 4, and has no history.
  *
  * @param point the ID of a completely stored {@link RecoveryPoint}
  * @param timeMs when the directory last had that state

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  * The key of a {@link Head}, which is also its rank. Every head of one writer ranks above, or every
  * one below, those of another, so the order in which PUTs arrive cannot change who wins.
  *
- * @param generation raised by a restore or claim
+ * @param generation raised by a restore or claim. A restore uses its new leader epoch, which is
+ *     {@code LeaderEpochs.RESTORE_STEP} above every epoch that it finds.
  * @param term raised by each broker process that continues a generation
  * @param writer random; separates copies of a directory that start the same term
  * @param sequence raised for each PUT of one writer

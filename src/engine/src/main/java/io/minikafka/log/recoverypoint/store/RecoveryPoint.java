@@ -27,7 +27,7 @@ import java.util.UUID;
  * extent: id pack, u32 size of the pack, u32 position, u32 length, i64 checksum
  * </pre>
  *
- * <p>An extent's checksum is its CRC-32 followed by its CRC-32C.
+ * <p>{@link ExtentChecksum} defines an extent's checksum.
  *
  * @param manifest its time is that of the first snapshot with this content
  * @param files sorted by path
