@@ -34,17 +34,20 @@ final class GroupSection implements Section {
 
   @Override
   public void plan(Plan plan) throws IOException {
-    for (Declared group : declared) {
-      plan.check(group.item, () -> configure(plan, group.name, group.configs));
-    }
     List<String> others = list().stream().filter(name -> !names.containsKey(name)).toList();
+    var current = Prefetched.of(names.keySet(), this::configs);
+    for (Declared group : declared) {
+      plan.check(
+          group.item, () -> configure(plan, group.name, current.get(group.name), group.configs));
+    }
     for (String name : plan.toPrune("groups", "configured group", others, group -> group)) {
-      plan.checkPruning(() -> configure(plan, name, new DeclaredConfigs(Map.of(), Map.of())));
+      plan.checkPruning(
+          () -> configure(plan, name, configs(name), new DeclaredConfigs(Map.of(), Map.of())));
     }
   }
 
-  private void configure(Plan plan, String name, DeclaredConfigs wanted) throws IOException {
-    Configs before = configs(name);
+  private void configure(Plan plan, String name, Configs before, DeclaredConfigs wanted)
+      throws IOException {
     if (before.own().equals(wanted.values())) {
       return;
     }
@@ -72,8 +75,10 @@ final class GroupSection implements Section {
   @Override
   public List<Map<String, Object>> export(Consumer<String> warnings) throws IOException {
     List<Map<String, Object>> items = new ArrayList<>();
-    for (String name : list()) {
-      Map<String, String> own = configs(name).own();
+    List<String> groups = list();
+    var current = Prefetched.of(groups, this::configs);
+    for (String name : groups) {
+      Map<String, String> own = current.get(name).own();
       if (!own.isEmpty()) {
         Map<String, Object> item = new LinkedHashMap<>();
         item.put("name", name);

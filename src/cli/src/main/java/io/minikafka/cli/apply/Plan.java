@@ -56,12 +56,16 @@ final class Plan {
     try {
       check.run();
     } catch (IOException e) {
-      if (e instanceof CallFailedException call && FATAL.contains(call.code())) {
-        throw call;
+      if (isFatal(e)) {
+        throw (CallFailedException) e;
       }
       String message = String.valueOf(e.getMessage());
       errors.add(e instanceof LineException ? message : locate.apply(message));
     }
+  }
+
+  static boolean isFatal(IOException e) {
+    return e instanceof CallFailedException call && FATAL.contains(call.code());
   }
 
   /** Returns the resources to delete among those that the file does not name. */

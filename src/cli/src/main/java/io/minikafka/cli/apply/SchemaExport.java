@@ -2,6 +2,7 @@ package io.minikafka.cli.apply;
 
 import io.minikafka.admin.v1.SchemaDefinition;
 import io.minikafka.admin.v1.SchemaReference;
+import io.minikafka.admin.v1.SchemaServiceDescribeConfigResponse;
 import io.minikafka.admin.v1.SchemaVersion;
 import io.minikafka.cli.schema.SchemaClient;
 import io.minikafka.cli.schema.VersionKey;
@@ -15,7 +16,7 @@ import java.util.Set;
 
 /** The items for the latest version of each subject, and for the older ones that these refer to. */
 final class SchemaExport {
-  private final SchemaClient client;
+  private final Prefetched<String, SchemaServiceDescribeConfigResponse> configs;
   private final List<SchemaVersion> live;
   private final Map<String, SchemaVersion> latest = new HashMap<>();
 
@@ -23,9 +24,9 @@ final class SchemaExport {
    * @param live sorted by subject and version
    */
   SchemaExport(SchemaClient client, List<SchemaVersion> live) {
-    this.client = client;
     this.live = live;
     live.forEach(one -> latest.put(one.getSubject(), one));
+    this.configs = Prefetched.of(latest.keySet(), client::config);
   }
 
   List<Map<String, Object>> items() throws IOException {
@@ -75,7 +76,7 @@ final class SchemaExport {
   }
 
   private void addLevel(Map<String, Object> item, String subject) throws IOException {
-    String level = client.config(subject).getOwn().getCompatibility();
+    String level = configs.get(subject).getOwn().getCompatibility();
     if (!level.isEmpty()) {
       item.put("compatibility", level);
     }

@@ -25,6 +25,9 @@ import java.util.stream.Stream;
  * subject. The broker checks each as if those were already registered.
  */
 final class SchemaRegistrations {
+  /** Larger requests are not sent together, because the broker's memory for calls is small. */
+  private static final int MAX_PREFETCHED_BYTES = 16 << 10;
+
   private final SchemaClient client;
   private final Plan plan;
   private final Map<String, String> changedLevels;
@@ -32,6 +35,8 @@ final class SchemaRegistrations {
 
   /** The highest version of each subject, including the planned ones. */
   private final Map<String, Integer> highest = new HashMap<>();
+
+  private Prefetched<SchemaServiceVerifyRequest, Optional<SchemaServiceVerifyResponse>> verified;
 
   private enum State {
     UNSEEN,
@@ -66,6 +71,7 @@ final class SchemaRegistrations {
     this.client = client;
     this.plan = plan;
     this.changedLevels = changedLevels;
+    this.verified = Prefetched.of(List.of(), client::verify);
     existing.forEach(one -> highest.merge(one.getSubject(), one.getVersion(), Math::max));
   }
 
@@ -74,9 +80,27 @@ final class SchemaRegistrations {
       List<Node> nodes = bySubject.computeIfAbsent(schema.subject(), _ -> new ArrayList<>());
       nodes.add(new Node(schema, nodes));
     }
+    verified = Prefetched.of(verificationsIfUnchanged(), client::verify);
     for (List<Node> nodes : bySubject.values()) {
       visit(nodes.getLast());
     }
+  }
+
+  /** The requests that the plan will make if the broker has every schema of the file. */
+  private List<SchemaServiceVerifyRequest> verificationsIfUnchanged() {
+    List<Node> known =
+        bySubject.values().stream()
+            .flatMap(List::stream)
+            .filter(node -> highest.containsKey(node.declared.subject()))
+            .toList();
+    for (Node node : known) {
+      int named = node.declared.version();
+      node.version = named > 0 ? named : highest.getOrDefault(node.declared.subject(), 0);
+    }
+    return known.stream()
+        .map(this::verification)
+        .filter(request -> request.getSerializedSize() <= MAX_PREFETCHED_BYTES)
+        .toList();
   }
 
   private void visit(Node node) throws CallFailedException {
@@ -101,7 +125,7 @@ final class SchemaRegistrations {
       }
     }
     SchemaServiceVerifyRequest request = verification(node);
-    var result = client.verify(request).orElseGet(() -> unchecked(request.getSubject()));
+    var result = verified.get(request).orElseGet(() -> unchecked(request.getSubject()));
     if (result.getIncompatibilitiesCount() > 0) {
       throw new IOException(
           "the schema is incompatible with %s (%s): %s"

@@ -2,6 +2,7 @@ package io.minikafka.cli.apply;
 
 import io.minikafka.admin.v1.SchemaReference;
 import io.minikafka.admin.v1.SchemaServiceDeleteRequest;
+import io.minikafka.admin.v1.SchemaServiceDescribeConfigResponse;
 import io.minikafka.admin.v1.SchemaVersion;
 import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.command.CallFailedException;
@@ -65,8 +66,13 @@ final class SchemaSection implements Section {
     String defaultLevel =
         defaults != null ? defaults.level() : client.config("").getEffective().getCompatibility();
     Map<String, String> changedLevels = new HashMap<>();
+    var configs = Prefetched.of(subjects.keySet(), client::config);
     for (DeclaredSchema declared : subjects.values()) {
-      plan.check(declared.item(), () -> planLevel(plan, declared, defaultLevel, changedLevels));
+      plan.check(
+          declared.item(),
+          () ->
+              planLevel(
+                  plan, declared, configs.get(declared.subject()), defaultLevel, changedLevels));
     }
     new SchemaRegistrations(client, plan, existing, changedLevels).plan(schemas);
     Set<String> named = new HashSet<>(subjects.keySet());
@@ -92,9 +98,12 @@ final class SchemaSection implements Section {
   }
 
   private void planLevel(
-      Plan plan, DeclaredSchema declared, String defaultLevel, Map<String, String> changedLevels)
+      Plan plan,
+      DeclaredSchema declared,
+      SchemaServiceDescribeConfigResponse config,
+      String defaultLevel,
+      Map<String, String> changedLevels)
       throws IOException {
-    var config = client.config(declared.subject());
     String own = config.getOwn().getCompatibility();
     String before = config.getEffective().getCompatibility();
     String after = declared.level().isEmpty() ? defaultLevel : declared.level();
