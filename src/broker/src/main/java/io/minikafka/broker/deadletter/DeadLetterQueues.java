@@ -221,7 +221,7 @@ public final class DeadLetterQueues {
                   .topic(name)
                   .map(
                       topic ->
-                          LetterPage.read(group, topic, ranges, state.redriven, Optional.empty()))
+                          LetterPage.read(group, topic, ranges, state.redriven, PageUse.LISTING))
                   .orElse(Result.done(LetterPage.EMPTY));
           List<FailedPartition> failed =
               ranges.isEmpty()
@@ -345,7 +345,8 @@ public final class DeadLetterQueues {
             letter -> request.appendMissing && isTrusted(letter));
     return located.compose(
         topic ->
-            LetterPage.read(request.group, topic, ranges, state.redriven, signingKey())
+            LetterPage.read(
+                    request.group, topic, ranges, state.redriven, PageUse.redrive(signingKey()))
                 .compose(page -> redrive(caller, request, topic, page, plan, change)));
   }
 

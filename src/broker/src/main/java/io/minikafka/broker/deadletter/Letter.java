@@ -23,18 +23,17 @@ public record Letter(
     OptionalLong checksum,
     Optional<RecordId> recordId,
     boolean signed) {
-  static Letter of(
-      int partition, long offset, Origin origin, RawRecord record, Optional<String> signingKey) {
+  static Letter of(int partition, long offset, Origin origin, RawRecord record, PageUse use) {
     return new Letter(
         partition,
         offset,
         record.timestamp(),
         origin,
-        Origin.preview(record.key()),
-        Origin.preview(record.value()),
+        use.previews() ? Origin.preview(record.key()) : "",
+        use.previews() ? Origin.preview(record.value()) : "",
         checksumOf(record),
         RecordId.of(record),
-        signingKey.filter(key -> LetterSignature.isValid(key, record)).isPresent());
+        use.signingKey().filter(key -> LetterSignature.isValid(key, record)).isPresent());
   }
 
   public boolean hasCopy() {

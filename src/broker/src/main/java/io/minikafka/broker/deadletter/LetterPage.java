@@ -27,7 +27,11 @@ public record LetterPage(
     List<Letter> letters, Optional<LetterRange> scanned, List<LetterRange> remaining) {
   static final LetterPage EMPTY = new LetterPage(List.of(), Optional.empty(), List.of());
 
-  private static final int MAX_LETTERS = 100;
+  /**
+   * A group checks its limits once for each redrive, and each run of consecutive originals can
+   * split one of its ranges.
+   */
+  private static final int MAX_RUNS = 500;
 
   /** Ends a page in a topic that mostly has the letters of other groups. */
   private static final int MAX_READS = 64;
@@ -37,14 +41,13 @@ public record LetterPage(
    *
    * @param wanted empty for the whole topic
    * @param redriven see {@link ShareProtocol#redriven}
-   * @param signingKey empty to treat all letters as unsigned; only a redrive needs their signatures
    */
   static Result<LetterPage> read(
       String group,
       Topic topic,
       List<LetterRange> wanted,
       Map<PartitionId, CommittedOffset> redriven,
-      Optional<String> signingKey) {
+      PageUse use) {
     var none = new CommittedOffset(0, 0, 0, "");
     List<LetterRange> ranges = new ArrayList<>();
     for (LetterRange range : wanted.isEmpty() ? whole(topic) : wanted) {
@@ -81,7 +84,7 @@ public record LetterPage(
         new Target(topic, partition),
         ranges,
         redriven.getOrDefault(partition.id(), none),
-        signingKey);
+        use);
   }
 
   private static List<LetterRange> whole(Topic topic) {
@@ -95,23 +98,20 @@ public record LetterPage(
       Target target,
       List<LetterRange> ranges,
       CommittedOffset redriven,
-      Optional<String> signingKey) {
+      PageUse use) {
     LetterRange range = ranges.removeFirst();
-    List<Letter> letters = new ArrayList<>();
+    var letters = new Collected(use);
     List<Skipped> skipped = new ArrayList<>();
     RawRecord.Visitor collect =
         (offset, record) -> {
           Origin.parse(group, record)
               .filter(_ -> redriven.finishedBetween(offset, offset + 1) == 0)
               .ifPresent(
-                  origin ->
-                      letters.add(Letter.of(target.number(), offset, origin, record, signingKey)));
-          return letters.size() < MAX_LETTERS;
+                  origin -> letters.add(Letter.of(target.number(), offset, origin, record, use)));
+          return !letters.isFull();
         };
     long next = range.from();
-    for (int reads = 0;
-        reads < MAX_READS && next < range.to() && letters.size() < MAX_LETTERS;
-        reads++) {
+    for (int reads = 0; reads < MAX_READS && next < range.to() && !letters.isFull(); reads++) {
       next = RawRecord.scan(target, next, range.to(), collect, skipped::add);
     }
     for (Skipped gap : skipped) {
@@ -127,6 +127,27 @@ public record LetterPage(
     }
     return Result.done(
         new LetterPage(
-            letters, Optional.of(new LetterRange(range.partition(), range.from(), next)), ranges));
+            letters.all,
+            Optional.of(new LetterRange(range.partition(), range.from(), next)),
+            ranges));
+  }
+
+  private static final class Collected {
+    final List<Letter> all = new ArrayList<>();
+    private final PageUse use;
+    private int runs;
+
+    Collected(PageUse use) {
+      this.use = use;
+    }
+
+    void add(Letter letter) {
+      runs += all.isEmpty() || !letter.origin().follows(all.getLast().origin()) ? 1 : 0;
+      all.add(letter);
+    }
+
+    boolean isFull() {
+      return all.size() >= use.maxLetters() || runs >= MAX_RUNS;
+    }
   }
 }

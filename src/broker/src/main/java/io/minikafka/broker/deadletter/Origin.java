@@ -70,6 +70,11 @@ public record Origin(
     }
   }
 
+  /** Whether this record comes directly after the other, in the same partition. */
+  boolean follows(Origin other) {
+    return offset == other.offset + 1 && partition == other.partition && topic.equals(other.topic);
+  }
+
   /** The start of the last header of this name; empty if there is none. */
   static String header(RawRecord record, ByteBuffer wanted) {
     String[] found = {""};

@@ -123,7 +123,7 @@ record Redrive(
   }
 
   private CompletableFuture<Result<GroupResult>> mark(
-      List<OffsetRange> done, Map<PartitionId, List<Long>> records) {
+      List<OffsetRange> done, Map<PartitionId, List<OffsetRange>> records) {
     var request = new ShareRequest.Redrive(letters.partition().id(), done, records);
     return coordinator.ask(ticket -> new GroupEvent.Kafka(ticket, group, request));
   }

@@ -37,7 +37,7 @@ final class RedrivePlan {
   record Copy(Letter letter, Optional<Target> renamed, Target to) {}
 
   /** The records that are still in their topics. */
-  final Map<PartitionId, List<Long>> originals = new LinkedHashMap<>();
+  final Map<PartitionId, List<OffsetRange>> originals = new LinkedHashMap<>();
 
   final List<Copy> copies = new ArrayList<>();
 
@@ -98,9 +98,9 @@ final class RedrivePlan {
       return Optional.of(why);
     }
     if (found.equals(Result.done(true))) {
-      originals
-          .computeIfAbsent(source.partition().id(), _ -> new ArrayList<>())
-          .add(origin.offset());
+      append(
+          originals.computeIfAbsent(source.partition().id(), _ -> new ArrayList<>()),
+          origin.offset());
       return Optional.empty();
     }
     missing.add(letter.offset());
@@ -114,6 +114,11 @@ final class RedrivePlan {
     }
     copies.add(new Copy(letter, renamed, source));
     return access.check(Operation.WRITE, ResourceType.TOPIC, origin.topic());
+  }
+
+  private static void append(List<OffsetRange> ranges, long offset) {
+    boolean extendsLast = !ranges.isEmpty() && ranges.getLast().end() == offset;
+    ranges.add(new OffsetRange(extendsLast ? ranges.removeLast().first() : offset, offset + 1));
   }
 
   /** Looks in the topics that restores have made of the letter's topic. */

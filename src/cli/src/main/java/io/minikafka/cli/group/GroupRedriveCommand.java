@@ -119,7 +119,7 @@ final class GroupRedriveCommand extends ChangeCommand {
             .setAppendMissing(appendMissing)
             .setValidateOnly(validateOnly);
     var counts = new Counts(0, 0, 0, List.of());
-    try {
+    try (var _ = admin.keepConnections()) {
       do {
         var page = admin.groups(stub -> stub.redriveDeadLetters(request.build()));
         counts =

@@ -53,9 +53,11 @@ final class RedriveRules {
     request
         .records()
         .forEach(
-            (id, offsets) ->
+            (id, ranges) ->
                 delivery.change(
-                    id, partition -> offsets.forEach(at -> partition.reopen(at, at + 1))));
+                    id,
+                    partition ->
+                        ranges.forEach(range -> partition.reopen(range.first(), range.end()))));
     return new GroupResult.Done();
   }
 
@@ -115,7 +117,7 @@ final class RedriveRules {
 
   /** Each element of {@code reopened} can split a range of its partition. */
   private Optional<GroupResult.Refused> checkLimits(
-      Map<PartitionId, ? extends List<?>> reopened, long otherGrowth) {
+      Map<PartitionId, List<OffsetRange>> reopened, long otherGrowth) {
     long growth = otherGrowth;
     for (var entry : reopened.entrySet()) {
       if (group.offsets.get(entry.getKey()).orElseThrow().deliveries().size() >= MAX_RANGES) {

@@ -110,7 +110,8 @@ public sealed interface ShareRequest extends KafkaRequest {
    *     request
    * @param records the offsets of the original records, which the group receives again
    */
-  record Redrive(PartitionId letters, List<OffsetRange> done, Map<PartitionId, List<Long>> records)
+  record Redrive(
+      PartitionId letters, List<OffsetRange> done, Map<PartitionId, List<OffsetRange>> records)
       implements ShareRequest {}
 
   /**

@@ -103,18 +103,18 @@ class DeadLetterQueuesTest {
   void redriveReadsTheBatchOfItsOriginalsOnce() throws Exception {
     start("group.dead-letter-auto-create", "true");
     value(alterGroup(Caller.BROKER, "g", Map.of(COPY, "false")));
-    int batchBytes = 500_000;
+    int batchBytes = 900_000;
     try (var producer = broker.producer("batch.size", "1000000", "linger.ms", "60000")) {
-      for (int i = 0; i < 100; i++) {
-        var _ = producer.send(new ProducerRecord<>("t", new byte[batchBytes / 100]));
+      for (int i = 0; i < 1_000; i++) {
+        var _ = producer.send(new ProducerRecord<>("t", new byte[batchBytes / 1_000]));
       }
     }
-    work("g", 100, AcknowledgeType.REJECT);
-    await(() -> queues().written() == 100 && lag("g") == 0);
+    work("g", 1_000, AcknowledgeType.REJECT);
+    await(() -> queues().written() == 1_000 && lag("g") == 0);
     var validation = new DeadLetterQueues.RedriveRequest("g", List.of(), false, true);
     long before = broker.readBytes();
 
-    assertEquals(100, value(queues().redrive(Caller.BROKER, validation)).originals());
+    assertEquals(1_000, value(queues().redrive(Caller.BROKER, validation)).originals());
 
     assertEquals(1, (broker.readBytes() - before) / batchBytes);
   }
