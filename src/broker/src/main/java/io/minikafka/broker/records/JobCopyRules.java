@@ -32,6 +32,9 @@ public final class JobCopyRules {
 
   /** Tells which records of a schedule are jobs that wait. */
   public interface WaitingJobs {
+    /** The most records that one call may ask about. */
+    int MAX_RECORDS = 1_000;
+
     /** Keeps their order. */
     CompletableFuture<Result<List<Original>>> among(
         Caller caller, String schedule, List<Original> records);

@@ -39,6 +39,7 @@ final class LogScanner {
   private final StepTimer timer;
   private long position;
   private long readEnd;
+  private long firstEntryOffset;
   private long bytes;
   private long records;
 
@@ -77,6 +78,11 @@ final class LogScanner {
     return readEnd;
   }
 
+  /** Where the last scan's first entry begins. It is before the scan's start in a Kafka batch. */
+  long firstEntryOffset() {
+    return firstEntryOffset;
+  }
+
   /** The refusal for a range that was skipped as unreadable. */
   Refusal refusal(Skipped range) {
     return bucketFailure == null
@@ -95,6 +101,7 @@ final class LogScanner {
   /** Advances by at least one offset, and at most to {@code to}, which must have been visible. */
   void scan(Target target, long from, long to, int maxBytes, Visitor visitor) {
     position = from;
+    firstEntryOffset = from;
     timer.start();
     try {
       try {
@@ -260,6 +267,7 @@ final class LogScanner {
     if (headerAt < 0) {
       throw new CorruptEntryException(position, "the batch header is missing");
     }
+    firstEntryOffset = Math.min(firstEntryOffset, batch.offset());
     int flags = TransactionFlags.of(in, headerAt);
     TransactionOutcome outcome =
         flags == 0 ? TransactionOutcome.NONE : outcome(BatchMarker.read(in, headerAt), stable);

@@ -46,12 +46,17 @@ final class MatchQueue implements LogScanner.Visitor {
     long from;
     long next;
     long bytes;
+
+    /** The start of the Kafka batch that the window begins in, or else of the window. */
+    long entryFrom;
+
     long firstRank = Long.MIN_VALUE;
     boolean overflowed;
 
     Window(long from) {
       this.from = from;
       this.next = from;
+      this.entryFrom = from;
     }
   }
 
@@ -144,6 +149,7 @@ final class MatchQueue implements LogScanner.Visitor {
     } finally {
       open.next = scanner.position();
     }
+    open.entryFrom = Math.min(open.entryFrom, scanner.firstEntryOffset());
     open.bytes += scanner.bytes() - bytesBefore;
     if (open.next < range.to) {
       return;
@@ -156,7 +162,9 @@ final class MatchQueue implements LogScanner.Visitor {
       windowOffsets = Math.max(1, windowOffsets / 2);
       range.stoppedEarly();
     } else if (open.bytes < WINDOW_BYTES / 2 && hits.size() <= capacity / 2) {
-      windowOffsets = Math.min(Integer.MAX_VALUE, 2 * windowOffsets);
+      // The rest of a batch is read anyway.
+      long grown = Math.max(2 * windowOffsets, Math.min(open.from - open.entryFrom, capacity));
+      windowOffsets = Math.min(Integer.MAX_VALUE, grown);
     }
   }
 

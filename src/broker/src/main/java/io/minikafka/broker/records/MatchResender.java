@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,8 +23,8 @@ import java.util.function.Consumer;
  * Resends the matches of one short search, in order. Used once.
  *
  * <ol>
- *   <li>The search runs to its end and is closed. It fixed the ends of its ranges when it started,
- *       so copies in the same topic are never found.
+ *   <li>The search runs to its end. It fixed the ends of its ranges when it started, so copies in
+ *       the same topic are never found.
  *   <li>The matches are sent in windows, each after the one before it has ended.
  *   <li>If the first fails, the call is refused. If a later one fails, the call returns the exact
  *       count and leaves that match in the remaining ranges, where the next call meets it first.
@@ -57,7 +58,8 @@ final class MatchResender {
   }
 
   /**
-   * @param search in the order of offsets, with a limit on its results
+   * @param search in the order of offsets, with a limit on its results. It stays open until the
+   *     end, because its memory covers the matches.
    * @param onEnd runs after the last record that is sent, even after a cancellation
    */
   MatchResender(
@@ -101,7 +103,6 @@ final class MatchResender {
                 unsent.add(new Original(record.partition(), record.offset(), record.timestamp())));
     skipped.addAll(page.skipped());
     if (page.end().isPresent()) {
-      search.close();
       then(selector.select(List.copyOf(unsent)), selected -> onSelected(selected, page));
     } else {
       collect();
@@ -112,8 +113,12 @@ final class MatchResender {
     switch (selected) {
       case Result.Refused<List<Original>>(Refusal why) -> result.complete(Result.refused(why));
       case Result.Done<List<Original>>(var kept) -> {
-        unsent.stream().filter(match -> !kept.contains(match)).forEach(omitted::add);
-        unsent.retainAll(kept);
+        if (kept.size() < unsent.size()) {
+          omitted.addAll(unsent);
+          omitted.removeAll(Set.copyOf(kept));
+          unsent.clear();
+          unsent.addAll(kept);
+        }
         sendNext(last);
       }
     }

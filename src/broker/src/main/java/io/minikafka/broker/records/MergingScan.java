@@ -21,9 +21,6 @@ final class MergingScan implements ScanOrder {
 
   private static final int MAX_PARTITION_HITS = 64;
 
-  /** More spare memory would not help: this holds the records of a large batch. */
-  private static final int MAX_SPARE_BYTES = 8 << 20;
-
   /** A queued position, and its offset during a read. */
   private static final int HIT_BYTES = 80;
 
@@ -59,7 +56,7 @@ final class MergingScan implements ScanOrder {
     for (ScanRange range : filled) {
       var matches = new MatchQueue(range, backward, capacity, scanner, shown, filter);
       partitions.add(matches);
-      if (copyBytes >= 2 * ReadAhead.TYPICAL_BYTES) {
+      if (copyBytes >= 2 * RecordPreview.TYPICAL_BYTES) {
         int number = range.target.number();
         readAheads.put(
             matches,
@@ -67,12 +64,6 @@ final class MergingScan implements ScanOrder {
                 matches, copyBytes, timer, record -> results.copy(shown.moveTo(number, record))));
       }
     }
-  }
-
-  /** The spare memory that a search can use. */
-  static long usefulBytes(Search search) {
-    long results = Math.min(search.limits().records(), MAX_SPARE_BYTES / ReadAhead.TYPICAL_BYTES);
-    return search.order() == Search.Order.ANY ? 0 : results * ReadAhead.TYPICAL_BYTES;
   }
 
   @Override
@@ -103,7 +94,10 @@ final class MergingScan implements ScanOrder {
       return;
     }
     ReadAhead readAhead = readAheads.get(partition);
-    RecordPreview copy = readAhead == null ? null : readAhead.take(hit.from(), results.wanted());
+    RecordPreview copy =
+        readAhead == null
+            ? null
+            : readAhead.take(hit.from(), results.wanted(), partitions.size() + 1);
     if (copy == null) {
       loadAlone(partition.range.target, hit);
     } else {

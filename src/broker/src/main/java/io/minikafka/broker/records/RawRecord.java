@@ -5,6 +5,7 @@ import io.minikafka.broker.records.Skipped.Reason;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.BatchMarker;
+import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordView;
@@ -127,6 +128,28 @@ public record RawRecord(
     long hash = EntriesHash.add(EntriesHash.start(1), out.getLong(at + Entry.LENGTH));
     BatchMarker.produced(timestamp, (int) bytes, 1, EntriesHash.finish(hash)).write(out, 0);
     return BatchCheck.version1(Bytes.of(out.flip()));
+  }
+
+  /**
+   * Joins native entries into one batch. It is not validated like a native producer's batch,
+   * because Kafka allows any bytes in header names.
+   *
+   * @param entries little-endian, each from index 0 to its limit
+   */
+  public static CheckedBatch join(List<ByteBuffer> entries, SegmentAllocator memory) {
+    int bytes = entries.stream().mapToInt(ByteBuffer::limit).sum();
+    ByteBuffer out = memory.allocate(BatchMarker.BYTES + bytes).asByteBuffer();
+    out.order(ByteOrder.LITTLE_ENDIAN).position(BatchMarker.BYTES);
+    long hash = EntriesHash.start(entries.size());
+    long latestMs = Long.MIN_VALUE;
+    for (ByteBuffer entry : entries) {
+      hash = EntriesHash.add(hash, entry.getLong(Entry.LENGTH));
+      latestMs = Math.max(latestMs, Entry.timestamp(entry, 0));
+      out.put(entry);
+    }
+    BatchMarker.produced(latestMs, bytes, entries.size(), EntriesHash.finish(hash)).write(out, 0);
+    return new CheckedBatch(
+        out.clear(), 0, out.capacity(), entries.size(), latestMs, -1, -1, (short) -1, -1);
   }
 
   /** The size of this record as a native entry. */

@@ -13,12 +13,6 @@ import org.jspecify.annotations.Nullable;
  * time.
  */
 final class ReadAhead {
-  /** The objects of a held copy, beyond those that its own estimate counts. */
-  private static final int ENTRY_BYTES = 400;
-
-  /** The heap for the copy of a small record. */
-  static final int TYPICAL_BYTES = 1 << 10;
-
   private static final int FIRST_COUNT = 4;
   private static final int GROWTH = 4;
 
@@ -32,6 +26,9 @@ final class ReadAhead {
 
   /** Whether the pass in progress has run out of memory or time. */
   private boolean limited;
+
+  /** Whether any pass has ended early. Later ones then grow only in steps. */
+  private boolean wasLimited;
 
   ReadAhead(
       MatchQueue matches,
@@ -48,15 +45,19 @@ final class ReadAhead {
    * Returns the copy of the next match. Null if the pass could not read it, or did not reach it.
    *
    * @param wanted the results that the search may still return
+   * @param partitions how many have results left
    */
-  @Nullable RecordPreview take(long offset, long wanted) {
+  @Nullable RecordPreview take(long offset, long wanted, int partitions) {
     if (!copies.containsKey(offset)) {
-      read(offset, Math.min(count, wanted));
+      read(offset, Math.min(count, wanted), wanted / partitions);
     }
     return remove(offset);
   }
 
-  private void read(long nextOffset, long maxCount) {
+  /**
+   * @param likelyCount how many results the search will probably take from this partition
+   */
+  private void read(long nextOffset, long maxCount, long likelyCount) {
     List<Long> offsets = matches.nextOffsets(maxCount, offset -> !copies.containsKey(offset));
     int countBefore = copies.size();
     limited = false;
@@ -68,9 +69,11 @@ final class ReadAhead {
     int added = copies.size() - countBefore;
     if (limited || added < offsets.size()) {
       count = Math.max(1, added / 2);
+      wasLimited = true;
     } else {
       long fitting = maxBytes * copies.size() / bytes;
-      count = Math.max(1, Math.min(GROWTH * count, fitting - fitting / 8));
+      long grown = Math.max(GROWTH * count, wasLimited ? 0 : likelyCount);
+      count = Math.max(1, Math.min(grown, fitting - fitting / 8));
     }
   }
 
@@ -104,6 +107,6 @@ final class ReadAhead {
   }
 
   private static long heapBytes(RecordPreview copy) {
-    return (long) ENTRY_BYTES + copy.heapBytes();
+    return (long) RecordPreview.HELD_BYTES + copy.heapBytes();
   }
 }

@@ -35,6 +35,17 @@ public final class RecordAccess {
   /** The position of a search in one partition. */
   private static final int PARTITION_BYTES = 250;
 
+  /** More spare memory would not help: this holds the records of a large batch. */
+  private static final int MAX_SPARE_BYTES = 8 << 20;
+
+  /** The heap for one match of a resend, while it waits and while its copy is in flight. */
+  private static final int MATCH_BYTES = 250;
+
+  /** The matches of one resend take at most this part of the memory. */
+  private static final int MATCHES_DIVISOR = 8;
+
+  private static final int MAX_MATCHES = 10_000;
+
   private static final String REMEDY = ", or raise the heap size (-Xmx)";
 
   private final Topics topics;
@@ -68,13 +79,23 @@ public final class RecordAccess {
   }
 
   public Result<Feed<SearchPage>> search(Caller caller, Search search) {
+    return search(caller, search, 0);
+  }
+
+  /**
+   * @param callerBytes the heap that the caller holds until it closes the search
+   */
+  private Result<Feed<SearchPage>> search(Caller caller, Search search, long callerBytes) {
     return locator
         .topic(search.topic())
         .flatMap(topic -> ranges(topic, search))
         .flatMap(
             ranges -> {
               long bytes =
-                  (long) PARTITION_BYTES * ranges.size() + SearchResults.PAGE_BYTES + bytes(search);
+                  (long) PARTITION_BYTES * ranges.size()
+                      + SearchResults.PAGE_BYTES
+                      + bytes(search)
+                      + callerBytes;
               long spare = spareBytes(search, bytes);
               ShownRecord shown = shown(caller, search.display(), search.topic());
               return this.<Feed<SearchPage>>admit(
@@ -122,7 +143,14 @@ public final class RecordAccess {
   private long spareBytes(Search search, long neededBytes) {
     long memory = memoryBytes();
     long offered = Math.max(memory / MAX_CALLS, memory / 4 - searches.used() - tails.used());
-    return Math.clamp(offered - neededBytes, 0, MergingScan.usefulBytes(search));
+    return Math.clamp(offered - neededBytes, 0, usefulBytes(search));
+  }
+
+  /** A live tail gets none, because it would never return it. */
+  private static long usefulBytes(Search search) {
+    long results =
+        Math.min(search.limits().records(), MAX_SPARE_BYTES / RecordPreview.TYPICAL_BYTES);
+    return search.follow() ? 0 : results * RecordPreview.TYPICAL_BYTES;
   }
 
   /** The heap for the expressions of a search, and for one result. */
@@ -214,7 +242,20 @@ public final class RecordAccess {
         change -> resender.resend(caller, from, to, change));
   }
 
-  /** The same for the results of a search, which must be few and in the order of their offsets. */
+  /** How many results of a topic one call of {@link #resendMatches} may send at present. */
+  public int maxMatches(String topic) {
+    int most =
+        topics.topic(topic).filter(JobCopyRules::isSchedule).isPresent()
+            ? JobCopyRules.WaitingJobs.MAX_RECORDS
+            : MAX_MATCHES;
+    return Math.clamp(memoryBytes() / MATCHES_DIVISOR / MATCH_BYTES, 100, most);
+  }
+
+  /**
+   * Appends copies of the results of a search, in the order of their offsets.
+   *
+   * @param search limited to {@link #maxMatches}
+   */
   public CompletableFuture<Result<ResentMatches>> resendMatches(
       Caller caller, Search search, Destination to) {
     return dependencies.audit.change(
@@ -224,7 +265,11 @@ public final class RecordAccess {
         to.validateOnly(),
         change ->
             resender.resendMatches(
-                caller, search.topic(), () -> search(caller, search), to, change));
+                caller,
+                search.topic(),
+                () -> search(caller, search, search.limits().records() * MATCH_BYTES),
+                to,
+                change));
   }
 
   /** Finds out which hashes placed a topic's newest keys. Refused if those cannot be read. */

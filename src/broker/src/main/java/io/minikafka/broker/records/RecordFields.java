@@ -82,6 +82,10 @@ final class RecordFields implements KafkaRecords.ByteSink {
     headersAt = position;
   }
 
+  boolean isKafka() {
+    return kafka;
+  }
+
   /** Moves before the first header. */
   void rewindHeaders() {
     position = headersAt;

@@ -36,6 +36,12 @@ public record RecordPreview(
   /** Stands for the objects around the bytes of a record or header. */
   private static final int OVERHEAD_BYTES = 100;
 
+  /** The objects of a preview that waits for its turn, beyond those in {@link #heapBytes}. */
+  static final int HELD_BYTES = 400;
+
+  /** The whole heap for the preview of a small record. */
+  static final int TYPICAL_BYTES = 1 << 10;
+
   private static final int MAX_HEADERS = 100;
 
   /** The first bytes of something that has {@code length} in all. */

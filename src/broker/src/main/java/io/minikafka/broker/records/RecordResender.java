@@ -9,19 +9,16 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.JobCopyRules.Original;
 import io.minikafka.broker.records.RecordAccess.Location;
 import io.minikafka.caller.Caller;
-import io.minikafka.partition.AppendResult;
-import io.minikafka.partition.AppendResult.Appended;
-import io.minikafka.partition.Durability;
+import io.minikafka.codec.Bytes;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.TopicOrigin;
 import io.minikafka.topic.Topic;
 import java.lang.foreign.Arena;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends copies of stored records. One window of them is in flight at a time, which limits their
@@ -38,7 +37,7 @@ final class RecordResender {
   private static final System.Logger LOG = System.getLogger(RecordResender.class.getName());
 
   /** A window ends with the record that reaches this size. */
-  private static final int WINDOW_BYTES = 256 << 10;
+  private static final int WINDOW_BYTES = 1 << 20;
 
   private final Locator locator;
   private final RecordAccess.Dependencies dependencies;
@@ -48,17 +47,13 @@ final class RecordResender {
   /** Completes when the last request has ended. Guarded by this. */
   private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-  /**
-   * @param onSent runs if the copy was appended, even after a cancellation
-   */
+  /** The records of one call go from one topic to another. */
   private record Request(
-      Caller caller,
-      Target source,
-      long offset,
-      Topic topic,
-      Destination to,
-      KeyPlacement keys,
-      Runnable onSent) {}
+      Caller caller, Topic source, Topic topic, Destination to, KeyPlacement keys) {
+    boolean isWithinQuota() {
+      return RecordResender.isWithinQuota(caller, to);
+    }
+  }
 
   RecordResender(Locator locator, RecordAccess.Dependencies dependencies, JobCopyRules jobRules) {
     this.jobRules = jobRules;
@@ -83,20 +78,21 @@ final class RecordResender {
                       .detail("partition", from.partition())
                       .detail("offset", from.offset()));
         };
-    return request(caller, from, to, new KeyPlacement(), onSent)
+    var record = new Original(from.partition(), from.offset(), 0);
+    return request(caller, from.topic(), to, new KeyPlacement())
         .compose(
             request ->
                 enqueue(
                     () ->
-                        checkJob(caller, request.source, request.offset, request.topic)
-                            .thenCompose(checked -> checked.compose(_ -> sendOne(request)))));
+                        checkJob(caller, from, to.topic())
+                            .thenCompose(
+                                checked ->
+                                    checked.compose(_ -> sendOne(request, record, onSent)))));
   }
 
-  /** Runs on the executor, whichever thread has checked the job. */
-  private CompletableFuture<Result<AppendedRecord>> sendOne(Request request) {
-    return CompletableFuture.completedFuture(List.of(Result.done(request)))
-        .thenComposeAsync(one -> sendWindow(one, () -> true), dependencies.executor())
-        .thenApply(List::getFirst);
+  private CompletableFuture<Result<AppendedRecord>> sendOne(
+      Request request, Original record, Runnable onSent) {
+    return sendWindow(request, List.of(record), onSent).thenApply(List::getFirst);
   }
 
   /**
@@ -144,16 +140,15 @@ final class RecordResender {
       Audit.Change change) {
     AtomicInteger sent = new AtomicInteger();
     var keys = new KeyPlacement();
-    BooleanSupplier withinQuota = () -> to.quota().delayMs(caller.principal()) == 0;
+    BooleanSupplier withinQuota = () -> isWithinQuota(caller, to);
     MatchResender.Sender sender =
-        matches -> {
-          List<Result<Request>> requests =
-              matches.stream()
-                  .map(match -> new Location(topic, match.partition(), match.offset()))
-                  .map(from -> request(caller, from, to, keys, sent::incrementAndGet))
-                  .toList();
-          return enqueue(() -> sendWindow(requests, withinQuota));
-        };
+        matches ->
+            switch (request(caller, topic, to, keys)) {
+              case Result.Done<Request>(Request request) ->
+                  enqueue(() -> sendWindow(request, matches, sent::incrementAndGet));
+              case Result.Refused<Request>(Refusal why) ->
+                  CompletableFuture.completedFuture(List.of(Result.refused(why)));
+            };
     Runnable onEnd =
         () -> {
           if (sent.get() > 0) {
@@ -199,16 +194,15 @@ final class RecordResender {
                     : Result.done(target.topic()));
   }
 
-  private Result<Request> request(
-      Caller caller, Location from, Destination to, KeyPlacement keys, Runnable onSent) {
+  private static boolean isWithinQuota(Caller caller, Destination to) {
+    return to.quota().delayMs(caller.principal()) == 0;
+  }
+
+  private Result<Request> request(Caller caller, String from, Destination to, KeyPlacement keys) {
     return writable(to)
         .flatMap(
             topic ->
-                locator
-                    .locate(from.topic(), from.partition())
-                    .map(
-                        source ->
-                            new Request(caller, source, from.offset(), topic, to, keys, onSent)));
+                locator.topic(from).map(source -> new Request(caller, source, topic, to, keys)));
   }
 
   private synchronized <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> window) {
@@ -224,129 +218,107 @@ final class RecordResender {
   }
 
   /**
-   * Returns the outcomes of the first requests, at least one. None starts after a known failure.
+   * Returns the outcomes of the first records, at least one.
+   *
+   * @param onSent runs for each copy that was appended, even after a cancellation
    */
   @SuppressWarnings("MustBeClosedChecker") // The arena is closed when the appends have ended.
   private CompletableFuture<List<Result<AppendedRecord>>> sendWindow(
-      List<Result<Request>> requests, BooleanSupplier withinQuota) {
+      Request request, List<Original> records, Runnable onSent) {
     Arena arena = Arena.ofShared();
-    var bytes = new AtomicInteger();
-    List<CompletableFuture<Result<AppendedRecord>>> outcomes = new ArrayList<>();
-    Deque<Result<RecordCopy>> copies = new ArrayDeque<>();
-    for (int i = 0; i < requests.size(); i++) {
-      // An exception must not skip the closing of the arena.
-      outcomes.add(
-          CompletableFuture.completedFuture(requests.subList(i, requests.size()))
-              .thenCompose(rest -> sendFirst(rest, copies, arena, bytes)));
-      if (outcomes.stream().anyMatch(RecordResender::hasFailed)
-          || bytes.get() >= WINDOW_BYTES
-          || !withinQuota.getAsBoolean()) {
-        break;
-      }
-    }
-    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+    var window = new Window(request, arena);
+    return CompletableFuture.completedFuture(records)
+        .thenComposeAsync(window::send, dependencies.executor())
         // Closing a shared arena stops every thread briefly; not on a flush thread.
         .whenCompleteAsync((_, _) -> arena.close(), dependencies.executor())
-        .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList());
-  }
-
-  private static boolean hasFailed(CompletableFuture<Result<AppendedRecord>> outcome) {
-    return outcome.isDone()
-        && (outcome.isCompletedExceptionally() || outcome.join() instanceof Result.Refused<?>);
-  }
-
-  /**
-   * @param copies those of the first requests, if an earlier one has read them
-   */
-  private CompletableFuture<Result<AppendedRecord>> sendFirst(
-      List<Result<Request>> requests,
-      Deque<Result<RecordCopy>> copies,
-      Arena arena,
-      AtomicInteger windowBytes) {
-    return requests
-        .getFirst()
-        .compose(
-            request -> {
-              if (copies.isEmpty()) {
-                List<Request> run = fromSamePartition(request.source, requests);
-                copies.addAll(read(run, arena, WINDOW_BYTES - windowBytes.get()));
-              }
-              return copies
-                  .remove()
-                  .compose(
-                      copy -> {
-                        windowBytes.addAndGet(copy.bytes());
-                        return append(request, copy);
-                      });
+        .thenApply(
+            outcomes -> {
+              outcomes.stream()
+                  .filter(one -> one instanceof Result.Done<?>(AppendedRecord.Done _))
+                  .forEach(_ -> onSent.run());
+              return outcomes;
             });
   }
 
-  private static List<Request> fromSamePartition(Target source, List<Result<Request>> requests) {
-    List<Request> run = new ArrayList<>();
-    for (Result<Request> next : requests) {
-      if (!(next instanceof Result.Done<Request>(Request request))
-          || !request.source.partition().id().equals(source.partition().id())) {
-        break;
+  /** Copies records up to the one that fails, or that reaches the window's size or the quota. */
+  private final class Window {
+    private final Request request;
+    private final Arena arena;
+    private final CopyBatches batches;
+    private Optional<Refusal> refusal = Optional.empty();
+    private boolean isFull;
+
+    Window(Request request, Arena arena) {
+      this.request = request;
+      this.arena = arena;
+      this.batches = new CopyBatches(arena);
+    }
+
+    CompletableFuture<List<Result<AppendedRecord>>> send(List<Original> records) {
+      for (int next = 0; next < records.size() && isOpen(); ) {
+        int partition = records.get(next).partition();
+        List<Long> offsets =
+            records.subList(next, records.size()).stream()
+                .takeWhile(record -> record.partition() == partition)
+                .map(Original::offset)
+                .toList();
+        switch (Locator.in(request.source, partition)) {
+          case Result.Done<Target>(Target source) ->
+              OffsetReader.readEach(source, offsets, (_, record) -> add(source, record));
+          case Result.Refused<Target>(Refusal why) -> refusal = Optional.of(why);
+        }
+        next += offsets.size();
       }
-      run.add(request);
+      Stream<Result<AppendedRecord>> refused = refusal.stream().map(Result::refused);
+      return (request.to.validateOnly() ? batches.validated() : batches.append())
+          .thenApply(outcomes -> Stream.concat(outcomes.stream(), refused).toList());
     }
-    return run;
-  }
 
-  /** Copies the first records in one pass, up to the one that fails or reaches the size. */
-  private List<Result<RecordCopy>> read(List<Request> run, Arena arena, int maxBytes) {
-    List<Result<RecordCopy>> copies = new ArrayList<>();
-    var bytes = new AtomicInteger();
-    Target source = run.getFirst().source;
-    OffsetReader.readEach(
-        source,
-        run.stream().map(Request::offset).toList(),
-        (index, record) -> {
-          Topic to = run.get(index).topic;
-          copies.add(
-              record.map(
-                  in -> new RecordCopy(in, timestampOfCopy(source, to, in.timestamp), arena)));
-          return copies.getLast() instanceof Result.Done<RecordCopy>(RecordCopy copy)
-              && bytes.addAndGet(copy.bytes()) < maxBytes;
-        });
-    return copies;
-  }
-
-  private CompletableFuture<Result<AppendedRecord>> append(Request request, RecordCopy copy) {
-    if (copy.batch() instanceof BatchCheck.Refused(String reason)) {
-      return Result.refusedFuture(BrokerError.MESSAGE_TOO_LARGE, reason);
+    private boolean isOpen() {
+      return refusal.isEmpty() && !isFull;
     }
-    return partition(request, copy)
-        .map(number -> new Target(request.topic, request.topic.partitions().get(number)))
-        .compose(to -> append(request, (CheckedBatch) copy.batch(), to));
-  }
 
-  private static CompletableFuture<Result<AppendedRecord>> append(
-      Request request, CheckedBatch batch, Target to) {
-    Optional<AppendResult.Refused> objection = to.partition().checkAppend(batch);
-    if (objection.isPresent() || request.to.validateOnly()) {
-      return CompletableFuture.completedFuture(
-          objection.isPresent()
-              ? report(request, to, objection.get())
-              : Result.done(new AppendedRecord.Checked(to.number())));
+    private boolean add(Target source, Result<RecordFields> read) {
+      refusal =
+          switch (read) {
+            case Result.Done<RecordFields>(RecordFields in) ->
+                add(source, RawRecord.of(in, timestampOfCopy(source, request.topic, in.timestamp)));
+            case Result.Refused<RecordFields>(Refusal why) -> Optional.of(why);
+          };
+      isFull = batches.bytes() >= WINDOW_BYTES || !request.isWithinQuota();
+      return isOpen();
     }
-    request.to.quota().charge(request.caller.principal(), batch.bytes());
-    CompletableFuture<AppendResult> appended = new CompletableFuture<>();
-    to.partition().append(batch, Durability.TOPIC, appended::complete);
-    return appended.thenApply(result -> report(request, to, result));
+
+    private Optional<Refusal> add(Target source, RawRecord record) {
+      return switch (record.toBatch(arena)) {
+        case BatchCheck.Refused(String reason) ->
+            Optional.of(Refusal.of(BrokerError.MESSAGE_TOO_LARGE, reason));
+        case CheckedBatch copy ->
+            switch (partition(request, source, record.key())) {
+              case Result.Done<Integer>(Integer partition) -> add(partition, copy);
+              case Result.Refused<Integer>(Refusal why) -> Optional.of(why);
+            };
+      };
+    }
+
+    private Optional<Refusal> add(int partition, CheckedBatch copy) {
+      Optional<Refusal> refused =
+          batches.add(new Target(request.topic, request.topic.partitions().get(partition)), copy);
+      if (refused.isEmpty() && !request.to.validateOnly()) {
+        request.to.quota().charge(request.caller.principal(), copy.bytes());
+      }
+      return refused;
+    }
   }
 
-  private Result<Integer> partition(Request request, RecordCopy copy) {
+  private Result<Integer> partition(Request request, Target source, @Nullable ByteBuffer key) {
     Topic topic = request.topic;
-    if (request.to.partition().isPresent() || hasSamePartitions(request.source.topic(), topic)) {
-      return Result.done(request.to.partition().orElse(request.source.number()));
+    if (request.to.partition().isPresent() || hasSamePartitions(request.source, topic)) {
+      return Result.done(request.to.partition().orElse(source.number()));
     }
-    return copy.key()
-        .map(key -> request.keys.partition(topic, key))
-        .orElseGet(
-            () ->
-                Result.done(
-                    Integer.remainderUnsigned(turn.getAndIncrement(), topic.partitions().size())));
+    return key == null
+        ? Result.done(Integer.remainderUnsigned(turn.getAndIncrement(), topic.partitions().size()))
+        : request.keys.partition(topic, Bytes.of(key).toArray());
   }
 
   /**
@@ -359,18 +331,5 @@ final class RecordResender {
             || (TopicIds.isRestored(source.id())
                 && source.name().startsWith(target.name() + TopicOrigin.REPLACED));
     return related && source.partitions().size() == target.partitions().size();
-  }
-
-  private static Result<AppendedRecord> report(Request request, Target to, AppendResult result) {
-    return switch (result) {
-      case AppendResult.Refused refused ->
-          Result.refused(refused.error(), to.text() + ": " + refused.message());
-      case Appended done -> {
-        request.onSent.run();
-        yield Result.done(
-            new AppendedRecord.Done(
-                to.number(), done.baseOffset(), done.appendTime(), done.reached()));
-      }
-    };
   }
 }

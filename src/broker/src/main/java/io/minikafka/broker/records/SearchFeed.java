@@ -62,7 +62,7 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
     this.scanner = new LogScanner(search.visibility(), stepTimer);
     var limit = new TimeLimit(timers::nanoTime);
     this.filter = new RecordFilter(search.conditions(), search.display(), limit);
-    this.results = new SearchResults(search, limit);
+    this.results = new SearchResults(search, limit, spareBytes);
     this.order =
         search.order() == Search.Order.ANY
             ? new SequentialScan(search, this.ranges, scanner, shown, filter, results)
@@ -108,8 +108,8 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
     // would wait a thousand times for each slow search.
     long turnStartNanos = timers.nanoTime();
     do {
-      boolean idle = !read();
-      Optional<End> end = idle && !search.follow() ? Optional.of(End.COMPLETE) : reachedLimit();
+      boolean idle = mayRead() && !read();
+      Optional<End> end = end(idle);
       if (end.isPresent() || isDue(idle)) {
         response.complete(Result.done(Optional.of(page(end))));
         return;
@@ -120,6 +120,18 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
       }
     } while (timers.nanoTime() - turnStartNanos < StepTimer.STEP_NANOS);
     resume(response);
+  }
+
+  /** The results of the last read go first, if they fill a response or end the search. */
+  private boolean mayRead() {
+    return results.isEmpty() || (!results.isFull() && reachedLimit().isEmpty());
+  }
+
+  private Optional<End> end(boolean idle) {
+    if (results.hasLaterPage()) {
+      return Optional.empty();
+    }
+    return idle && !search.follow() ? Optional.of(End.COMPLETE) : reachedLimit();
   }
 
   private boolean read() {
@@ -144,7 +156,7 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
 
   private Optional<End> reachedLimit() {
     Search.Limits limits = search.limits();
-    if (results.matched() >= limits.records()) {
+    if (results.wanted() <= 0) {
       return Optional.of(End.MAX_RECORDS);
     }
     boolean late = timers.nanoTime() - startNanos >= limits.nanos();
@@ -175,7 +187,7 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
         new SearchPage.Progress(
             scanner.bytes(),
             scanner.records(),
-            results.matched(),
+            results.matchedWithNextPage(),
             totalOffsets,
             remainingOffsets(),
             filter.undecoded(),

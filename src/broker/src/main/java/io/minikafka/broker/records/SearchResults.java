@@ -3,12 +3,17 @@ package io.minikafka.broker.records;
 import io.minikafka.broker.match.ColumnText;
 import io.minikafka.broker.match.RecordSource;
 import io.minikafka.broker.match.TimeLimit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Collects the next response of a search. One thread at a time. */
+/**
+ * Collects the next responses of a search. With spare memory it holds several, so that one read of
+ * a large batch serves them all. One thread at a time.
+ */
 final class SearchResults {
   /** A response is sent once it has this size, so it exceeds it by one record at most. */
   static final int PAGE_BYTES = 48 << 10;
@@ -18,15 +23,30 @@ final class SearchResults {
   private final Search.Limits limits;
   private final TimeLimit timeLimit;
   private final List<Function<RecordSource, ColumnText>> columns;
-  private final List<RecordPreview> records = new ArrayList<>();
-  private final List<Skipped> skipped = new ArrayList<>();
-  private int bytes;
-  private long matched;
+  private final long maxHeldBytes;
 
-  SearchResults(Search search, TimeLimit timeLimit) {
+  /** Never empty. All but the last are full. */
+  private final Deque<Page> pages = new ArrayDeque<>(List.of(new Page()));
+
+  /** The heap of the pages after the first. */
+  private long heldBytes;
+
+  private long matched;
+  private long returned;
+
+  private static final class Page {
+    final List<RecordPreview> records = new ArrayList<>();
+    final List<Skipped> skipped = new ArrayList<>();
+    int bytes;
+    int heldBytes;
+  }
+
+  SearchResults(Search search, TimeLimit timeLimit, long spareBytes) {
     this.limits = search.limits();
     this.timeLimit = timeLimit;
     this.columns = search.columns().stream().map(column -> column.asColumn(timeLimit)).toList();
+    this.maxHeldBytes =
+        spareBytes - RecordPreview.maxHeapBytes(limits.payloadBytes(), columns.size());
   }
 
   void add(ShownRecord record) {
@@ -39,39 +59,65 @@ final class SearchResults {
   }
 
   void add(RecordPreview copy) {
-    records.add(copy);
-    bytes += copy.heapBytes();
+    pageFor(copy.heapBytes()).records.add(copy);
     matched++;
   }
 
   void add(Skipped range) {
-    skipped.add(range);
-    bytes += SKIPPED_BYTES;
+    pageFor(SKIPPED_BYTES).skipped.add(range);
   }
 
-  long matched() {
-    return matched;
+  /** Counts the bytes of a new item, and returns its page. */
+  private Page pageFor(int bytes) {
+    if (pages.getLast().bytes >= PAGE_BYTES) {
+      pages.add(new Page());
+    }
+    Page page = pages.getLast();
+    page.bytes += bytes;
+    if (hasLaterPage()) {
+      page.heldBytes += bytes + RecordPreview.HELD_BYTES;
+      heldBytes += bytes + RecordPreview.HELD_BYTES;
+    }
+    return page;
   }
 
-  /** The results that the search may still return. */
+  /** The results up to the end of the next response. */
+  long matchedWithNextPage() {
+    return returned + pages.getFirst().records.size();
+  }
+
+  /** The results that the search may still find. */
   long wanted() {
     return limits.records() - matched;
   }
 
   boolean isEmpty() {
-    return bytes == 0;
+    return pages.getFirst().bytes == 0;
   }
 
+  /** Whether the next response is complete. */
   boolean isFull() {
-    return bytes >= PAGE_BYTES || matched >= limits.records();
+    return pages.getFirst().bytes >= PAGE_BYTES || wanted() <= 0;
+  }
+
+  /** Whether the read in progress may add another result. */
+  boolean hasSpace() {
+    return !isFull() || (wanted() > 0 && heldBytes < maxHeldBytes);
+  }
+
+  boolean hasLaterPage() {
+    return pages.size() > 1;
   }
 
   SearchPage take(
       SearchPage.Progress progress, Optional<SearchPage.End> end, List<Search.Range> remaining) {
-    var page = new SearchPage(List.copyOf(records), List.copyOf(skipped), progress, end, remaining);
-    records.clear();
-    skipped.clear();
-    bytes = 0;
-    return page;
+    Page page = pages.removeFirst();
+    if (pages.isEmpty()) {
+      pages.add(new Page());
+    }
+    heldBytes -= pages.getFirst().heldBytes;
+    returned += page.records.size();
+    return new SearchPage(
+        List.copyOf(page.records), List.copyOf(page.skipped), progress, end, remaining);
   }
 }

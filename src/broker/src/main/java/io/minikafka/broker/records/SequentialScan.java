@@ -76,7 +76,12 @@ final class SequentialScan implements ScanOrder {
               return true;
             }
             results.add(record);
-            return !results.isFull();
+            // A read cannot start inside a Kafka batch, so stopping there would repeat it.
+            if (fields.isKafka() ? results.hasSpace() : !results.isFull()) {
+              return true;
+            }
+            range.stoppedEarly();
+            return false;
           }
 
           @Override
@@ -88,9 +93,6 @@ final class SequentialScan implements ScanOrder {
       scanner.scan(range.target, range.from, range.to, range.nextReadBytes(), visitor);
     } finally {
       range.from = scanner.position();
-    }
-    if (results.isFull()) {
-      range.stoppedEarly();
     }
   }
 

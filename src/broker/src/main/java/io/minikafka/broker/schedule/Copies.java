@@ -6,10 +6,6 @@ import io.minikafka.broker.schedule.Window.Job;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.record.BatchMarker;
-import io.minikafka.record.CheckedBatch;
-import io.minikafka.record.EntriesHash;
-import io.minikafka.record.Entry;
 import io.minikafka.record.Partitioner;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
@@ -98,7 +94,7 @@ final class Copies {
   }
 
   private void add(Job job, RawRecord record, Arena arena) {
-    ByteBuffer entry = allocate(arena, job.bytes());
+    ByteBuffer entry = arena.allocate(job.bytes()).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
     record.writeEntry(entry);
     byte[] key = Bytes.of(Objects.requireNonNull(record.key())).toArray();
     int partition = Partitioner.MURMUR2.partition(key, target.partitions().size());
@@ -114,7 +110,8 @@ final class Copies {
                   target
                       .partitions()
                       .get(partition)
-                      .appendUnchecked(batch(copies, arena))
+                      .appendUnchecked(
+                          RawRecord.join(copies.stream().map(Copy::entry).toList(), arena))
                       .thenAcceptAsync(result -> onAppended(partition, copies, result), executor));
             });
     return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
@@ -139,23 +136,6 @@ final class Copies {
     return batches;
   }
 
-  /**
-   * Not validated like a native producer's batch, because Kafka allows any bytes in header names.
-   */
-  private static CheckedBatch batch(List<Copy> copies, Arena arena) {
-    int bytes = copies.stream().mapToInt(copy -> copy.job.bytes()).sum();
-    ByteBuffer out = allocate(arena, BatchMarker.BYTES + bytes).position(BatchMarker.BYTES);
-    long hash = EntriesHash.start(copies.size());
-    for (Copy copy : copies) {
-      hash = EntriesHash.add(hash, copy.entry.getLong(Entry.LENGTH));
-      out.put(copy.entry);
-    }
-    long latestMs = copies.getLast().job.position().dueMs();
-    BatchMarker.produced(latestMs, bytes, copies.size(), EntriesHash.finish(hash)).write(out, 0);
-    return new CheckedBatch(
-        out.clear(), 0, out.capacity(), copies.size(), latestMs, -1, -1, (short) -1, -1);
-  }
-
   private void onAppended(int partition, List<Copy> copies, AppendResult result) {
     if (result instanceof AppendResult.Refused(Refusal why)) {
       refuse(partition, why.error(), why.message());
@@ -167,9 +147,5 @@ final class Copies {
   private void refuse(int partition, BrokerError error, String cause) {
     String message = "cannot append to %s-%d: %s".formatted(target.name(), partition, cause);
     problem = Optional.of(Refusal.of(error, message));
-  }
-
-  private static ByteBuffer allocate(Arena arena, int bytes) {
-    return arena.allocate(bytes).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
   }
 }

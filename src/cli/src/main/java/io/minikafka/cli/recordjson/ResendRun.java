@@ -24,6 +24,14 @@ import java.util.concurrent.locks.LockSupport;
 public final class ResendRun {
   private static final int MAX_NOTES = 20;
 
+  /**
+   * A lost response leaves the records of one call uncertain, so the calls start small. They grow
+   * with the count, because each reads its first batch again.
+   */
+  private static final int MIN_CALL_RECORDS = 100;
+
+  private static final int MAX_CALL_RECORDS = 10_000;
+
   /** After these, the broker may have appended records that it could not report. */
   private static final Set<Status.Code> UNCERTAIN =
       Set.of(
@@ -40,6 +48,7 @@ public final class ResendRun {
           UnevaluatedReason.UNEVALUATED_REASON_WRONG_FORMAT);
 
   private final RecordServiceResendRequest.Builder request;
+  private final long wanted;
   private final Map<Object, String> notes = new LinkedHashMap<>();
   private List<SearchRange> remaining = List.of();
   private long sent;
@@ -50,11 +59,17 @@ public final class ResendRun {
 
   public ResendRun(RecordServiceResendRequest first) {
     this.request = first.toBuilder();
+    long max = first.getSearch().getMaxRecords();
+    this.wanted = max == 0 ? Long.MAX_VALUE : max;
   }
 
   /** Makes one call, or waits a second for the quota. Returns whether more are needed. */
   public boolean step(RecordServiceBlockingStub records) {
     uncertain = false;
+    request
+        .getSearchBuilder()
+        .setMaxRecords(
+            Math.min(wanted - sent, Math.clamp(sent, MIN_CALL_RECORDS, MAX_CALL_RECORDS)));
     try {
       add(records.resend(request.build()));
     } catch (StatusRuntimeException e) {
@@ -73,11 +88,8 @@ public final class ResendRun {
     sent += response.getSentCount();
     omittedJobs += response.getOmittedJobCount();
     remaining = response.getRemainingList();
-    var search = request.getSearchBuilder();
-    long wanted = search.getMaxRecords();
-    done = remaining.isEmpty() || (wanted > 0 && wanted == response.getSentCount());
-    search.setMaxRecords(Math.max(0, wanted - response.getSentCount()));
-    search.clearLastOffsets().clearRanges().addAllRanges(remaining);
+    done = remaining.isEmpty() || sent >= wanted;
+    request.getSearchBuilder().clearLastOffsets().clearRanges().addAllRanges(remaining);
 
     for (SkippedRange range : response.getSkippedList()) {
       note(range, range.getMessage());
@@ -149,6 +161,9 @@ public final class ResendRun {
         + " to "
         + request.getTopic()
         + (omittedJobs > 0 ? "; " + describeOmitted(omittedJobs) : "")
-        + (uncertain ? "; up to 100 more may have been sent" : "");
+        + (uncertain
+            ? "; up to %s may have been sent"
+                .formatted(Counted.grouped(request.getSearch().getMaxRecords(), "more record"))
+            : "");
   }
 }

@@ -40,8 +40,9 @@ import java.util.stream.Stream;
 
 /** The calls of RecordService that append, for one caller. Never blocks. */
 record ProduceCalls(ControlPlane controls, Caller caller) {
-  // The limits of one Resend. A client that loses the response is unsure about this many records.
-  private static final int MAX_RESENT = 100;
+  /** A client that loses the response of a Resend is unsure about this many records. */
+  private static final int DEFAULT_RESENT = 100;
+
   private static final int MAX_SEARCH_MS = 1_000;
 
   CompletableFuture<Result<RecordServiceProduceResponse>> produce(
@@ -212,7 +213,10 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     long wanted = given.getMaxRecords();
     var search =
         given.toBuilder()
-            .setMaxRecords(wanted == 0 ? MAX_RESENT : Math.min(wanted, MAX_RESENT))
+            .setMaxRecords(
+                wanted == 0
+                    ? DEFAULT_RESENT
+                    : Math.min(wanted, controls.records().maxMatches(given.getTopic())))
             .setMaxDuration(Durations.fromMillis(MAX_SEARCH_MS))
             .setMaxPayloadBytes(1)
             .clearColumns();

@@ -10,17 +10,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.util.Timestamps;
+import io.minikafka.PartitionId;
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.RecordServiceResendRequest;
+import io.minikafka.admin.v1.RecordServiceResendResponse;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
+import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.caller.Caller;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.serde.ClientHash;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ordered searches and resends do not read a stored batch again for each of its records. */
+/** Searches and resends do not read a stored batch again for each of its records. */
 @Timeout(120)
 class BatchReadsTest {
   @TempDir static Path data;
@@ -116,17 +126,123 @@ class BatchReadsTest {
   void resendReadsABatchOnceToSearchAndOnceToCopy() {
     fill("failed", 1, "gzip", 100, _ -> 2_000);
     broker.createTopic("retry", 1);
-    var calls = new ProduceCalls(broker.controls(), Caller.BROKER);
-    var request = RecordServiceResendRequest.newBuilder().setTopic("retry").setSearch(in("failed"));
     long onePass = bytesReadBy(() -> find(in("failed")));
 
     long resend =
-        bytesReadBy(
-            () -> assertEquals(100, value(calls.resend(request.build()).join()).getSentCount()));
+        bytesReadBy(() -> assertEquals(100, resend(in("failed"), "retry").getSentCount()));
 
     assertTrue(resend < 3 * onePass, () -> resend / onePass + " passes");
     assertEquals(
         find(in("failed")).stream().map(FoundRecord::getValue).toList(),
         find(in("retry")).stream().map(FoundRecord::getValue).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "zstd"})
+  void forwardSearchReadsABatchForManyResponses(String codec) {
+    String topic = "forward-" + codec;
+    fill(topic, 1, codec, 4_000, _ -> 100);
+    long onePass = bytesReadBy(() -> find(in(topic).setKey(text("absent"))));
+    List<RecordServiceSearchResponse> pages = new ArrayList<>();
+
+    long read = bytesReadBy(() -> records.start(in(topic)).forEachRemaining(pages::add));
+
+    // A slow step reads its batch again.
+    assertTrue(read < 6 * onePass, () -> read / onePass + " passes");
+    long count = 0;
+    for (RecordServiceSearchResponse page : pages) {
+      assertTrue(page.getRecordsCount() < 300, "the responses stay small");
+      for (FoundRecord found : page.getRecordsList()) {
+        assertEquals(count++, found.getOffset());
+      }
+      assertEquals(count, page.getProgress().getMatchedRecords());
+    }
+    assertEquals(4_000, count);
+  }
+
+  @Test
+  void aSearchThatReachesALimitReturnsWhatItHolds() {
+    fill("limited", 1, "none", 12_000, _ -> 200);
+    for (var search :
+        List.of(in("limited").setMaxRecords(1_234), in("limited").setMaxScannedBytes(1))) {
+      RecordServiceSearchResponse found = records.search(search);
+
+      long next = found.getRemaining(0).getFromOffset();
+      assertEquals(LongStream.range(0, next).boxed().toList(), LocalRecords.offsets(found));
+    }
+  }
+
+  @Test
+  void resendCopiesManyRecordsPerCallInFewBatches() {
+    fill("many", 1, "zstd", 3_000, _ -> 100);
+    broker.createTopic("copies", 3, "max.message.bytes", "20000");
+    long onePass = bytesReadBy(() -> find(in("many").setKey(text("absent"))));
+    var batches = broker.metrics().get("minikafka.produced.batches");
+    double batchesBefore = batches.meter().measure().iterator().next().getValue();
+
+    long read =
+        bytesReadBy(
+            () -> {
+              var search = in("many").setMaxRecords(3_000);
+              var response = resend(search, "copies");
+              assertTrue(response.getSentCount() > 100, response::toString);
+              // A slow search ends its call early.
+              while (response.getRemainingCount() > 0) {
+                search.clearRanges().addAllRanges(response.getRemainingList());
+                response = resend(search, "copies");
+              }
+            });
+
+    assertTrue(read < 10 * onePass, () -> read / onePass + " passes");
+    double written = batches.meter().measure().iterator().next().getValue() - batchesBefore;
+    assertTrue(written < 100, () -> written + " batches");
+    var expected = find(in("many")).stream().sorted(Comparator.comparing(it -> partition(it, 3)));
+    assertEquals(
+        expected.map(it -> List.of(partition(it, 3), it.getKey(), it.getValue())).toList(),
+        find(in("copies")).stream()
+            .map(it -> List.of(it.getPartition(), it.getKey(), it.getValue()))
+            .toList());
+  }
+
+  @Test
+  void joinedCopiesEndBeforeTheFirstOneForAnOfflinePartition(@TempDir Path directory) {
+    try (var other = EmbeddedBroker.start(directory)) {
+      UUID id = other.createTopic("to", 2);
+      other.createTopic("from", 1);
+      var local = new LocalRecords(other);
+      local.append("to", 1, keyedFor(1));
+      local.append("to", 0, keyedFor(0));
+      local.append("from", 0, keyedFor(0), keyedFor(0), keyedFor(1), keyedFor(0));
+      other.stop();
+      other.failToOpen(LogFiles.log(LogFiles.partition(directory, new PartitionId(id, 1)), 0));
+      other.restart();
+      var request = RecordServiceResendRequest.newBuilder().setTopic("to").setSearch(in("from"));
+
+      var response =
+          value(new ProduceCalls(other.controls(), Caller.BROKER).resend(request.build()).join());
+
+      assertEquals(2, response.getSentCount());
+      assertEquals(2, response.getRemaining(0).getFromOffset());
+    }
+  }
+
+  /** A record whose key belongs to this one of two partitions. */
+  private static NewRecord keyedFor(int partition) {
+    return IntStream.range(0, 100)
+        .mapToObj(i -> utf8("k" + i))
+        .filter(key -> ClientHash.MURMUR2.partition(key, 2) == partition)
+        .map(key -> LocalRecords.record(0, key, utf8("v")))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static int partition(FoundRecord record, int partitions) {
+    return ClientHash.MURMUR2.partition(utf8("k" + record.getOffset()), partitions);
+  }
+
+  private static RecordServiceResendResponse resend(
+      RecordServiceSearchRequest.Builder search, String to) {
+    var request = RecordServiceResendRequest.newBuilder().setTopic(to).setSearch(search).build();
+    return value(new ProduceCalls(broker.controls(), Caller.BROKER).resend(request).join());
   }
 }

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 public final class ScheduleAdministration {
   private static final System.Logger LOG = System.getLogger(ScheduleAdministration.class.getName());
 
-  private static final int MAX_SELECTED = 1_000;
+  private static final int MAX_SELECTED = JobCopyRules.WaitingJobs.MAX_RECORDS;
 
   /** A listing's window takes this part of the memory for searches. */
   private static final int WINDOW_DIVISOR = 4;
