@@ -43,6 +43,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +118,17 @@ class ConfirmedDialogsIT {
 
     assertEquals(one.expected, one.state.get());
     browser.sees(one.outcome).assertNoErrors();
+  }
+
+  @Test
+  void aRateInTheUrlIsSetAndAnUntouchedOneIsKept() {
+    visitor.change("/ui/quotas/set", "user", "linked", "produce", "1", "fetch", "2");
+    browser.open("/ui/quotas/set?user=linked&produce=4").sees("Produce rate");
+    visitor.change("/ui/quotas/set", "user", "linked", "fetch", "3");
+
+    browser.press("Set quota").sees("Set the quota of linked.");
+
+    assertEquals(List.of(4L, 3L), rates("linked"));
   }
 
   static Stream<Case> topics() {
@@ -352,6 +364,17 @@ class ConfirmedDialogsIT {
             "Set the quota of rates.",
             () -> rates("rates"),
             List.of(3L, 0L)),
+        new Case(
+            "default-rates",
+            () -> {
+              visitor.change("/ui/quotas/set", "produce", "1GiB", "fetch", "2GiB");
+              browser.open("/ui/quotas").pressIn("(default)", "Edit").fill("fetch", "");
+            },
+            () -> {},
+            "Set quota",
+            "Set the default quota.",
+            () -> rates(""),
+            List.of(1L << 30, 0L)),
         new Case(
             "member",
             () -> {

@@ -270,9 +270,8 @@ class TruthfulConsoleIT {
             "a quota for an unknown user",
             () ->
                 browser
-                    .open("/ui/quotas/set")
-                    .fill("user", "mallory")
-                    .fill("produce", "1MiB")
+                    .open("/ui/quotas/set?user=mallory&produce=1MiB")
+                    .sees("Produce rate")
                     .press("Set quota"),
             WARNING,
             "user 'mallory'"),

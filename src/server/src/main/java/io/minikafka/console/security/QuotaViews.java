@@ -17,6 +17,7 @@ import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.text.Units;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** Lists, sets and deletes byte-rate quotas. An empty user name stands for the default. */
@@ -24,16 +25,15 @@ public final class QuotaViews {
   private static final Url QUOTAS = Url.of("quotas");
   private static final Url SET = Url.of("quotas/set");
   private static final String DEFAULT = "(default)";
+  private static final String STORED = "stored-";
 
   private QuotaViews() {}
 
   public static Page list(Request request) {
-    var quotas =
-        QuotaServiceGrpc.newBlockingStub(request.admin())
-            .list(QuotaServiceListRequest.getDefaultInstance());
+    List<Quota> quotas = quotas(request);
     var page = new Page("Quotas");
     var table =
-        new Table<>("quotas", quotas.getQuotasList())
+        new Table<>("quotas", quotas)
             .text(
                 "User",
                 quota ->
@@ -43,7 +43,7 @@ public final class QuotaViews {
             .number("Produce", quota -> rate(quota.getProduceBytesPerSecond()))
             .number("Fetch", quota -> rate(quota.getFetchBytesPerSecond()))
             .ifEmpty("Set one to limit how many bytes per second a user may produce or fetch.");
-    if (quotas.getQuotasList().stream().anyMatch(quota -> !quota.getWarning().isEmpty())) {
+    if (quotas.stream().anyMatch(quota -> !quota.getWarning().isEmpty())) {
       table.text("Warning", quota -> Cell.text(quota.getWarning()).toned(Tone.WARNING));
     }
     page.action(Link.action("Set quota", SET).primary());
@@ -51,17 +51,19 @@ public final class QuotaViews {
     return page.add(table.paged(request.url()));
   }
 
+  private static List<Quota> quotas(Request request) {
+    return QuotaServiceGrpc.newBlockingStub(request.admin())
+        .list(QuotaServiceListRequest.getDefaultInstance())
+        .getQuotasList();
+  }
+
   private static Cell rate(long bytesPerSecond) {
     return Cell.rate(bytesPerSecond).when(bytesPerSecond > 0);
   }
 
   private static Cell actions(Quota quota) {
-    Url edit =
-        SET.with("user", quota.getUser())
-            .with("produce", exact(quota.getProduceBytesPerSecond()))
-            .with("fetch", exact(quota.getFetchBytesPerSecond()));
     return Cell.actions(
-        Link.action("Edit", edit),
+        Link.action("Edit", SET.with("user", quota.getIsDefault() ? DEFAULT : quota.getUser())),
         Link.action("Delete", Url.of("quotas/delete").with("user", quota.getUser())).dangerous());
   }
 
@@ -70,29 +72,48 @@ public final class QuotaViews {
   }
 
   public static Dialog askSet(Request request) {
-
-    return new Dialog("Set a quota", QUOTAS)
-        .add(
-            Field.text("user", "User")
-                .filledWith(request.query("user"))
-                .explained(
-                    "Leave it empty for the default, which applies to each user without a rate."))
-        .add(
-            Field.text("produce", "Produce rate")
-                .filledWith(request.query("produce"))
-                .explained(hint(request, "produce")))
-        .add(
-            Field.text("fetch", "Fetch rate")
-                .filledWith(request.query("fetch"))
-                .explained(hint(request, "fetch")))
-        .submit("Set quota");
+    Quota stored = stored(request);
+    var dialog =
+        new Dialog("Set a quota", QUOTAS)
+            .add(
+                Field.text("user", "User")
+                    .filledWith(request.query("user"))
+                    .explained(
+                        "Leave it empty for the default, which applies to each user without a rate."));
+    addRate(request, dialog, "produce", "Produce rate", stored.getProduceBytesPerSecond());
+    addRate(request, dialog, "fetch", "Fetch rate", stored.getFetchBytesPerSecond());
+    return dialog.submit("Set quota");
   }
 
-  private static String hint(Request request, String rate) {
-    return "Bytes per second, such as 10MiB. "
-        + (request.query(rate).isEmpty()
+  /** The quota that the URL names. It has no rates if there is none. */
+  private static Quota stored(Request request) {
+    String named = request.query("user");
+    List<Quota> all = named.isEmpty() ? List.of() : quotas(request);
+    return all.stream()
+        .filter(quota -> quota.getUser().equals(user(named)))
+        .findFirst()
+        .orElse(Quota.getDefaultInstance());
+  }
+
+  /** A rate in the URL is a proposal, so the dialog carries the stored rate to compare it with. */
+  private static void addRate(
+      Request request, Dialog dialog, String name, String label, long storedRate) {
+    // After an error, the fields keep their text, and so must the rate that it is compared with.
+    String stored = request.form().getOrDefault(STORED + name, exact(storedRate));
+    String hint =
+        stored.isEmpty()
             ? "If it is empty, this rate stays as it is."
-            : "Clear it to remove this rate.");
+            : "Clear it to remove this rate.";
+    dialog
+        .add(
+            Field.text(name, label)
+                .filledWith(request.query(name).isEmpty() ? stored : request.query(name))
+                .explained("Bytes per second, such as 10MiB. " + hint))
+        .carry(STORED + name, stored);
+  }
+
+  private static String user(String name) {
+    return name.equals(DEFAULT) ? "" : name;
   }
 
   public static Response set(Request request) {
@@ -101,20 +122,19 @@ public final class QuotaViews {
     if (produce == 0 && fetch == 0) {
       throw Request.invalid("Give a produce rate, a fetch rate or both.");
     }
-    String typed = UserNames.parse(request.field("user"));
-    String user = typed.equals(DEFAULT) ? "" : typed;
+    String user = user(UserNames.parse(request.field("user")));
     QuotaServiceSetResponse response = set(request, edited(request, change(user, produce, fetch)));
     return new Response.Redirect(QUOTAS, "Set " + name(user) + ".")
         .warning(response.getQuota().getWarning())
         .warnings(response.getWarningsList());
   }
 
-  /** Keeps a rate whose field is untouched, because the form may not show its current value. */
+  /** Omits a rate that the form does not change, because it may have been set since. */
   private static QuotaServiceSetRequest.Builder edited(
       Request request, QuotaServiceSetRequest.Builder change) {
-    boolean sameUser = change.getUser().equals(request.query("user"));
+    boolean sameUser = change.getUser().equals(user(request.query("user")));
     Predicate<String> untouched =
-        rate -> request.field(rate).strip().equals(sameUser ? request.query(rate) : "");
+        rate -> request.field(rate).strip().equals(sameUser ? request.field(STORED + rate) : "");
     if (untouched.test("produce")) {
       change.clearProduceBytesPerSecond();
     }
