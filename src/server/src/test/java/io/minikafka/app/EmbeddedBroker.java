@@ -264,6 +264,16 @@ public final class EmbeddedBroker implements AutoCloseable {
     bench.disk.beforeForce = _ -> action.run();
   }
 
+  /** Runs the action on the thread that reads a file of this name. */
+  public void beforeEachRead(String name, Runnable action) {
+    bench.disk.beforeRead =
+        file -> {
+          if (file.endsWith(name)) {
+            action.run();
+          }
+        };
+  }
+
   /** The bytes that the broker has read from its files. */
   public long readBytes() {
     return bench.disk.readBytes.get();

@@ -20,6 +20,7 @@ final class SteeredDisk extends ForwardingDisk {
   volatile Hand beforeOpen = file -> {};
   volatile Hand beforeForce = file -> {};
   volatile Hand beforeWrite = file -> {};
+  volatile Hand beforeRead = file -> {};
 
   final AtomicLong readBytes = new AtomicLong();
 
@@ -58,6 +59,7 @@ final class SteeredDisk extends ForwardingDisk {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
+      beforeRead.on(path);
       int bytes = file.read(target, position);
       readBytes.addAndGet(Math.max(0, bytes));
       return bytes;

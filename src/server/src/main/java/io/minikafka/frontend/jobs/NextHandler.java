@@ -136,23 +136,20 @@ final class NextHandler {
 
   private static void deliver(JobCall call, Job<MultiMap> job) {
     // A call that has ended has abandoned its request, so this one is still open.
-    call.onEnd(job.value()::release);
-    call.step(
+    var writer = new ValueWriter(call, job.value());
+    call.onEnd(
         () -> {
-          // The login, the ACLs or the lease may have ended during the wait.
-          authorize(call);
-          call.checkLease();
-          send(call, job);
+          if (!call.response().headers().contains(JobHeaders.RECEIPT)) {
+            job.giveBack().run();
+          }
         });
-    if (!call.response().headers().contains(JobHeaders.RECEIPT)) {
-      job.giveBack().run();
-    }
+    // A failed read must not leave the job's headers in the error's response.
+    call.step(() -> writer.read(0, first -> send(call, job, writer, first)));
   }
 
-  private static void send(JobCall call, Job<MultiMap> job) {
-    var writer = new ValueWriter(call, job.value());
-    // A failed read must not leave the job's headers in the error's response.
-    Buffer first = writer.read(0);
+  private static void send(JobCall call, Job<MultiMap> job, ValueWriter writer, Buffer first) {
+    // The login or the ACLs may have ended during the wait.
+    authorize(call);
     call.response()
         .headers()
         .add("Content-Type", "application/octet-stream")

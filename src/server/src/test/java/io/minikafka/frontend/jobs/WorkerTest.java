@@ -23,8 +23,10 @@ import io.minikafka.result.Result;
 import io.minikafka.security.Quotas;
 import io.minikafka.security.TestAcls;
 import io.minikafka.suite.Poll;
+import io.vertx.core.Context;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -37,8 +39,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
@@ -66,6 +70,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class WorkerTest {
   private static final String RECORDS = "/v1/topics/jobs/records";
+  private static final String SPILL_FILE = "response.tmp";
   private static final String[] NO_RETRY_DELAY = {"group.defaults", "share.retry.backoff.ms=0"};
 
   @TempDir Path directory;
@@ -262,9 +267,35 @@ class WorkerTest {
     long others = memory.limitBytes() / 2;
     memory.addAnswers(others);
     assertFalse(memory.hasSpaceFor(huge.length()));
+    Set<Boolean> onEventLoop = ConcurrentHashMap.newKeySet();
+    broker.beforeEachRead(SPILL_FILE, () -> onEventLoop.add(Context.isOnEventLoopThread()));
     assertTrue(huge.equals(worker.take().body()));
     memory.releaseAnswers(others);
     assertEquals(0, memory.failedSpills());
+    assertEquals(Set.of(false), onEventLoop);
+  }
+
+  @Test
+  void temporaryFileThatCannotBeReadUsesNoAttempt() throws Exception {
+    try (var producer =
+        broker.producer("compression.type", "zstd", "max.request.size", "20000000")) {
+      producer.send(record("x".repeat(12_000_000))).get();
+    }
+    var memory = broker.server().memory();
+    long others = memory.limitBytes() / 2;
+    memory.addAnswers(others);
+    broker.beforeEachRead(
+        SPILL_FILE,
+        () -> {
+          throw new UncheckedIOException(new IOException("Input/output error"));
+        });
+    HttpResponse<String> failed = worker.next("60s").join();
+    memory.releaseAnswers(others);
+    broker.beforeEachRead(SPILL_FILE, () -> {});
+
+    assertEquals(503, failed.statusCode());
+    assertEquals("absent", header(failed, JobHeaders.RECEIPT));
+    assertEquals("1", header(worker.take(), JobHeaders.ATTEMPT));
   }
 
   @Test
