@@ -575,12 +575,7 @@ public final class Topics {
   private CompletableFuture<Result<TopicEntry>> finishDeletion(
       CompletableFuture<Result<TopicChanges.Deleted>> gone, boolean validateOnly) {
     CompletableFuture<Result<TopicEntry>> answer = new CompletableFuture<>();
-    answer.whenComplete(
-        (outcome, failure) -> {
-          if (answer.isCancelled()) {
-            gone.cancel(false);
-          }
-        });
+    Futures.propagateCancellation(answer, gone);
     gone.thenCompose(
             outcome ->
                 outcome.compose(

@@ -143,7 +143,7 @@ public final class BuiltInRegistry {
                     Futures.cause(failure) instanceof RegistryException refused
                         ? Result.refusedFuture(refused.toRefusal())
                         : CompletableFuture.failedFuture(failure));
-    var _ = result.whenComplete((_, _) -> call.cancel(false));
+    Futures.propagateCancellation(result, call);
     return result;
   }
 

@@ -2,6 +2,7 @@ package io.minikafka.broker.groups;
 
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.time.Instant;
@@ -104,13 +105,7 @@ final class LagFeed implements Feed<LagReport> {
                     });
               }
             });
-    var _ =
-        response.whenComplete(
-            (report, failure) -> {
-              if (response.isCancelled()) {
-                reading.cancel(false);
-              }
-            });
+    Futures.propagateCancellation(response, reading);
   }
 
   private synchronized Optional<LagReport> first(Instant at, GroupPage page) {

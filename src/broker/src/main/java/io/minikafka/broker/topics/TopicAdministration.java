@@ -16,6 +16,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
@@ -704,24 +705,15 @@ public final class TopicAdministration {
       Supplier<@Nullable TopicEntry> before,
       Consumer<TopicEntry> onChanged,
       CompletableFuture<Result<TopicEntry>> change) {
-    CompletableFuture<Result<TopicDescription>> answer =
-        change.thenApply(
-            outcome ->
-                outcome.map(
-                    entry -> {
-                      if (!validateOnly && isChange(before.get(), entry)) {
-                        log(caller, what, entry);
-                        onChanged.accept(entry);
-                      }
-                      return describe(entry, validateOnly);
-                    }));
-    answer.whenComplete(
-        (outcome, failure) -> {
-          if (answer.isCancelled()) {
-            change.cancel(false);
+    return Futures.map(
+        change,
+        entry -> {
+          if (!validateOnly && isChange(before.get(), entry)) {
+            log(caller, what, entry);
+            onChanged.accept(entry);
           }
+          return describe(entry, validateOnly);
         });
-    return answer;
   }
 
   private TopicDescription describe(TopicEntry entry, boolean validateOnly) {

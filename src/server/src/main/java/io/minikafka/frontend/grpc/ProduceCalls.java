@@ -26,6 +26,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.LogMessages;
 import io.minikafka.frontend.grpc.convert.RecordMessages;
 import io.minikafka.frontend.grpc.convert.SearchRequests;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Throttle;
@@ -35,7 +36,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The calls of RecordService that append, for one caller. Never blocks. */
@@ -113,7 +113,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             record.getHeadersList().stream().map(LogMessages::header).toList());
     if (key ? request.hasKeyJson() : request.hasValueJson()) {
       JsonField json = key ? request.getKeyJson() : request.getValueJson();
-      return map(
+      return Futures.map(
           SchemaCalls.encode(
               controls,
               caller,
@@ -161,7 +161,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     if (request.hasPartition()) {
       append.setPartition(request.getPartition());
     }
-    return map(
+    return Futures.map(
         AppendCalls.appendWithinQuota(controls, caller, append.build()),
         done ->
             response(
@@ -196,7 +196,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             request.hasPartition(),
             request.getPartition(),
             request.getValidateOnly());
-    return map(
+    return Futures.map(
         AppendCalls.withinQuota(quota(), caller, () -> controls.records().resend(caller, from, to)),
         done -> response(done, List.of()));
   }
@@ -226,7 +226,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             request.hasPartition(),
             request.getPartition(),
             request.getValidateOnly());
-    return map(
+    return Futures.map(
         AppendCalls.withinQuota(
             quota(),
             caller,
@@ -254,14 +254,6 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
 
   private Throttle quota() {
     return controls.security().quotas().produce();
-  }
-
-  /** Passes a cancellation on to the operation. */
-  private static <T, U> CompletableFuture<Result<U>> map(
-      CompletableFuture<Result<T>> operation, Function<T, U> convert) {
-    CompletableFuture<Result<U>> converted = operation.thenApply(result -> result.map(convert));
-    var _ = converted.whenComplete((_, _) -> operation.cancel(false));
-    return converted;
   }
 
   private static <T> CompletableFuture<Result<T>> invalid(String field, String message) {

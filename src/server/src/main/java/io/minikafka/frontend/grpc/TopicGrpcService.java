@@ -38,6 +38,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.frontend.grpc.convert.RestoreMessages;
 import io.minikafka.frontend.grpc.convert.TopicMessages;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
@@ -351,17 +352,12 @@ public class TopicGrpcService implements TopicService {
       CompletableFuture<Result<TopicDescription>> change,
       ScheduleWarnings warnings,
       List<String> into) {
-    var collected =
-        change.thenApply(
-            result -> {
-              if (result instanceof Result.Done<TopicDescription>(var topic)) {
-                into.addAll(warnings.ofConfigs(topic.entry()));
-              }
-              return result;
-            });
-    // A cancelled call must also cancel a change that has not started.
-    var _ = collected.whenComplete((_, _) -> change.cancel(false));
-    return collected;
+    return Futures.map(
+        change,
+        topic -> {
+          into.addAll(warnings.ofConfigs(topic.entry()));
+          return topic;
+        });
   }
 
   /** Maps the broker's name of a field to its path in the request. */
