@@ -9,6 +9,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.offsets.OffsetPlan;
 import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
+import io.minikafka.broker.topics.ChangeOutcome;
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.topics.TopicDescription;
@@ -71,10 +72,8 @@ class PreconditionsTest {
         List.of(
             shown -> configure(shown, "retention.ms", "5000000"),
             shown -> topics.addPartitions(BROKER, "t", shown, 2, false),
-            shown ->
-                topics.deleteRecords(
-                    BROKER, "t", shown, List.of(new LogStart(0, 10)), false, _ -> {}),
-            shown -> topics.delete(BROKER, "t", shown, false, _ -> {}));
+            shown -> topics.deleteRecords(BROKER, "t", shown, List.of(new LogStart(0, 10)), false),
+            shown -> topics.delete(BROKER, "t", shown, false));
     for (var change : changes) {
       var before = value(topics.describe("t")).entry();
       assertRefused(BrokerError.STATE_MOVED, change.apply(outdated));
@@ -211,10 +210,10 @@ class PreconditionsTest {
     value(topics.deleteRecords(BROKER, "t", List.of(new LogStart(0, 3)), false).join());
   }
 
-  private CompletableFuture<Result<TopicDescription>> configure(
+  private CompletableFuture<Result<ChangeOutcome<TopicDescription>>> configure(
       TopicPrecondition shown, String key, String text) {
     return topics.updateConfig(
-        BROKER, "t", shown, List.of(SettingChange.set(key, text)), false, false, _ -> {});
+        BROKER, "t", shown, List.of(SettingChange.set(key, text)), false, false);
   }
 
   private CompletableFuture<? extends Result<?>> repair(TopicPrecondition shown) {

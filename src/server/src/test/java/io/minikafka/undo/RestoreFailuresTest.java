@@ -34,10 +34,11 @@ class RestoreFailuresTest extends UndoRig {
         .join();
     produce("t", "b", 2);
     bucketIs(MemoryBucket.Fault.UNAVAILABLE);
-    List<String> warnings = new CopyOnWriteArrayList<>();
-    RefusedException.orThrow(
-        topics().delete(Caller.BROKER, "t", TopicPrecondition.NONE, false, warnings::add).join());
-    assertTrue(warnings.getFirst().contains("may lack the newest records"), warnings::toString);
+    String warning =
+        RefusedException.orThrow(
+                topics().delete(Caller.BROKER, "t", TopicPrecondition.NONE, false).join())
+            .undoWarning();
+    assertTrue(warning.contains("may lack the newest records"), warning);
     assertRefused(UNDELETE, BrokerError.BUCKET_UNAVAILABLE, "");
 
     bucketIs(MemoryBucket.Fault.NONE);

@@ -183,6 +183,18 @@ public final class TopicAdministration {
                     .compose(_ -> topics.create(name, partitions, settings, validateOnly))));
   }
 
+  /** Like {@link #create}, for a caller that shows warnings. */
+  public CompletableFuture<Result<ChangeOutcome<TopicDescription>>> createWithWarnings(
+      Caller caller,
+      String name,
+      long partitions,
+      List<SettingChange> settings,
+      boolean validateOnly) {
+    return withWarnings(
+        _ -> create(caller, name, partitions, settings, validateOnly),
+        topic -> scheduleWarnings(caller).ofConfigs(topic.entry()));
+  }
+
   /**
    * Topics by name.
    *
@@ -254,24 +266,22 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<TopicDescription>> delete(
       Caller caller, String name, boolean validateOnly) {
-    return delete(caller, name, TopicPrecondition.NONE, validateOnly, _ -> {});
+    return Futures.map(
+        delete(caller, name, TopicPrecondition.NONE, validateOnly), ChangeOutcome::value);
   }
 
-  /**
-   * @param warnings told, here and below, if the history cannot undo the change in full
-   */
-  public CompletableFuture<Result<TopicDescription>> delete(
-      Caller caller,
-      String name,
-      TopicPrecondition expected,
-      boolean validateOnly,
-      Consumer<String> warnings) {
-    return audit.change(
-        caller,
-        AuditAction.TOPIC_DELETE,
-        name,
-        validateOnly,
-        change -> delete(caller, name, expected, validateOnly, warnings, change));
+  public CompletableFuture<Result<ChangeOutcome<TopicDescription>>> delete(
+      Caller caller, String name, TopicPrecondition expected, boolean validateOnly) {
+    List<String> affected = scheduleWarnings(caller).ofDeletion(name);
+    return withWarnings(
+        warnings ->
+            audit.change(
+                caller,
+                AuditAction.TOPIC_DELETE,
+                name,
+                validateOnly,
+                change -> delete(caller, name, expected, validateOnly, warnings, change)),
+        _ -> affected);
   }
 
   private CompletableFuture<Result<TopicDescription>> delete(
@@ -451,7 +461,20 @@ public final class TopicAdministration {
   /**
    * @param mayConvert whether an ordinary topic may become a schedule
    */
-  public CompletableFuture<Result<TopicDescription>> updateConfig(
+  public CompletableFuture<Result<ChangeOutcome<TopicDescription>>> updateConfig(
+      Caller caller,
+      String name,
+      TopicPrecondition expected,
+      List<SettingChange> changes,
+      boolean mayConvert,
+      boolean validateOnly) {
+    return withWarnings(
+        warnings ->
+            updateConfig(caller, name, expected, changes, mayConvert, validateOnly, warnings),
+        topic -> scheduleWarnings(caller).ofConfigs(topic.entry()));
+  }
+
+  private CompletableFuture<Result<TopicDescription>> updateConfig(
       Caller caller,
       String name,
       TopicPrecondition expected,
@@ -593,22 +616,27 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<List<LogStart>>> deleteRecords(
       Caller caller, String name, List<LogStart> starts, boolean validateOnly) {
-    return deleteRecords(caller, name, TopicPrecondition.NONE, starts, validateOnly, _ -> {});
+    return Futures.map(
+        deleteRecords(caller, name, TopicPrecondition.NONE, starts, validateOnly),
+        ChangeOutcome::value);
   }
 
-  public CompletableFuture<Result<List<LogStart>>> deleteRecords(
+  public CompletableFuture<Result<ChangeOutcome<List<LogStart>>>> deleteRecords(
       Caller caller,
       String name,
       TopicPrecondition expected,
       List<LogStart> starts,
-      boolean validateOnly,
-      Consumer<String> warnings) {
-    return audit.change(
-        caller,
-        AuditAction.TOPIC_DELETE_RECORDS,
-        name,
-        validateOnly,
-        change -> deleteRecords(caller, name, expected, starts, validateOnly, warnings, change));
+      boolean validateOnly) {
+    return withWarnings(
+        warnings ->
+            audit.change(
+                caller,
+                AuditAction.TOPIC_DELETE_RECORDS,
+                name,
+                validateOnly,
+                change ->
+                    deleteRecords(caller, name, expected, starts, validateOnly, warnings, change)),
+        _ -> scheduleWarnings(caller).ofRecordDeletion(name));
   }
 
   private CompletableFuture<Result<List<LogStart>>> deleteRecords(
@@ -656,6 +684,20 @@ public final class TopicAdministration {
                           change, name, before, TopicChangeEvents.logStarts(topic.get(), starts)))
               : answer;
         });
+  }
+
+  /**
+   * @param change tells its argument if the history cannot undo it in full
+   */
+  private <T> CompletableFuture<Result<ChangeOutcome<T>>> withWarnings(
+      Function<Consumer<String>, CompletableFuture<Result<T>>> change,
+      Function<T, List<String>> scheduleWarnings) {
+    var undoWarning = new StringBuilder();
+    return Futures.map(
+        change.apply(undoWarning::append),
+        value ->
+            new ChangeOutcome<>(
+                value, scheduleWarnings.apply(value), undoWarning.toString(), hasHistory()));
   }
 
   /** A new target moves a schedule's records there, so the caller must be allowed to do that. */

@@ -20,6 +20,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.LogMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.frontend.grpc.convert.TailMessages;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.TopicPrecondition;
@@ -27,9 +28,9 @@ import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -114,38 +115,36 @@ public class LogGrpcService implements LogService {
   @Override
   public Uni<LogServiceRepairPartitionResponse> repairPartition(
       LogServiceRepairPartitionRequest request) {
-    var topicId = new StringBuilder();
-    List<String> warnings = new ArrayList<>();
     return calls.ask(
         (controls, caller) -> {
-          warnings.addAll(controls.topics().scheduleWarnings(caller).ofRepair(request.getTopic()));
-          controls.topics().idOf(request.getTopic()).ifPresent(topicId::append);
-          return LogMessages.action(request.getAction())
-              .map(
-                  action ->
-                      controls
-                          .logs()
-                          .repair(
-                              caller,
-                              request.getTopic(),
-                              TopicPrecondition.ofId(request.getExpectedTopicId()),
-                              request.getPartition(),
-                              action,
-                              request.getOffset(),
-                              request.getValidateOnly()))
-              .orElseGet(
-                  () ->
-                      Result.refusedFuture(
-                          Refusal.invalid(
-                              "action",
-                              "action is %d, must be 1 (skip) or 2 (cut)"
-                                  .formatted(request.getActionValue()))));
+          String topic = request.getTopic();
+          List<String> warnings = controls.topics().scheduleWarnings(caller).ofRepair(topic);
+          String topicId = controls.topics().idOf(topic).map(UUID::toString).orElse("");
+          var action = LogMessages.action(request.getAction());
+          if (action.isEmpty()) {
+            return Result.refusedFuture(
+                Refusal.invalid(
+                    "action",
+                    "action is %d, must be 1 (skip) or 2 (cut)"
+                        .formatted(request.getActionValue())));
+          }
+          return Futures.map(
+              controls
+                  .logs()
+                  .repair(
+                      caller,
+                      topic,
+                      TopicPrecondition.ofId(request.getExpectedTopicId()),
+                      request.getPartition(),
+                      action.get(),
+                      request.getOffset(),
+                      request.getValidateOnly()),
+              repair ->
+                  LogMessages.repaired(repair).toBuilder()
+                      .setTopicId(topicId)
+                      .addAllScheduleWarnings(warnings));
         },
-        repair ->
-            LogMessages.repaired(repair).toBuilder()
-                .setTopicId(topicId.toString())
-                .addAllScheduleWarnings(warnings)
-                .build());
+        LogServiceRepairPartitionResponse.Builder::build);
   }
 
   @Override

@@ -27,10 +27,10 @@ import io.minikafka.admin.v1.TopicServiceRestoreRequest;
 import io.minikafka.admin.v1.TopicServiceRestoreResponse;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
+import io.minikafka.broker.topics.ChangeOutcome;
 import io.minikafka.broker.topics.DeletionPreviews;
 import io.minikafka.broker.topics.DeletionPreviews.Preview;
 import io.minikafka.broker.topics.LogStart;
-import io.minikafka.broker.topics.ScheduleWarnings;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.broker.topics.TopicPage;
@@ -38,7 +38,6 @@ import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.frontend.grpc.convert.RestoreMessages;
 import io.minikafka.frontend.grpc.convert.TopicMessages;
-import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
@@ -48,12 +47,10 @@ import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -78,24 +75,20 @@ public class TopicGrpcService implements TopicService {
   }
 
   private Uni<TopicServiceCreateResponse> create(TopicServiceCreateRequest request, Access access) {
-    List<String> scheduleWarnings = new ArrayList<>();
     return ask(
         (topics, caller) ->
-            collectWarnings(
-                topics.create(
-                    caller,
-                    request.getName(),
-                    request.getPartitionCount(),
-                    TopicMessages.changes(request.getSettingsMap()),
-                    request.getValidateOnly()),
-                topics.scheduleWarnings(caller),
-                scheduleWarnings),
+            topics.createWithWarnings(
+                caller,
+                request.getName(),
+                request.getPartitionCount(),
+                TopicMessages.changes(request.getSettingsMap()),
+                request.getValidateOnly()),
         field -> path(field, "settings"),
-        topic ->
+        done ->
             TopicServiceCreateResponse.newBuilder()
-                .setTopic(TopicMessages.topic(topic.entry()))
-                .addAllSettings(visibleSettings(topic, access))
-                .addAllScheduleWarnings(scheduleWarnings)
+                .setTopic(TopicMessages.topic(done.value().entry()))
+                .addAllSettings(visibleSettings(done.value(), access))
+                .addAllScheduleWarnings(done.scheduleWarnings())
                 .build());
   }
 
@@ -195,31 +188,24 @@ public class TopicGrpcService implements TopicService {
 
   @Override
   public Uni<TopicServiceDeleteResponse> delete(TopicServiceDeleteRequest request) {
-    var warning = new StringBuilder();
-    var restorable = new AtomicBoolean();
-    List<String> scheduleWarnings = new ArrayList<>();
     return askWithPreview(
         request.getName(),
         request.getPreviewMode(),
         request.getValidateOnly(),
         (DeletionPreviews previews, TopicDescription _) -> previews.ofTopic(request.getName()),
-        (topics, caller) -> {
-          restorable.set(topics.hasHistory());
-          scheduleWarnings.addAll(topics.scheduleWarnings(caller).ofDeletion(request.getName()));
-          return topics.delete(
-              caller,
-              request.getName(),
-              TopicPrecondition.ofId(request.getExpectedTopicId()),
-              request.getValidateOnly(),
-              warning::append);
-        },
+        (topics, caller) ->
+            topics.delete(
+                caller,
+                request.getName(),
+                TopicPrecondition.ofId(request.getExpectedTopicId()),
+                request.getValidateOnly()),
         field -> field,
-        topic ->
+        done ->
             TopicServiceDeleteResponse.newBuilder()
-                .setUndoWarning(warning.toString())
-                .addAllScheduleWarnings(scheduleWarnings)
-                .setRestorable(restorable.get())
-                .setTopic(TopicMessages.topic(topic.entry()))
+                .setUndoWarning(done.undoWarning())
+                .addAllScheduleWarnings(done.scheduleWarnings())
+                .setRestorable(done.restorable())
+                .setTopic(TopicMessages.topic(done.value().entry()))
                 .build(),
         (response, preview) -> response.toBuilder().setPreview(preview).build());
   }
@@ -227,9 +213,6 @@ public class TopicGrpcService implements TopicService {
   @Override
   public Uni<TopicServiceUpdateConfigResponse> updateConfig(
       TopicServiceUpdateConfigRequest request) {
-    List<String> scheduleWarnings = new ArrayList<>();
-    var warning = new StringBuilder();
-
     return askWithPreview(
         request.getName(),
         request.getPreviewMode(),
@@ -237,25 +220,21 @@ public class TopicGrpcService implements TopicService {
         (DeletionPreviews previews, TopicDescription changed) ->
             previews.ofConfigs(changed.entry()),
         (topics, caller) ->
-            collectWarnings(
-                topics.updateConfig(
-                    caller,
-                    request.getName(),
-                    new TopicPrecondition(
-                        request.getExpectedTopicId(), request.getExpectedSettingsMap()),
-                    TopicMessages.changes(request),
-                    request.getAllowScheduleConversion(),
-                    request.getValidateOnly(),
-                    warning::append),
-                topics.scheduleWarnings(caller),
-                scheduleWarnings),
+            topics.updateConfig(
+                caller,
+                request.getName(),
+                new TopicPrecondition(
+                    request.getExpectedTopicId(), request.getExpectedSettingsMap()),
+                TopicMessages.changes(request),
+                request.getAllowScheduleConversion(),
+                request.getValidateOnly()),
         field -> path(field, "set"),
-        topic ->
+        done ->
             TopicServiceUpdateConfigResponse.newBuilder()
-                .setUndoWarning(warning.toString())
-                .setTopic(TopicMessages.topic(topic.entry()))
-                .addAllSettings(TopicMessages.settings(topic))
-                .addAllScheduleWarnings(scheduleWarnings)
+                .setUndoWarning(done.undoWarning())
+                .setTopic(TopicMessages.topic(done.value().entry()))
+                .addAllSettings(TopicMessages.settings(done.value()))
+                .addAllScheduleWarnings(done.scheduleWarnings())
                 .build(),
         (response, preview) -> response.toBuilder().setPreview(preview).build());
   }
@@ -281,9 +260,6 @@ public class TopicGrpcService implements TopicService {
   @Override
   public Uni<TopicServiceDeleteRecordsResponse> deleteRecords(
       TopicServiceDeleteRecordsRequest request) {
-    var warning = new StringBuilder();
-
-    List<String> scheduleWarnings = new ArrayList<>();
     var topicId = new StringBuilder();
     List<LogStart> starts =
         request.getTargetsList().stream()
@@ -296,24 +272,21 @@ public class TopicGrpcService implements TopicService {
         (DeletionPreviews previews, List<LogStart> valid) ->
             previews.ofRecords(request.getName(), valid),
         (topics, caller) -> {
-          scheduleWarnings.addAll(
-              topics.scheduleWarnings(caller).ofRecordDeletion(request.getName()));
           topics.idOf(request.getName()).ifPresent(topicId::append);
           return topics.deleteRecords(
               caller,
               request.getName(),
               TopicPrecondition.ofId(request.getExpectedTopicId()),
               starts,
-              request.getValidateOnly(),
-              warning::append);
+              request.getValidateOnly());
         },
         field -> field.equals("offset") ? "targets.before_offset" : "targets",
         done ->
             TopicServiceDeleteRecordsResponse.newBuilder()
                 .setTopicId(topicId.toString())
-                .setUndoWarning(warning.toString())
-                .addAllScheduleWarnings(scheduleWarnings)
-                .addAllResults(done.stream().map(TopicMessages::result).toList())
+                .setUndoWarning(done.undoWarning())
+                .addAllScheduleWarnings(done.scheduleWarnings())
+                .addAllResults(done.value().stream().map(TopicMessages::result).toList())
                 .build(),
         (response, preview) -> response.toBuilder().setPreview(preview).build());
   }
@@ -347,19 +320,6 @@ public class TopicGrpcService implements TopicService {
         RestoreMessages::progress);
   }
 
-  /** Adds the warnings about a created or changed topic to a list, and passes the result on. */
-  private static CompletableFuture<Result<TopicDescription>> collectWarnings(
-      CompletableFuture<Result<TopicDescription>> change,
-      ScheduleWarnings warnings,
-      List<String> into) {
-    return Futures.map(
-        change,
-        topic -> {
-          into.addAll(warnings.ofConfigs(topic.entry()));
-          return topic;
-        });
-  }
-
   /** Maps the broker's name of a field to its path in the request. */
   private static String path(String field, String settings) {
     if (field.startsWith("settings.")) {
@@ -381,9 +341,9 @@ public class TopicGrpcService implements TopicService {
       PreviewMode mode,
       boolean validateOnly,
       BiFunction<DeletionPreviews, T, CompletableFuture<Result<Preview>>> preview,
-      BiFunction<TopicAdministration, Caller, CompletableFuture<Result<T>>> change,
+      BiFunction<TopicAdministration, Caller, CompletableFuture<Result<ChangeOutcome<T>>>> change,
       UnaryOperator<String> path,
-      Function<T, A> toResponse,
+      Function<ChangeOutcome<T>, A> toResponse,
       BiFunction<A, DeletionPreview, A> withPreview) {
     if (mode == PreviewMode.PREVIEW_MODE_UNSPECIFIED) {
       return ask(change, path, toResponse);
@@ -398,10 +358,10 @@ public class TopicGrpcService implements TopicService {
             ask(
                 (topics, caller) -> {
                   var messages = new PreviewMessages(topics, mode, access.seesTopic(topic));
-                  Function<T, CompletableFuture<Result<A>>> respond =
+                  Function<ChangeOutcome<T>, CompletableFuture<Result<A>>> respond =
                       valid ->
                           preview
-                              .apply(topics.previews(), valid)
+                              .apply(topics.previews(), valid.value())
                               .thenCompose(found -> found.compose(messages::of))
                               .thenApply(
                                   found ->

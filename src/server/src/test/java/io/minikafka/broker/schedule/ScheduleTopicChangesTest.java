@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.LogLines;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.schedule.TestJobs.Job;
+import io.minikafka.broker.topics.ChangeOutcome;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.caller.Caller;
@@ -217,9 +218,9 @@ class ScheduleTopicChangesTest {
   private Result<TopicDescription> change(
       String name, List<SettingChange> changes, boolean validateOnly) {
     return topics()
-        .updateConfig(
-            Caller.BROKER, name, TopicPrecondition.NONE, changes, true, validateOnly, _ -> {})
-        .join();
+        .updateConfig(Caller.BROKER, name, TopicPrecondition.NONE, changes, true, validateOnly)
+        .join()
+        .map(ChangeOutcome::value);
   }
 
   private Result<TopicDescription> convert(String name, boolean validateOnly) {
