@@ -1,10 +1,7 @@
 package io.minikafka.frontend.registry;
 
 import io.minikafka.broker.ControlPlane;
-import io.minikafka.caller.Caller;
-import io.minikafka.frontend.grpc.BrokerAccess;
-import io.minikafka.frontend.grpc.ClientOrigin;
-import io.minikafka.frontend.grpc.http.CallAuthentication;
+import io.minikafka.frontend.grpc.http.HttpCall;
 import io.minikafka.net.http.OpenCalls;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.RegistryError;
@@ -13,70 +10,47 @@ import io.minikafka.registry.SubjectAccess;
 import io.minikafka.registry.rest.RestApi;
 import io.minikafka.registry.rest.RestPaths;
 import io.minikafka.registry.rest.RestResponse;
-import io.minikafka.result.BrokerError;
-import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
-import io.minikafka.result.Result;
-import io.minikafka.security.Login;
 import io.minikafka.security.Security;
 import io.minikafka.security.SubjectAcls;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One request, on its event loop. Its body is read only after authentication. */
-final class RegistryCall {
-  private static final System.Logger LOG = System.getLogger(RegistryCall.class.getName());
+final class RegistryCall extends HttpCall<RegistryException> {
   private static final List<String> JSON_TYPES =
       List.of(RestPaths.CONTENT_TYPE, "application/vnd.schemaregistry+json", "application/json");
-  private static final long HTTP2_INTERNAL_ERROR = 2;
 
   private final RegistryRoutes shared;
-  private final BrokerAccess broker;
-  private final RoutingContext routing;
-  private final HttpServerRequest request;
-  private final HttpServerResponse response;
-  private final Context loop = Vertx.currentContext();
 
   /** Apart from the body, because the connection keeps it after this call. */
   private final AtomicInteger bodyBytes = new AtomicInteger();
 
   private Buffer body = Buffer.buffer(0);
   private @Nullable CompletableFuture<?> awaited;
-  private boolean over;
 
   RegistryCall(RegistryRoutes shared, RoutingContext routing) {
+    super(shared.broker, routing, "registry", RegistryException.class);
     this.shared = shared;
-    this.broker = shared.broker;
-    this.routing = routing;
-    this.request = routing.request();
-    this.response = routing.response();
   }
 
   void start() {
-    routing.addEndHandler(_ -> onEnded());
-    request.exceptionHandler(_ -> onEnded());
-    response
-        .putHeader("content-type", responseType())
-        .putHeader("x-content-type-options", "nosniff")
-        .putHeader("cache-control", "no-store");
-    step(this::authenticate);
+    request().exceptionHandler(_ -> onEnded());
+    response().putHeader("content-type", responseType());
+    begin(this::admit);
   }
 
-  private void onEnded() {
-    over = true;
+  @Override
+  protected void onEnded() {
+    super.onEnded();
     dropBody();
     if (awaited != null) {
       awaited.cancel(false);
@@ -92,12 +66,12 @@ final class RegistryCall {
   }
 
   private String header(String name) {
-    return Objects.requireNonNullElse(request.getHeader(name), "").toLowerCase(Locale.ROOT);
+    return Objects.requireNonNullElse(request().getHeader(name), "").toLowerCase(Locale.ROOT);
   }
 
-  private void authenticate() {
+  private void admit() {
     // A browser sends Origin with every change, also when DNS rebinding makes it look same-origin.
-    if (!request.method().equals(HttpMethod.GET) && request.headers().contains("origin")) {
+    if (!request().method().equals(HttpMethod.GET) && request().headers().contains("origin")) {
       throw RegistryError.FORBIDDEN.exception(
           "The registry refuses changes from web pages: the request has an Origin header");
     }
@@ -107,60 +81,22 @@ final class RegistryCall {
     RestApi api = shared.api(registry);
 
     Security security = controls.security();
-    ClientOrigin client = ClientOrigin.of(request, broker).orElseThrow();
-    if (!broker.requiresAuthentication()) {
-      readBody(
-          api,
-          SubjectAcls.of(security, registry, new Caller(-1, Caller.ANONYMOUS, "", client.host())));
-      return;
-    }
-    await(
-        CallAuthentication.check(request, client, "registry", security.authenticator()),
-        result -> {
-          Login login = login(result);
-          var caller = new Caller(-1, login.principal(), "", client.host(), login.groups());
-          OpenCalls.of(request).ifPresent(OpenCalls::authenticated);
-          readBody(api, SubjectAcls.of(security, registry, caller));
-        });
-  }
-
-  private ControlPlane controls() {
-    Optional<String> fenced = broker.whyFenced();
-    if (fenced.isPresent()) {
-      throw RegistryError.UNAVAILABLE.exception(fenced.get());
-    }
-    return switch (broker.state()) {
-      case BrokerAccess.State.Serving(ControlPlane controls) -> controls;
-      case BrokerAccess.State.Unavailable state ->
-          throw RegistryError.UNAVAILABLE.exception(state.message());
-    };
-  }
-
-  private static Login login(Result<Login> result) {
-    return switch (result) {
-      case Result.Done<Login>(Login login) when login.isRevoked() || login.isExpired() ->
-          throw RegistryError.UNAUTHENTICATED.exception(login.whyEnded());
-      case Result.Done<Login>(Login login) -> login;
-      case Result.Refused<Login>(Refusal why) ->
-          throw (why.error() == BrokerError.THROTTLED
-                  ? RegistryError.BUSY
-                  : RegistryError.UNAUTHENTICATED)
-              .exception(why.message());
-    };
+    authenticate(
+        security, -1, "", caller -> readBody(api, SubjectAcls.of(security, registry, caller)));
   }
 
   private void readBody(RestApi api, SubjectAccess who) {
-    if (request.isEnded()) {
+    if (request().isEnded()) {
       dispatch(api, who);
       return;
     }
-    OpenCalls.of(request).ifPresent(calls -> calls.countHttp1Body(bodyBytes::get));
-    request.handler(chunk -> step(() -> append(chunk, api.maxBodyBytes())));
-    request.endHandler(_ -> step(() -> dispatch(api, who)));
+    OpenCalls.of(request()).ifPresent(calls -> calls.countHttp1Body(bodyBytes::get));
+    request().handler(chunk -> step(() -> append(chunk, api.maxBodyBytes())));
+    request().endHandler(_ -> step(() -> dispatch(api, who)));
     if (header("expect").equals("100-continue")) {
-      response.writeContinue();
+      response().writeContinue();
     }
-    request.resume();
+    request().resume();
   }
 
   private void append(Buffer chunk, int maxBytes) {
@@ -188,81 +124,66 @@ final class RegistryCall {
     }
     byte[] bytes = body.getBytes();
     dropBody();
-    String uri = request.path() + "?" + Objects.requireNonNullElse(request.query(), "");
-    await(api.handle(request.method().name(), uri, bytes, who), part -> send(api, part));
+    String uri = request().path() + "?" + Objects.requireNonNullElse(request().query(), "");
+    await(api.handle(request().method().name(), uri, bytes, who), part -> send(api, part));
   }
 
   private void send(RestApi api, RestResponse part) {
-    if (request.method().equals(HttpMethod.HEAD)) {
-      response.end();
+    if (request().method().equals(HttpMethod.HEAD)) {
+      response().end();
       return;
     }
     if (part.rest().isEmpty()) {
-      response.end(buffer(part));
+      response().end(buffer(part));
       return;
     }
-    if (!response.headWritten()) {
+    if (!response().headWritten()) {
       if (!shared.longListings.tryAcquire()) {
         throw RegistryError.BUSY.exception("Too many long listings are being sent; retry");
       }
-      routing.addEndHandler(_ -> shared.longListings.release());
-      response.setChunked(true);
+      onEnd(shared.longListings::release);
+      response().setChunked(true);
     }
-    response
+    response()
         .write(buffer(part))
         .onSuccess(_ -> step(() -> await(api.next(part), next -> send(api, next))));
   }
 
-  private <T> void await(CompletableFuture<T> future, Consumer<T> next) {
+  /** Also cancels the future if the call ends first. */
+  @Override
+  public <T> void await(CompletableFuture<T> future, Consumer<T> next) {
     awaited = future;
-    var _ =
-        future.whenComplete(
-            (_, _) ->
-                loop.runOnContext(
-                    _ ->
-                        step(
-                            () -> {
-                              awaited = null;
-                              // Even "not found" would be stale without the lease.
-                              if (!broker.holdsLease() || broker.whyFenced().isPresent()) {
-                                throw RegistryError.UNAVAILABLE.exception(
-                                    "This broker stopped or lost its lease during the call; a change may have been applied");
-                              }
-                              next.accept(future.join());
-                            })));
+    super.await(
+        future,
+        value -> {
+          awaited = null;
+          next.accept(value);
+        });
   }
 
-  private void step(Runnable step) {
-    if (over || response.ended()) {
-      return;
-    }
-    try {
-      step.run();
-    } catch (RuntimeException e) {
-      if (Futures.cause(e) instanceof RegistryException refused) {
-        refuse(refused);
-      } else {
-        LOG.log(System.Logger.Level.ERROR, "A schema registry request failed", e);
-        refuse(RegistryError.INTERNAL.exception("Internal error; see the broker's log"));
-      }
-    }
+  @Override
+  protected RegistryException error(Refusal why) {
+    RegistryError error =
+        switch (why.error()) {
+          case UNAUTHENTICATED -> RegistryError.UNAUTHENTICATED;
+          case THROTTLED -> RegistryError.BUSY;
+          case SHUTTING_DOWN -> RegistryError.UNAVAILABLE;
+          default -> RegistryError.INTERNAL;
+        };
+    return error.exception(why.message());
   }
 
-  private void refuse(RegistryException failure) {
-    if (response.headWritten()) {
-      // A truncated listing must not look complete.
-      response.reset(HTTP2_INTERNAL_ERROR);
-      return;
-    }
+  @Override
+  protected void refuse(RegistryException failure) {
     switch (failure.error()) {
-      case UNAUTHENTICATED -> response.putHeader("www-authenticate", "Basic realm=\"minikafka\"");
-      case BUSY, UNAVAILABLE -> response.putHeader("retry-after", "1");
+      case UNAUTHENTICATED -> response().putHeader("www-authenticate", "Basic realm=\"minikafka\"");
+      case BUSY, UNAVAILABLE -> response().putHeader("retry-after", "1");
       default -> {}
     }
-    response.setStatusCode(failure.error().httpStatus()).end(buffer(RestResponse.error(failure)));
-    if (!request.isEnded()) {
+    response().setStatusCode(failure.error().httpStatus()).end(buffer(RestResponse.error(failure)));
+    if (!request().isEnded()) {
       // Discards the body, so that the connection can serve its next request.
-      request.resume();
+      request().resume();
     }
   }
 

@@ -1,3 +1,6 @@
-/** HTTP filters that run on event loops before a gRPC call reaches its service. */
+/**
+ * Admits and authenticates requests on the HTTP port: filters for gRPC calls, and {@code HttpCall}
+ * for the plain HTTP APIs. Runs on event loops.
+ */
 @org.jspecify.annotations.NullMarked
 package io.minikafka.frontend.grpc.http;
