@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** An immutable snapshot of all topics, for lookups by name or ID. */
 final class Registry {
-  static final Registry EMPTY = new Registry(new TreeMap<>(), new HashMap<>());
+  static final Registry EMPTY = of(List.of());
 
   private final Map<String, Topic> byName;
   private final Map<UUID, Topic> byId;
@@ -22,11 +23,24 @@ final class Registry {
   /** The same topics as a sorted map, which a new snapshot can copy without sorting again. */
   private final TreeMap<String, Topic> inOrder;
 
-  private Registry(TreeMap<String, Topic> byName, Map<UUID, Topic> byId) {
+  private final List<Topic> schedules;
+
+  /**
+   * @param candidates include a version of every schedule, so that no other topic is looked at
+   */
+  private Registry(TreeMap<String, Topic> byName, Map<UUID, Topic> byId, Stream<Topic> candidates) {
     this.byName = Collections.unmodifiableMap(new HashMap<>(byName));
     this.byId = Collections.unmodifiableMap(byId);
     this.sorted = List.copyOf(byName.values());
     this.inOrder = byName;
+    this.schedules =
+        candidates
+            .map(Topic::name)
+            .distinct()
+            .sorted()
+            .map(byName::get)
+            .filter(topic -> topic != null && topic.entry().own().isSchedule())
+            .toList();
   }
 
   static Registry of(Collection<Topic> topics) {
@@ -36,7 +50,7 @@ final class Registry {
       byName.put(topic.name(), topic);
       byId.put(topic.id(), topic);
     }
-    return new Registry(byName, byId);
+    return new Registry(byName, byId, byName.values().stream());
   }
 
   /** Returns a copy that adds the topic, or replaces the one with the same ID. */
@@ -45,7 +59,7 @@ final class Registry {
     names.put(topic.name(), topic);
     Map<UUID, Topic> ids = new HashMap<>(byId);
     ids.put(topic.id(), topic);
-    return new Registry(names, ids);
+    return new Registry(names, ids, Stream.concat(schedules.stream(), Stream.of(topic)));
   }
 
   Registry without(Topic topic) {
@@ -53,7 +67,7 @@ final class Registry {
     names.remove(topic.name());
     Map<UUID, Topic> ids = new HashMap<>(byId);
     ids.remove(topic.id());
-    return new Registry(names, ids);
+    return new Registry(names, ids, schedules.stream());
   }
 
   Optional<Topic> topic(String name) {
@@ -66,6 +80,10 @@ final class Registry {
 
   List<Topic> topics() {
     return sorted;
+  }
+
+  List<Topic> schedules() {
+    return schedules;
   }
 
   long partitions() {

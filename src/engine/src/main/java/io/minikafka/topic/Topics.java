@@ -268,6 +268,11 @@ public final class Topics {
     return registry.topics();
   }
 
+  /** Returns the topics that are schedules, sorted by name, without a scan of all topics. */
+  public List<Topic> schedules() {
+    return registry.schedules();
+  }
+
   /** Counts another component's memory against the heap limit for new topics and partitions. */
   public void shareMemoryWith(LongSupplier usedBytes) {
     sharedBytes = usedBytes;

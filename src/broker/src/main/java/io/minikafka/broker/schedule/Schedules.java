@@ -95,8 +95,7 @@ public final class Schedules {
         var _ = entry.getValue().stop().thenRun(() -> shared.markLog().delete(id));
       }
     }
-    List<Topic> schedules =
-        topics.topics().stream().filter(topic -> topic.entry().own().isSchedule()).toList();
+    List<Topic> schedules = topics.schedules();
     active =
         (int)
             schedules.stream()

@@ -126,7 +126,7 @@ public final class ScheduleWarnings {
 
   /** One sentence for each schedule with this target. */
   private Stream<String> blocked(String target, String condition) {
-    return topics.topics().stream()
+    return topics.schedules().stream()
         .filter(topic -> topic.entry().own().scheduleTarget().equals(Optional.of(target)))
         .map(topic -> isVisible(topic) ? "schedule '%s'".formatted(topic.name()) : "a schedule")
         .distinct()

@@ -202,6 +202,29 @@ class ScheduleTopicChangesTest {
   }
 
   @Test
+  void aTargetsWarningsFollowItsSchedules() throws Exception {
+    broker.createTopic("later", 1, TARGET, "jobs");
+    broker.createTopic("early", 1);
+    assertEquals(List.of("later"), schedulesBlockedByDeleting("jobs"));
+    done(convert("early", false));
+    assertEquals(List.of("early", "later"), schedulesBlockedByDeleting("jobs"));
+    broker.restart();
+    assertEquals(List.of("early", "later"), schedulesBlockedByDeleting("jobs"));
+    done(change("later", List.of(set(TARGET, "other")), false));
+    assertEquals(List.of("early"), schedulesBlockedByDeleting("jobs"));
+    delete("early");
+    assertEquals(List.of(), schedulesBlockedByDeleting("jobs"));
+  }
+
+  private List<String> schedulesBlockedByDeleting(String target) {
+    return done(topics().delete(Caller.BROKER, target, TopicPrecondition.NONE, true).join())
+        .scheduleWarnings()
+        .stream()
+        .map(warning -> warning.split("'", -1)[1])
+        .toList();
+  }
+
+  @Test
   void aWarningHidesAScheduleThatTheCallerMayNotDescribe() throws Exception {
     broker.createTopic("later", 1, TARGET, "jobs");
     Path password = Files.writeString(directory.resolve("password"), TestAcls.PASSWORD);
