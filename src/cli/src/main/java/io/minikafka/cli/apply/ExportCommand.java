@@ -4,11 +4,14 @@ import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.output.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 
 /** Reads everything before it prints, so that a failure leaves no partial file to prune by. */
@@ -26,12 +29,10 @@ import picocli.CommandLine.Command;
 public final class ExportCommand extends AdminCommand {
   @Override
   public Integer call() throws IOException {
-    Map<String, List<Map<String, Object>>> sections = new LinkedHashMap<>();
-    Set<String> warnings = new TreeSet<>();
+    Map<String, List<Map<String, Object>>> sections;
+    Set<String> warnings = new ConcurrentSkipListSet<>();
     try (var _ = admin.keepConnections()) {
-      for (var section : Section.all(admin, Path.of("")).entrySet()) {
-        sections.put(section.getKey(), section.getValue().export(warnings::add));
-      }
+      sections = export(Section.all(admin, Path.of("")), warnings::add);
     }
     // With an empty section, --prune would delete the subjects that serializers register later.
     sections.remove("schemas", List.of());
@@ -42,6 +43,21 @@ public final class ExportCommand extends AdminCommand {
     }
     warnings.forEach(warning -> err().println("warning: " + warning));
     return 0;
+  }
+
+  /** The first section goes alone, so that a wrong password counts as one failed login. */
+  static Map<String, List<Map<String, Object>>> export(
+      Map<String, Section> sections, Consumer<String> warnings) throws IOException {
+    Prefetched.Call<String, List<Map<String, Object>>> export =
+        name -> Objects.requireNonNull(sections.get(name)).export(warnings);
+    List<String> names = new ArrayList<>(sections.keySet());
+    String first = names.removeFirst();
+    var items = new LinkedHashMap<>(Map.of(first, export.send(first)));
+    var others = Prefetched.of(names, export);
+    for (String name : names) {
+      items.put(name, others.get(name));
+    }
+    return items;
   }
 
   private static JsonObject jsonObject(Map<?, ?> map) {

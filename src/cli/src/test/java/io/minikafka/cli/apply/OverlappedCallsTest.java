@@ -21,13 +21,17 @@ import io.minikafka.cli.FakeAdmin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Phaser;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The broker responds only when the calls for all items are in flight, and counts them. */
-@Timeout(20)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OverlappedCallsTest {
   private static final List<String> NAMES = IntStream.range(0, 8).mapToObj(i -> "n" + i).toList();
 
@@ -156,5 +160,35 @@ class OverlappedCallsTest {
       assertEquals(List.of(), plan.errors());
       assertEquals(List.of(), plan.steps());
     }
+  }
+
+  @Test
+  void theSectionsAfterTheFirstAreExportedTogether() throws IOException {
+    var together = new Phaser(NAMES.size() - 1);
+    Map<String, Section> sections = new LinkedHashMap<>();
+    for (String name : NAMES) {
+      sections.put(
+          name,
+          new Section() {
+            @Override
+            public void parse(YamlValue item) {}
+
+            @Override
+            public void plan(Plan plan) {}
+
+            @Override
+            public List<Map<String, Object>> export(Consumer<String> warnings) {
+              if (!name.equals(NAMES.getFirst())) {
+                together.arriveAndAwaitAdvance();
+              }
+              return List.of(Map.of("name", name));
+            }
+          });
+    }
+
+    var exported = ExportCommand.export(sections, _ -> {});
+
+    assertEquals(NAMES, List.copyOf(exported.keySet()));
+    exported.forEach((name, items) -> assertEquals(List.of(Map.of("name", name)), items));
   }
 }
