@@ -267,7 +267,11 @@ public final class RecordAccess {
             resender.resendMatches(
                 caller,
                 search.topic(),
-                () -> search(caller, search, search.limits().records() * MATCH_BYTES),
+                () ->
+                    search(
+                        caller,
+                        search,
+                        Math.min(search.limits().records(), MAX_MATCHES) * MATCH_BYTES),
                 to,
                 change));
   }

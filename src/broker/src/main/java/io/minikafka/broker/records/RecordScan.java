@@ -15,8 +15,10 @@ import java.util.function.LongSupplier;
 public final class RecordScan {
   private static final int STEP_BYTES = 1 << 20;
 
-  /** Small, because the wanted records can be far apart. */
   private static final int PICK_BYTES = 16 << 10;
+
+  /** A wanted offset this far from the next gets a read of only its own entry. */
+  private static final int SPARSE_OFFSETS = 32;
 
   private final Target target;
   private final LogScanner scanner;
@@ -92,7 +94,7 @@ public final class RecordScan {
         error =
             read(
                 offsets.last() + 1,
-                PICK_BYTES,
+                pickBytes(offsets),
                 record -> {
                   if (offsets.contains(record.offset())) {
                     visitor.accept(record);
@@ -103,6 +105,13 @@ public final class RecordScan {
       }
     }
     return error;
+  }
+
+  /** The size of the read for the first of the wanted offsets, which can be far apart. */
+  public static int pickBytes(NavigableSet<Long> offsets) {
+    Long second = offsets.higher(offsets.first());
+    boolean dense = second != null && second - offsets.first() < SPARSE_OFFSETS;
+    return dense ? PICK_BYTES : LogScanner.ONE_ENTRY_BYTES;
   }
 
   private Optional<Refusal> read(long to, int maxBytes, Consumer<Current> visitor) {

@@ -2,6 +2,7 @@ package io.minikafka.broker.schedule;
 
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.RecordScan;
 import io.minikafka.broker.schedule.Window.Job;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
@@ -30,9 +31,6 @@ import java.util.concurrent.Executor;
  * stay off the heap. Each instance is used once, on the thread of the schedules.
  */
 final class Copies {
-  /** Small, because jobs that are due together can be far apart in the log. */
-  private static final int READ_BYTES = 16 << 10;
-
   private final Topic target;
   private final Executor executor;
   private final NavigableMap<Long, Job> unread = new TreeMap<>();
@@ -73,7 +71,7 @@ final class Copies {
               schedule,
               unread.firstKey(),
               unread.lastKey() + 1,
-              READ_BYTES,
+              RecordScan.pickBytes(unread.navigableKeySet()),
               (offset, record) -> {
                 Job job = unread.remove(offset);
                 if (job != null) {

@@ -17,16 +17,20 @@ import io.minikafka.admin.v1.RecordServiceResendResponse;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.logs.NewRecord;
+import io.minikafka.broker.records.RecordScan;
 import io.minikafka.caller.Caller;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.serde.ClientHash;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
@@ -224,6 +228,29 @@ class BatchReadsTest {
       assertEquals(2, response.getSentCount());
       assertEquals(2, response.getRemaining(0).getFromOffset());
     }
+  }
+
+  @Test
+  void distantRecordsArePickedWithoutTheirNeighbors() {
+    broker.createTopic("scattered", 1);
+    NewRecord filler = LocalRecords.record(0, null, new byte[150]);
+    for (int i = 0; i < 100; i++) {
+      records.append("scattered", 0, Collections.nCopies(100, filler).toArray(NewRecord[]::new));
+    }
+    var target = value(new Locator(broker.data().topics()).locate("scattered", 0));
+    List<Long> wanted =
+        LongStream.range(0, 40).map(i -> i / 2 * 500 + i % 2 * 200).boxed().toList();
+    List<Long> visited = new ArrayList<>();
+
+    long read =
+        bytesReadBy(
+            () ->
+                new RecordScan(target, () -> 0)
+                    .pick(new TreeSet<>(wanted), record -> visited.add(record.offset())));
+
+    assertEquals(wanted, visited);
+    // The log walks from its index to the record.
+    assertTrue(read < wanted.size() * (12L << 10), () -> read / wanted.size() + " bytes each");
   }
 
   /** A record whose key belongs to this one of two partitions. */
