@@ -45,6 +45,13 @@ public final class Browser implements AutoCloseable {
   /** Chromium allows no narrower window. */
   private static final Dimension NARROW = new Dimension(500, 1100);
 
+  /**
+   * The elements that match a selector, outside the charts' legends. A chart appears once it has
+   * two samples, and its legend is a table that precedes the page's own.
+   */
+  private static final String MATCHES =
+      "[...document.querySelectorAll(arguments[0])].filter(e => !e.closest('.u-legend'))";
+
   private final Process chromedriver;
   private final RemoteWebDriver driver;
   private final String origin;
@@ -289,14 +296,13 @@ public final class Browser implements AutoCloseable {
 
   /** The visible text of the first match; empty if there is none. */
   public String text(String selector) {
-    return String.valueOf(
-            script("return document.querySelector(arguments[0])?.innerText ?? ''", selector))
+    return String.valueOf(script("return " + MATCHES + "[0]?.innerText ?? ''", selector))
         .replaceAll("\\s+", " ")
         .strip();
   }
 
   public long count(String selector) {
-    return (Long) script("return document.querySelectorAll(arguments[0]).length", selector);
+    return (Long) script("return " + MATCHES + ".length", selector);
   }
 
   public Object script(String script, Object... arguments) {
