@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.FreePorts;
+import io.minikafka.Timers;
 import io.minikafka.audit.AuditEvent;
 import io.minikafka.audit.AuditReader;
 import io.minikafka.broker.ControlPlane;
@@ -86,6 +87,31 @@ public final class EmbeddedBroker implements AutoCloseable {
     broker.settings.addAll(List.of("tls.cert-file", certificate.cert().toString()));
     broker.settings.addAll(List.of("tls.key-file", certificate.key().toString()));
     return start(broker, settings);
+  }
+
+  /**
+   * No time passes on the threads of searches. A step that runs out of time reads its batch again,
+   * so the bytes that a search reads would otherwise depend on the machine's load.
+   */
+  public static EmbeddedBroker startWithUntimedSearches(Path directory) {
+    EmbeddedBroker broker = new EmbeddedBroker(directory);
+    broker.bench.timers =
+        real ->
+            new Timers() {
+              private final long startNanos = real.nanoTime();
+
+              @Override
+              public long nanoTime() {
+                boolean searches = Thread.currentThread().getName().startsWith("minikafka-search-");
+                return searches ? startNanos : real.nanoTime();
+              }
+
+              @Override
+              public Timer after(long delayNanos, Runnable work) {
+                return real.after(delayNanos, work);
+              }
+            };
+    return start(broker);
   }
 
   /** Every write fails until {@link #failWritesForLackOfSpace} is called with another filter. */

@@ -53,7 +53,7 @@ class BatchReadsTest {
 
   @BeforeAll
   static void start() {
-    broker = EmbeddedBroker.start(data);
+    broker = EmbeddedBroker.startWithUntimedSearches(data);
     records = new LocalRecords(broker);
   }
 
@@ -105,7 +105,7 @@ class BatchReadsTest {
     long oldest =
         bytesReadBy(() -> assertEquals(all, find(in(topic).setOrder(SEARCH_ORDER_OLDEST_FIRST))));
 
-    // Reads start small, and a slow step makes them small again.
+    // Reads start small.
     assertTrue(newest < 10 * onePass, () -> newest / onePass + " passes");
     assertTrue(oldest < 10 * onePass, () -> oldest / onePass + " passes");
   }
@@ -151,7 +151,6 @@ class BatchReadsTest {
 
     long read = bytesReadBy(() -> records.start(in(topic)).forEachRemaining(pages::add));
 
-    // A slow step reads its batch again.
     assertTrue(read < 6 * onePass, () -> read / onePass + " passes");
     long count = 0;
     for (RecordServiceSearchResponse page : pages) {
@@ -190,7 +189,6 @@ class BatchReadsTest {
               var search = in("many").setMaxRecords(3_000);
               var response = resend(search, "copies");
               assertTrue(response.getSentCount() > 100, response::toString);
-              // A slow search ends its call early.
               while (response.getRemainingCount() > 0) {
                 search.clearRanges().addAllRanges(response.getRemainingList());
                 response = resend(search, "copies");
