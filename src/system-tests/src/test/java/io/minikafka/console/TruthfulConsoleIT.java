@@ -455,7 +455,8 @@ class TruthfulConsoleIT {
     try (var first = new KafkaConsumer<>(config, TEXT, TEXT)) {
       var _ = first.listTopics();
       browser.open("/ui/connections").press("By user").seesIn("tbody", "admin");
-      browser.press("By address").seesIn("tbody", "127.0.0.1");
+      browser.press("By address").seesIn(".tabs [aria-current]", "By address");
+      browser.seesIn("tbody", "127.0.0.1");
       assertEquals(1, browser.count("tbody tr"));
       browser.press("By client").seesIn("tbody", "counted").screenshotWithPhone("by-client");
       browser.press("counted").seesIn("h1", "Client counted");
