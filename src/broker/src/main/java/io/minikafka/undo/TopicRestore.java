@@ -136,6 +136,12 @@ final class TopicRestore {
     TopicEntry saved = catalog.topic(point.id());
     checkSegmentLimit(download);
     checkReplacedSchedule(saved, live);
+    var draft =
+        new TopicEntry(
+            request.target(), new UUID(0, 0), saved.partitions(), saved.ownAs(request.target()));
+    if (draft.own().isSchedule()) {
+      orThrow(topics.staged().checkSchedule(draft).join());
+    }
     losses.addAll(download.findLosses());
     unreadable.stream()
         .map(HistoryEntry::timeMs)
@@ -167,9 +173,6 @@ final class TopicRestore {
     requirePreviewed(point, live);
     if (request.validateOnly()) {
       feed.expect(download.bytes());
-      var draft =
-          new TopicEntry(
-              request.target(), new UUID(0, 0), saved.partitions(), saved.ownAs(request.target()));
       String aside =
           live.filter(topic -> topic.endOffsets() > 0)
               .map(topic -> choice.nameForReplaced(topic.name()))

@@ -152,6 +152,18 @@ public final class ScheduleRules {
             .formatted(TARGET, topic.name(), reason));
   }
 
+  /** Checks a restored topic, which replaces any topic of its name. */
+  static Optional<Refusal> restoreError(
+      TopicEntry entry, Map<String, TopicEntry> topics, int limit) {
+    boolean replacesActive =
+        Optional.ofNullable(topics.get(entry.name()))
+            .flatMap(replaced -> replaced.own().scheduleTarget())
+            .isPresent();
+    return entry.own().scheduleTarget().isEmpty() || replacesActive
+        ? Optional.empty()
+        : limitError(topics, limit);
+  }
+
   private static Optional<Refusal> limitError(Map<String, TopicEntry> topics, int limit) {
     long active =
         topics.values().stream().filter(topic -> topic.own().scheduleTarget().isPresent()).count();

@@ -58,6 +58,17 @@ public final class StagedTopics {
     }
   }
 
+  /** Checks the limit of schedules before anything is staged. {@link #publish} checks it again. */
+  public CompletableFuture<Result<TopicEntry>> checkSchedule(TopicEntry draft) {
+    return topics.change(
+        running ->
+            CompletableFuture.completedFuture(
+                running
+                    .restoredScheduleError(draft)
+                    .<Result<TopicEntry>>map(Result::refused)
+                    .orElse(Result.done(draft))));
+  }
+
   /**
    * Reserves a new topic ID that is not in {@code avoided}. Returns a copy of {@code saved}, the
    * entry of the topic to restore, with the new ID.

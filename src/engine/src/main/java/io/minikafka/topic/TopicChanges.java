@@ -334,7 +334,14 @@ final class TopicChanges {
     int partitions =
         entries.stream().mapToInt(TopicEntry::partitions).sum()
             - replaced.map(TopicEntry::partitions).orElse(0);
-    return catalog.unknownOutcome().or(() -> limitError(entries.getFirst(), 1, partitions));
+    return catalog
+        .unknownOutcome()
+        .or(() -> limitError(entries.getFirst(), 1, partitions))
+        .or(() -> restoredScheduleError(entries.getFirst()));
+  }
+
+  Optional<Refusal> restoredScheduleError(TopicEntry entry) {
+    return ScheduleRules.restoreError(entry, batch.pendingTopics(), published.maxSchedules());
   }
 
   /**

@@ -9,6 +9,8 @@ import io.minikafka.broker.schedule.ScheduleStatus;
 import io.minikafka.broker.schedule.admin.JobSelection;
 import io.minikafka.broker.schedule.admin.JobStatus;
 import io.minikafka.broker.topics.TopicHistory.Outcome;
+import io.minikafka.broker.topics.TopicHistory.Request;
+import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,6 +99,43 @@ class ScheduleRestoreTest extends UndoRig {
 
     assertRefused(UNDELETE, BrokerError.NOT_POSSIBLE, "is a schedule");
     restore(as("copy", false));
+  }
+
+  @Test
+  void aRestoreDoesNotExceedTheLimitOfSchedules() throws Exception {
+    broker.createTopic("other", 1, TARGET, "jobs");
+    broker.data().topics().limitSchedules(1);
+
+    var dryRun = new Request("t", OptionalLong.empty(), "t", false, false, true);
+    assertRefused(dryRun, BrokerError.LIMIT_REACHED, "allows 1 schedules");
+    assertRefused(UNDELETE, BrokerError.LIMIT_REACHED, "allows 1 schedules");
+    // A copy has no target, and so needs no memory.
+    restore(as("copy", false));
+  }
+
+  @Test
+  void aRestoreMayReplaceAScheduleAtTheLimit() throws Exception {
+    broker.data().topics().limitSchedules(1);
+    var toThePoint = as("t", true);
+    restore(UNDELETE);
+    restore(toThePoint);
+    assertEquals("jobs", status("t").target());
+  }
+
+  @Test
+  void theLimitIsCheckedAgainAfterTheDownload() throws Exception {
+    broker.createTopic("other", 1, TARGET, "jobs");
+    broker.createTopic("t", 1);
+    produce("t", "a", 1);
+    // The restore saves the existing topic between its download and its commit.
+    hook =
+        (operation, _) -> {
+          if (operation.name().equals("PUT")) {
+            broker.data().topics().limitSchedules(1);
+          }
+          return MemoryBucket.Fault.NONE;
+        };
+    assertRefused(UNDELETE, BrokerError.LIMIT_REACHED, "allows 1 schedules");
   }
 
   @Test
