@@ -6,17 +6,24 @@ import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
 import io.minikafka.directory.Backup;
-import java.io.ByteArrayOutputStream;
+import io.minikafka.disk.DiskFile;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Encodes frames into a buffer that the caller drains. */
+/**
+ * Encodes frames, which the caller drains. Each frame has its own buffer, so that a file's bytes
+ * are read into their frame and are not copied again.
+ */
 final class ArchiveWriter {
   private final CRC32C checksum = new CRC32C();
-  private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+  private final List<ByteBuffer> buffered = new ArrayList<>();
+  private int bufferedBytes;
 
   ArchiveWriter(Backup.Manifest manifest) {
-    writeInt(ArchiveFormat.MAGIC);
+    add(allocate(Integer.BYTES).putInt(ArchiveFormat.MAGIC));
     frame(ArchiveFormat.MANIFEST, encode(ArchiveFormat.MANIFEST_PAYLOAD, manifest));
   }
 
@@ -24,9 +31,25 @@ final class ArchiveWriter {
     frame(ArchiveFormat.FILE, encode(Codecs.STR, path));
   }
 
-  /** Appends the content of a heap buffer to the current file. */
+  /** Appends bytes to the current file. */
   void data(ByteBuffer bytes) {
     frame(ArchiveFormat.DATA, bytes);
+  }
+
+  /**
+   * Appends a range of {@code in} to the current file.
+   *
+   * @return the number of bytes, which is below {@code length} if {@code in} ends early
+   */
+  int data(DiskFile in, long position, int length) throws IOException {
+    ByteBuffer frame = begin(ArchiveFormat.DATA, length);
+    int read = in.read(frame.slice(frame.position(), length), position);
+    if (read < length) {
+      data(frame.slice(frame.position(), read));
+    } else {
+      finish(frame.position(frame.position() + length));
+    }
+    return read;
   }
 
   void problem(Backup.Problem problem) {
@@ -38,13 +61,20 @@ final class ArchiveWriter {
   }
 
   int bufferedBytes() {
-    return buffer.size();
+    return bufferedBytes;
   }
 
   ByteBuffer drain() {
-    ByteBuffer bytes = ByteBuffer.wrap(buffer.toByteArray());
-    buffer.reset();
+    ByteBuffer bytes = buffered.size() == 1 ? buffered.getFirst() : concatenated();
+    buffered.clear();
+    bufferedBytes = 0;
     return bytes;
+  }
+
+  private ByteBuffer concatenated() {
+    ByteBuffer all = allocate(bufferedBytes);
+    buffered.forEach(all::put);
+    return all.flip();
   }
 
   private static <T> ByteBuffer encode(Codec<T> codec, T value) {
@@ -54,19 +84,28 @@ final class ArchiveWriter {
   }
 
   private void frame(byte type, ByteBuffer payload) {
-    ByteBuffer header = ByteBuffer.allocate(ArchiveFormat.FRAME_HEADER_BYTES).order(LITTLE_ENDIAN);
-    writeChecksummed(header.put(type).putInt(payload.remaining()).flip());
-    writeChecksummed(payload);
-    writeInt((int) checksum.getValue());
+    finish(begin(type, payload.remaining()).put(payload));
   }
 
-  private void writeChecksummed(ByteBuffer bytes) {
-    buffer.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
-    checksum.update(bytes);
+  /** Returns a frame with its header, and with space for the payload and the checksum. */
+  private static ByteBuffer begin(byte type, int payloadBytes) {
+    return allocate(ArchiveFormat.FRAME_HEADER_BYTES + payloadBytes + Integer.BYTES)
+        .put(type)
+        .putInt(payloadBytes);
   }
 
-  private void writeInt(int value) {
-    buffer.writeBytes(
-        ByteBuffer.allocate(Integer.BYTES).order(LITTLE_ENDIAN).putInt(value).array());
+  /** Adds a frame whose position is after its payload. */
+  private void finish(ByteBuffer frame) {
+    checksum.update(frame.slice(0, frame.position()));
+    add(frame.putInt((int) checksum.getValue()));
+  }
+
+  private void add(ByteBuffer filled) {
+    buffered.add(filled.flip());
+    bufferedBytes += filled.remaining();
+  }
+
+  private static ByteBuffer allocate(int bytes) {
+    return ByteBuffer.allocate(bytes).order(LITTLE_ENDIAN);
   }
 }

@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
  * them, and removes each link once the file is copied.
  */
 final class SnapshotArchiver implements Backup {
+  private static final int BLOCK_BYTES = ArchiveFormat.MAX_PAYLOAD_BYTES;
+
   private final Backup.Manifest manifest;
   private final ArchiveFiles files;
   private final Queue<Backup.Problem> problems;
   private final ArchiveWriter writer;
-  private final ByteBuffer block = ByteBuffer.allocate(ArchiveFormat.MAX_PAYLOAD_BYTES);
   private final Window window = new Window();
   private boolean ended;
 
@@ -48,7 +49,7 @@ final class SnapshotArchiver implements Backup {
       return Optional.empty();
     }
     List<Backup.Problem> reported = new ArrayList<>();
-    while (!ended && writer.bufferedBytes() < block.capacity()) {
+    while (!ended && writer.bufferedBytes() < BLOCK_BYTES) {
       SnapshotFile file = files.first();
       if (!problems.isEmpty()) {
         reported.add(problems.remove());
@@ -91,15 +92,14 @@ final class SnapshotArchiver implements Backup {
       if (position == 0) {
         writer.file(file.path());
       }
-      int length = (int) Math.min(block.capacity(), file.bytes() - position);
+      int length = (int) Math.min(BLOCK_BYTES, file.bytes() - position);
       writer.data(bytes.slice((int) position, length));
       position += length;
       return position < file.bytes();
     }
     DiskFile in = input == null ? open(file) : input;
-    int wanted = (int) Math.min(block.capacity(), file.bytes() - position);
-    int read = in.read(block.clear().limit(wanted), position);
-    writer.data(block.flip());
+    int wanted = (int) Math.min(BLOCK_BYTES, file.bytes() - position);
+    int read = writer.data(in, position, wanted);
     position += read;
     if (read < wanted) {
       throw new IOException("unexpected end of file");

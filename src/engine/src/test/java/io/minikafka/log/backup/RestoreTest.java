@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.FormatVersion;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.log.PersianNames;
@@ -53,6 +55,21 @@ class RestoreTest {
     System.arraycopy(
         ARCHIVE, ARCHIVE.length - endFrame, shorter, shorter.length - endFrame, endFrame);
     assertRefused(shorter, "checksum mismatch");
+  }
+
+  @Test
+  void aFileIsArchivedUpToItsEnd(@TempDir Path dir) throws IOException {
+    Path file = Files.writeString(dir.resolve("file"), "--checkpoint");
+    byte[] expected = archive(1, List.of("checkpoint"));
+    for (int length : List.of(10, 11)) {
+      ArchiveWriter writer = new ArchiveWriter(new Backup.Manifest(1, 0, 1, 1, 100));
+      writer.file("checkpoint");
+      try (DiskFile in = new LocalDisk().open(file, Disk.Mode.READ)) {
+        assertEquals(10, writer.data(in, 2, length));
+      }
+      writer.end();
+      assertArrayEquals(expected, writer.drain().array());
+    }
   }
 
   @Test
