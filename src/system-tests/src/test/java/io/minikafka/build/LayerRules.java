@@ -68,7 +68,8 @@ final class LayerRules {
           entry("bench.report", "org.knowm.xchart"),
           entry("cli.apply", "org.snakeyaml.engine"),
           entry("cli.importer", "org.apache.kafka"),
-          entry("cli", GRPC + " picocli com.fasterxml.jackson io.netty.handler.ssl"));
+          entry("cli.command", "io.netty"),
+          entry("cli", GRPC + " picocli com.fasterxml.jackson"));
 
   /** Imports that the order and the Maven modules would allow. */
   private static final Map<String, String> BANS =

@@ -6,9 +6,8 @@ import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -65,14 +64,17 @@ final class BackupCreateCommand extends AdminCommand {
 
   private void download(Path partial, ArchiveReader reader) throws IOException {
     try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-      OutputStream target = Channels.newOutputStream(channel);
+      admin.useLargeFrames();
       admin.stream(
           BackupServiceGrpc::newBlockingStub,
           stub -> stub.create(BackupServiceCreateRequest.getDefaultInstance()),
           chunk -> {
             try {
               reader.read(chunk.getData().newInput());
-              chunk.getData().writeTo(target);
+              ByteBuffer bytes = chunk.getData().asReadOnlyByteBuffer();
+              while (bytes.hasRemaining()) {
+                channel.write(bytes);
+              }
               return true;
             } catch (IOException e) {
               throw new UncheckedIOException(

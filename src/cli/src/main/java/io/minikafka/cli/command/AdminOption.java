@@ -2,13 +2,14 @@ package io.minikafka.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.minikafka.admin.v1.AclServiceGrpc;
@@ -105,6 +106,8 @@ public final class AdminOption {
   /** By server; null unless {@link #keepConnections} is in effect. */
   private @Nullable Map<String, ManagedChannel> kept;
 
+  private boolean largeFrames;
+
   /** For a command that uses the data port too, with the same timeout, credentials and TLS. */
   public static AdminOption beside(BrokerOption broker, ServerAddress address) {
     AdminOption admin = new AdminOption();
@@ -113,6 +116,11 @@ public final class AdminOption {
     admin.credentials = broker.credentials;
     admin.tls = broker.tls;
     return admin;
+  }
+
+  /** Prepares later connections for a download of gigabytes. */
+  public void useLargeFrames() {
+    largeFrames = true;
   }
 
   /** Reuses connections between calls, until the result is closed. */
@@ -254,7 +262,8 @@ public final class AdminOption {
       var _ =
           atLeader(
               channel -> {
-                S stub = service.apply(channel);
+                // The iterator only queues each response, which needs no thread of its own.
+                S stub = service.apply(channel).withExecutor(MoreExecutors.directExecutor());
                 Iterator<T> parts = request.apply(bounded ? inTime(stub) : stub);
                 boolean wanted = true;
                 while (wanted && parts.hasNext()) {
@@ -300,10 +309,13 @@ public final class AdminOption {
     // The address is the path of a URI, which cannot hold the brackets of an IPv6 address.
     String target = "dns:///" + URLEncoder.encode(server, UTF_8);
     Optional<Tls> secure = tls.get();
-    ManagedChannelBuilder<?> builder =
+    NettyChannelBuilder builder =
         secure.isPresent()
             ? TlsChannels.builder(target, secure.get(), serverName)
-            : ManagedChannelBuilder.forTarget(target).usePlaintext();
+            : NettyChannelBuilder.forTarget(target).usePlaintext();
+    if (largeFrames) {
+      LargeFrames.enable(builder);
+    }
     return builder
         .intercept(credentials.get().map(AdminOption::authorization).stream().toList())
         .maxInboundMessageSize(MAX_ANSWER_BYTES)

@@ -1,6 +1,5 @@
 package io.minikafka.cli.command;
 
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.client.Tls;
@@ -18,7 +17,7 @@ import javax.net.ssl.SSLSocket;
 final class TlsChannels {
   private TlsChannels() {}
 
-  static ManagedChannelBuilder<?> builder(String target, Tls tls, Optional<String> serverName) {
+  static NettyChannelBuilder builder(String target, Tls tls, Optional<String> serverName) {
     var http2 =
         new ApplicationProtocolConfig(
             ApplicationProtocolConfig.Protocol.ALPN,

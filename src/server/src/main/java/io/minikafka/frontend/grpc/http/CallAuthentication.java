@@ -99,6 +99,7 @@ public class CallAuthentication {
     }
     if (result.login() != null || result.equals(AuthenticationResult.OPEN)) {
       EncodeWindow.widenFor(routing.request());
+      BackupBuffer.enlargeFor(routing);
     }
     Vertx.currentContext().putLocal(AuthenticationResult.class, result);
     routing.next();
