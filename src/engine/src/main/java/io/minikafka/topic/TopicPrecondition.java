@@ -1,6 +1,7 @@
 package io.minikafka.topic;
 
 import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,11 @@ public record TopicPrecondition(String id, Map<String, String> settings) {
         : Optional.of(
             Refusal.sincePreview(
                 "topic '%s' was deleted and created again".formatted(topic.name())));
+  }
+
+  /** Returns the topic, unless it has another ID. */
+  public Result<Topic> require(Topic topic) {
+    return checkId(topic.entry()).map(Result::<Topic>refused).orElse(Result.done(topic));
   }
 
   Optional<Refusal> checkSettings(List<TopicSettings.EffectiveSetting> current) {

@@ -498,12 +498,16 @@ public final class Topics {
    * @param before receives the topic's entry as it was before the change
    */
   public CompletableFuture<Result<TopicEntry>> setPaused(
-      String name, boolean paused, boolean validateOnly, Consumer<TopicEntry> before) {
+      String name,
+      TopicPrecondition expected,
+      boolean paused,
+      boolean validateOnly,
+      Consumer<TopicEntry> before) {
     return change(
         name,
         running -> {
           topic(name).map(Topic::entry).ifPresent(before);
-          return running.setPaused(name, paused, validateOnly);
+          return check(name, expected).compose(_ -> running.setPaused(name, paused, validateOnly));
         });
   }
 

@@ -105,7 +105,7 @@ class SchedulePausesTest {
   }
 
   private void setPaused(boolean paused) {
-    done(topics.setPaused("later", paused, false, _ -> {}));
+    done(topics.setPaused("later", TopicPrecondition.NONE, paused, false, _ -> {}));
   }
 
   private void setTarget(String target) {

@@ -18,6 +18,7 @@ import io.minikafka.cluster.ledger.StorageProfile;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.topic.TopicPrecondition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -163,7 +164,11 @@ class SharedWritesTest {
             "resent", OptionalInt.empty(), false, broker.controls().security().quotas().produce());
 
     STORAGE.holdAppends();
-    var result = broker.controls().records().resendMatches(Caller.BROKER, search, to);
+    var result =
+        broker
+            .controls()
+            .records()
+            .resendMatches(Caller.BROKER, search, TopicPrecondition.NONE, to);
 
     EngineBench.await(() -> logEnd("resent") == 2 * ITEMS);
     STORAGE.releaseAppends();

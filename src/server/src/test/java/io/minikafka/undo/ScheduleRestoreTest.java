@@ -20,6 +20,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.SettingChange;
+import io.minikafka.topic.TopicPrecondition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,8 @@ class ScheduleRestoreTest extends UndoRig {
     assertTrue(status("t").paused());
     assertTrue(outcome.notes().toString().contains("schedule resume t"), outcome::toString);
 
-    RefusedException.orThrow(broker.data().topics().setPaused("t", false, false, _ -> {}).get());
+    RefusedException.orThrow(
+        broker.data().topics().setPaused("t", TopicPrecondition.NONE, false, false, _ -> {}).get());
     awaitJobs("delivered", "waiting", "waiting");
   }
 
@@ -142,7 +144,8 @@ class ScheduleRestoreTest extends UndoRig {
   void aRecoveryPointKeepsThePauseAndTheTarget() throws Exception {
     restore(UNDELETE);
     var schedules = broker.controls().schedules();
-    RefusedException.orThrow(schedules.setPaused(Caller.BROKER, "t", true, false).get());
+    RefusedException.orThrow(
+        schedules.setPaused(Caller.BROKER, "t", TopicPrecondition.NONE, true, false).get());
 
     delete("t");
     restore(UNDELETE);
@@ -183,7 +186,11 @@ class ScheduleRestoreTest extends UndoRig {
 
     var job = new JobSelection.Keys(List.of(UTF_8.encode("waiting")));
     RefusedException.orThrow(
-        broker.controls().schedules().cancelJobs(Caller.BROKER, "t", job, false).get());
+        broker
+            .controls()
+            .schedules()
+            .cancelJobs(Caller.BROKER, "t", TopicPrecondition.NONE, job, false)
+            .get());
 
     assertEquals(resumeOffset + 1, log.highWatermark());
     await(() -> status("t").nextDueMs().isEmpty());

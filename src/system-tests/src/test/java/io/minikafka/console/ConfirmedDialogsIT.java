@@ -260,6 +260,17 @@ class ConfirmedDialogsIT {
             () -> committed("skip"),
             7L),
         new Case(
+            "skip-later",
+            () -> groupPage("skip-later", 2).press("Skip record"),
+            () -> {
+              recreate("skip-later");
+              reset("skip-later", 2);
+            },
+            "Skip record",
+            RECREATED,
+            () -> committed("skip-later"),
+            2L),
+        new Case(
             "redrive",
             () -> {
               reject("redrive", 10);
@@ -324,6 +335,18 @@ class ConfirmedDialogsIT {
               return range("matches");
             },
             "0-25"),
+        new Case(
+            "matches-later",
+            () ->
+                topicPage("matches-later/records")
+                    .press("Resend all")
+                    .fill("to-topic", "matches-later")
+                    .press("Review"),
+            () -> recreate("matches-later"),
+            "Resend",
+            RECREATED,
+            () -> range("matches-later"),
+            "0-20"),
         new Case(
             "edit",
             () -> {

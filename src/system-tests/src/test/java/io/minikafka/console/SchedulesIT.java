@@ -176,7 +176,7 @@ class SchedulesIT {
     deleteTopic("again");
     createTopic("again", TARGET, "again.out");
     append("again", order(2, 1));
-    browser.press("Cancel job").await("its result", () -> browser.count(".alert") > 0);
+    browser.press("Cancel job").sees("was deleted and created again");
     assertEquals(List.of(order(2, 1)), waiting("again"));
   }
 
@@ -188,7 +188,7 @@ class SchedulesIT {
     deleteTopic("single");
     createTopic("single", TARGET, "single.out");
     append("single", other);
-    browser.press("Cancel job").await("its result", () -> browser.count(".alert") > 0);
+    browser.press("Cancel job").sees("was deleted and created again");
     assertEquals(List.of(other), waiting("single"));
   }
 

@@ -11,6 +11,7 @@ import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -56,6 +57,10 @@ public final class Locator {
 
   public Result<Target> locate(String topic, long partition) {
     return topic(topic).flatMap(found -> in(found, partition));
+  }
+
+  public Result<Target> locate(String topic, TopicPrecondition expected, long partition) {
+    return topic(topic).flatMap(expected::require).flatMap(found -> in(found, partition));
   }
 
   /** Locates a partition if the operation is allowed on its topic. */

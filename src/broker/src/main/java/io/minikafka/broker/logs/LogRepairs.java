@@ -10,6 +10,7 @@ import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +60,7 @@ final class LogRepairs {
   private CompletableFuture<Result<Repair>> pauseSchedule(Target target, Repair plan) {
     return deliversJobs(target)
         ? topics
-            .setPaused(target.topic().name(), true, false, _ -> {})
+            .setPaused(target.topic().name(), TopicPrecondition.NONE, true, false, _ -> {})
             .thenApply(paused -> paused.map(_ -> plan))
         : CompletableFuture.completedFuture(Result.done(plan));
   }

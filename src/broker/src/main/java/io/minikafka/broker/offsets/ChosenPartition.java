@@ -50,6 +50,10 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
       if (topic.isEmpty()) {
         continue;
       }
+      Optional<Refusal> replaced = selection.expected().checkId(topic.get().entry());
+      if (replaced.isPresent()) {
+        return Result.refused(replaced.get());
+      }
       if (selection.partitions().isEmpty()) {
         for (Partition partition : topic.get().partitions()) {
           resolver.add(topic.get(), partition.id().partition(), OptionalLong.empty(), field);

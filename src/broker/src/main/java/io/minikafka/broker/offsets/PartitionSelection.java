@@ -1,5 +1,6 @@
 package io.minikafka.broker.offsets;
 
+import io.minikafka.topic.TopicPrecondition;
 import java.util.List;
 
 /**
@@ -7,8 +8,13 @@ import java.util.List;
  *
  * @param partitions the 0-based partition numbers; if empty, all partitions of the topic
  */
-public record PartitionSelection(String topic, List<Integer> partitions) {
+public record PartitionSelection(
+    String topic, TopicPrecondition expected, List<Integer> partitions) {
   public PartitionSelection {
     partitions = List.copyOf(partitions);
+  }
+
+  public PartitionSelection(String topic, List<Integer> partitions) {
+    this(topic, TopicPrecondition.NONE, partitions);
   }
 }

@@ -13,6 +13,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -69,7 +70,11 @@ public final class RecordAccess {
       Audit audit) {}
 
   /** The position of a stored record. */
-  public record Location(String topic, int partition, long offset) {}
+  public record Location(String topic, TopicPrecondition expected, int partition, long offset) {
+    public Location(String topic, int partition, long offset) {
+      this(topic, TopicPrecondition.NONE, partition, offset);
+    }
+  }
 
   public RecordAccess(Topics topics, Dependencies dependencies) {
     this.topics = topics;
@@ -192,7 +197,7 @@ public final class RecordAccess {
   /** Streams one whole record. */
   public Result<Feed<List<Piece>>> read(Caller caller, Location at, Display display) {
     return locator
-        .locate(at.topic, at.partition)
+        .locate(at.topic, at.expected, at.partition)
         .flatMap(
             target ->
                 this.<Feed<List<Piece>>>admit(
@@ -257,7 +262,7 @@ public final class RecordAccess {
    * @param search limited to {@link #maxMatches}
    */
   public CompletableFuture<Result<ResentMatches>> resendMatches(
-      Caller caller, Search search, Destination to) {
+      Caller caller, Search search, TopicPrecondition expected, Destination to) {
     return dependencies.audit.change(
         caller,
         AuditAction.RECORDS_RESEND,
@@ -267,6 +272,7 @@ public final class RecordAccess {
             resender.resendMatches(
                 caller,
                 search.topic(),
+                expected,
                 () ->
                     search(
                         caller,

@@ -17,6 +17,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.TopicOrigin;
 import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicPrecondition;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -79,7 +80,7 @@ final class RecordResender {
                       .detail("offset", from.offset()));
         };
     var record = new Original(from.partition(), from.offset(), 0);
-    return request(caller, from.topic(), to, new KeyPlacement())
+    return request(caller, from.topic(), from.expected(), to, new KeyPlacement())
         .compose(
             request ->
                 enqueue(
@@ -106,7 +107,7 @@ final class RecordResender {
         .compose(
             destination ->
                 locator
-                    .locate(from.topic(), from.partition())
+                    .locate(from.topic(), from.expected(), from.partition())
                     .compose(source -> checkJob(caller, source, from.offset(), destination)));
   }
 
@@ -135,6 +136,7 @@ final class RecordResender {
   CompletableFuture<Result<ResentMatches>> resendMatches(
       Caller caller,
       String topic,
+      TopicPrecondition expected,
       Supplier<Result<Feed<SearchPage>>> search,
       Destination to,
       Audit.Change change) {
@@ -143,7 +145,7 @@ final class RecordResender {
     BooleanSupplier withinQuota = () -> isWithinQuota(caller, to);
     MatchResender.Sender sender =
         matches ->
-            switch (request(caller, topic, to, keys)) {
+            switch (request(caller, topic, expected, to, keys)) {
               case Result.Done<Request>(Request request) ->
                   enqueue(() -> sendWindow(request, matches, sent::incrementAndGet));
               case Result.Refused<Request>(Refusal why) ->
@@ -166,7 +168,7 @@ final class RecordResender {
                             .topic(topic)
                             .compose(
                                 source -> jobRules.select(caller, source, destination, matches)));
-    return writable(to)
+    return request(caller, topic, expected, to, keys)
         .flatMap(_ -> search.get())
         .compose(
             feed ->
@@ -198,11 +200,15 @@ final class RecordResender {
     return to.quota().delayMs(caller.principal()) == 0;
   }
 
-  private Result<Request> request(Caller caller, String from, Destination to, KeyPlacement keys) {
+  private Result<Request> request(
+      Caller caller, String from, TopicPrecondition expected, Destination to, KeyPlacement keys) {
     return writable(to)
         .flatMap(
             topic ->
-                locator.topic(from).map(source -> new Request(caller, source, topic, to, keys)));
+                locator
+                    .topic(from)
+                    .flatMap(expected::require)
+                    .map(source -> new Request(caller, source, topic, to, keys)));
   }
 
   private synchronized <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> window) {

@@ -19,6 +19,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.text.DisplayFormat;
+import io.minikafka.topic.TopicPrecondition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -83,8 +84,10 @@ final class SimulatedOperator {
     jobs.forEach(job -> table.onRequested(job.row, cancels));
     var call =
         cancels
-            ? broker.admin.cancelJobs(Caller.BROKER, SCHEDULE, selection, false)
-            : broker.admin.runJobs(Caller.BROKER, SCHEDULE, selection, false);
+            ? broker.admin.cancelJobs(
+                Caller.BROKER, SCHEDULE, TopicPrecondition.NONE, selection, false)
+            : broker.admin.runJobs(
+                Caller.BROKER, SCHEDULE, TopicPrecondition.NONE, selection, false);
     broker.whenDone(call, result -> onChanged(jobs, cancels, result));
   }
 
@@ -111,7 +114,7 @@ final class SimulatedOperator {
     isPausing = true;
     table.isPaused &= pause;
     broker.whenDone(
-        broker.admin.setPaused(Caller.BROKER, SCHEDULE, pause, false),
+        broker.admin.setPaused(Caller.BROKER, SCHEDULE, TopicPrecondition.NONE, pause, false),
         result -> {
           isPausing = false;
           if (result instanceof Result.Done<?> && observe.getAsBoolean()) {
@@ -176,7 +179,7 @@ final class SimulatedOperator {
             new Display(DisplayFormat.AUTO, DisplayFormat.AUTO, false),
             List.of());
     var query = new JobQuery(search, Optional.empty(), Long.MAX_VALUE);
-    return broker.admin.listJobs(Caller.BROKER, query)
+    return broker.admin.listJobs(Caller.BROKER, query, TopicPrecondition.NONE)
             instanceof Result.Done<Feed<JobPage>>(var feed)
         ? read(feed, new ArrayList<>()).whenComplete((_, _) -> feed.close())
         : completedFuture(Optional.empty());

@@ -13,7 +13,6 @@ import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.view.ScheduleViews;
-import io.minikafka.console.view.ShownTopic;
 import io.minikafka.console.view.Urls;
 import io.minikafka.text.Pasted;
 
@@ -40,7 +39,7 @@ final class ConvertAction {
       throw Request.invalid(name + " is a schedule already. Change its target under Settings.");
     }
     if (request.isConfirmed()) {
-      update.setExpectedTopicId(request.field(ShownTopic.FIELD));
+      update.setExpectedTopicId(request.field(Dialog.TOPIC_ID));
     } else {
       update.setValidateOnly(true).setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
     }
@@ -57,7 +56,7 @@ final class ConvertAction {
             new ShellCommand("topic alter", name)
                 .option("--config", ScheduleViews.TARGET + "=" + target))
         .review(request.form())
-        .carry(ShownTopic.FIELD, response.getTopic().getId())
+        .carry(Dialog.TOPIC_ID, response.getTopic().getId())
         .destroy("Convert");
   }
 

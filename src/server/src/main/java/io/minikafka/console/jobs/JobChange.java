@@ -58,14 +58,23 @@ enum JobChange {
   Outcome apply(
       ScheduleServiceBlockingStub schedules,
       String topic,
+      String topicId,
       JobSelection jobs,
       boolean validateOnly) {
     if (this == CANCEL) {
-      var cancel = ScheduleServiceCancelJobsRequest.newBuilder().setTopic(topic).setSelection(jobs);
+      var cancel =
+          ScheduleServiceCancelJobsRequest.newBuilder()
+              .setTopic(topic)
+              .setExpectedTopicId(topicId)
+              .setSelection(jobs);
       return new Outcome(
           schedules.cancelJobs(cancel.setValidateOnly(validateOnly).build()).getJobsList(), "");
     }
-    var run = ScheduleServiceRunJobsRequest.newBuilder().setTopic(topic).setSelection(jobs);
+    var run =
+        ScheduleServiceRunJobsRequest.newBuilder()
+            .setTopic(topic)
+            .setExpectedTopicId(topicId)
+            .setSelection(jobs);
     var response = schedules.runJobs(run.setValidateOnly(validateOnly).build());
     return new Outcome(response.getJobsList(), warning(response.getSchedule()));
   }

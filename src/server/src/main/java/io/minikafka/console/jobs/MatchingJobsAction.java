@@ -16,7 +16,7 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.ScheduleViews;
-import io.minikafka.console.view.ShownTopic;
+import io.minikafka.console.view.TopicViews;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +47,8 @@ record MatchingJobsAction(JobChange change) {
 
   Dialog ask(Request request) {
     JobQuery query = JobQuery.of(request);
-    String topicId = ShownTopic.id(request, request.name());
     var list = query.request(COUNTED_JOBS, RecordCells.PAYLOAD_BYTES);
+    list.setExpectedTopicId(TopicViews.id(request, request.name()));
     list.getSearchBuilder().addAllColumns(query.search().columns());
     var found = new FoundJobs();
     ScheduleServiceGrpc.newBlockingStub(request.admin())
@@ -71,7 +71,6 @@ record MatchingJobsAction(JobChange change) {
             .add(found.table("selected jobs", query.search()).first(SHOWN_JOBS))
             .text("Jobs that are added or replaced after this preview are left alone.")
             .previewed(list.build())
-            .carry(ShownTopic.FIELD, topicId)
             .carry(COUNT, Integer.toString(count));
 
     found.notes().forEach(dialog::add);
@@ -80,7 +79,6 @@ record MatchingJobsAction(JobChange change) {
   }
 
   Response start(Request request) {
-    ShownTopic.require(request, request.name());
     JobQuery query = JobQuery.of(request);
     return new Dialog("Jobs of " + request.name(), query.at(""))
         .add(PROGRESS)
@@ -114,7 +112,8 @@ record MatchingJobsAction(JobChange change) {
         if (last.getJobsCount() > 0) {
           var stub = schedules.withDeadlineAfter(CALL_MINUTES, TimeUnit.MINUTES);
           JobChange.Outcome outcome =
-              change.apply(stub, request.name(), JobVersions.of(last), false);
+              change.apply(
+                  stub, request.name(), list.getExpectedTopicId(), JobVersions.of(last), false);
           changed += outcome.changed();
           warning = outcome.warning();
         }

@@ -10,7 +10,7 @@ import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.view.ScheduleViews;
-import io.minikafka.console.view.ShownTopic;
+import io.minikafka.console.view.TopicViews;
 
 /** Pauses and resumes the delivery of a schedule's jobs. */
 final class PauseActions {
@@ -34,12 +34,12 @@ final class PauseActions {
 
   static Dialog askResume(Request request) {
     String name = request.name();
-    String topicId = ShownTopic.id(request, name);
+    String topicId = TopicViews.id(request, name);
     Schedule schedule = ScheduleViews.require(request);
     var dialog =
         new Dialog("Resume " + name + "?", ScheduleViews.home(request, name))
             .text("Overdue jobs are delivered at once.")
-            .carry(ShownTopic.FIELD, topicId)
+            .carry(Dialog.TOPIC_ID, topicId)
             .add(ScheduleViews.describe(schedule, Facts.list("")))
             .command(new ShellCommand("schedule resume", name));
     return ScheduleViews.hasOverdueJobs(schedule)
@@ -48,8 +48,11 @@ final class PauseActions {
   }
 
   static Response resume(Request request) {
-    ShownTopic.require(request, request.name());
-    var resume = ScheduleServiceResumeRequest.newBuilder().setTopic(request.name()).build();
+    var resume =
+        ScheduleServiceResumeRequest.newBuilder()
+            .setTopic(request.name())
+            .setExpectedTopicId(request.field(Dialog.TOPIC_ID))
+            .build();
     var response = ScheduleServiceGrpc.newBlockingStub(request.admin()).resume(resume);
     return done(request, response.getChanged() ? "Resumed %s." : "%s was not paused.")
         .warning(JobChange.RUN.warning(response.getSchedule()));

@@ -15,7 +15,7 @@ import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Url;
-import io.minikafka.console.view.ShownTopic;
+import io.minikafka.console.view.TopicViews;
 
 /** Changes the version of a job that the visitor has seen, and never one that has replaced it. */
 record SingleJobAction(JobChange change) {
@@ -38,8 +38,8 @@ record SingleJobAction(JobChange change) {
   }
 
   Dialog ask(Request request) {
-    String topicId = ShownTopic.id(request, request.name());
-    JobChange.Outcome preview = call(request, true);
+    String topicId = TopicViews.id(request, request.name());
+    JobChange.Outcome preview = call(request, topicId, true);
     if (preview.changed() == 0) {
       return new Dialog("This job cannot be changed", list(request))
           .text("The job %s.".formatted(JobOutput.describe(preview.before().getFirst())));
@@ -49,7 +49,7 @@ record SingleJobAction(JobChange change) {
     Dialog dialog =
         change
             .confirmation("this job", list(request), false)
-            .carry(ShownTopic.FIELD, topicId)
+            .carry(Dialog.TOPIC_ID, topicId)
             .add(
                 Facts.list("")
                     .add("Key", cells.key(job))
@@ -59,8 +59,7 @@ record SingleJobAction(JobChange change) {
   }
 
   Response apply(Request request) {
-    ShownTopic.require(request, request.name());
-    JobChange.Outcome outcome = call(request, false);
+    JobChange.Outcome outcome = call(request, request.field(Dialog.TOPIC_ID), false);
     return outcome.changed() > 0
         ? new Response.Redirect(list(request), change.result("the job")).warning(outcome.warning())
         : new Response.Redirect(list(request), "")
@@ -68,7 +67,7 @@ record SingleJobAction(JobChange change) {
                 "Nothing was changed: the job " + JobOutput.describe(outcome.before().getFirst()));
   }
 
-  private JobChange.Outcome call(Request request, boolean validateOnly) {
+  private JobChange.Outcome call(Request request, String topicId, boolean validateOnly) {
     var selection =
         JobSelection.newBuilder()
             .addVersions(version(request))
@@ -76,6 +75,7 @@ record SingleJobAction(JobChange change) {
     return change.apply(
         ScheduleServiceGrpc.newBlockingStub(request.admin()),
         request.name(),
+        topicId,
         selection.build(),
         validateOnly);
   }

@@ -3,6 +3,7 @@ package io.minikafka.console.records;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.AppendedRecord;
 import io.minikafka.admin.v1.FoundRecord;
+import io.minikafka.admin.v1.RecordLocation;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
 import io.minikafka.admin.v1.RecordServiceProduceResponse;
@@ -16,7 +17,7 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.ScheduleViews;
-import io.minikafka.console.view.ShownTopic;
+import io.minikafka.console.view.TopicViews;
 import io.minikafka.console.view.Urls;
 import io.minikafka.serde.DeadLetters;
 import io.minikafka.serde.Role;
@@ -33,7 +34,7 @@ final class ProduceActions {
   /** With the address of a record, the form starts as a copy of it. */
   static Dialog askProduce(Request request) {
     String topicId =
-        request.query("offset").isEmpty() ? "" : ShownTopic.id(request, request.name());
+        request.query("offset").isEmpty() ? "" : TopicViews.id(request, request.name());
     Optional<FoundRecord> original = original(request);
     Optional<String> origin = original.flatMap(record -> origin(request, record));
     String topic = origin.orElse(request.name());
@@ -70,7 +71,7 @@ final class ProduceActions {
     if (valueSchema.hasRegistry()) {
       Stream.of(key, value).flatMap(input -> input.subjectFields().stream()).forEach(dialog::add);
     }
-    return dialog.carry(ShownTopic.FIELD, topicId).submit("Produce");
+    return dialog.carry(Dialog.TOPIC_ID, topicId).submit("Produce");
   }
 
   private static Optional<FoundRecord> original(Request request) {
@@ -129,7 +130,7 @@ final class ProduceActions {
     var copy =
         RecordServiceProduceRequest.newBuilder()
             .setTopic(request.name())
-            .setResend(RecordAddress.of(request).location());
+            .setResend(RecordAddress.of(request).location(""));
     try {
       var _ = call(request, copy.setValidateOnly(true));
       return Optional.empty();
@@ -149,7 +150,6 @@ final class ProduceActions {
   }
 
   static Response produce(Request request) {
-    ShownTopic.require(request, request.name());
     Optional<FoundRecord> original = original(request);
     var produce = to(request);
     produce.getRecordBuilder().addAllHeaders(HeaderLines.parse(request.field("headers")));
@@ -162,7 +162,7 @@ final class ProduceActions {
     }
     new FieldInput(Role.VALUE, original).addTo(produce, request);
     DueTime.addTo(produce, request);
-    original.ifPresent(_ -> produce.setEditOf(RecordAddress.of(request).location()));
+    original.ifPresent(_ -> produce.setEditOf(shownRecord(request)));
     List<String> warnings =
         request.isConfirmed()
             ? List.of()
@@ -180,7 +180,7 @@ final class ProduceActions {
 
   static Dialog askResend(Request request) {
     RecordAddress address = RecordAddress.of(request);
-    String topicId = ShownTopic.id(request, address.topic());
+    String topicId = TopicViews.id(request, address.topic());
     FoundRecord record = address.load(request);
     Dialog dialog =
         new Dialog("Resend offset " + address.offset(), address.url("/detail", request))
@@ -196,14 +196,16 @@ final class ProduceActions {
         .add(
             Field.text("to-partition", "Partition")
                 .explained("By default it keeps its partition; in another topic its key decides."))
-        .carry(ShownTopic.FIELD, topicId)
+        .carry(Dialog.TOPIC_ID, topicId)
         .submit("Resend");
   }
 
   static Response resend(Request request) {
-    RecordAddress from = RecordAddress.of(request);
-    ShownTopic.require(request, from.topic());
-    return send(request, to(request).setResend(from.location()));
+    return send(request, to(request).setResend(shownRecord(request)));
+  }
+
+  private static RecordLocation shownRecord(Request request) {
+    return RecordAddress.of(request).location(request.field(Dialog.TOPIC_ID));
   }
 
   private static RecordServiceProduceRequest.Builder to(Request request) {

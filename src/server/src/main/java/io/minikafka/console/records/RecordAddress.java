@@ -39,9 +39,13 @@ record RecordAddress(String topic, int partition, long offset) {
     return FieldFormats.of(request.url()).addTo(url(view)).with("group", request.query("group"));
   }
 
-  RecordLocation location() {
+  /**
+   * @param topicId that of the topic that a dialog showed; empty for any
+   */
+  RecordLocation location(String topicId) {
     return RecordLocation.newBuilder()
         .setTopic(topic)
+        .setExpectedTopicId(topicId)
         .setPartition(partition)
         .setOffset(offset)
         .build();

@@ -21,7 +21,6 @@ import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
-import io.minikafka.console.view.ShownTopic;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +94,6 @@ final class ResendActions {
       return dialog(request, "Resend records to " + resend.getTopic())
           .add(new Progress(false, "Starting…", List.of()))
           .carry("to-topic", request.field("to-topic"))
-          .carry(ShownTopic.FIELD, request.field(ShownTopic.FIELD))
           .previewed(resend)
           .running(query(request).at("/resend-matches/run"));
     }
@@ -103,6 +101,7 @@ final class ResendActions {
     var topic =
         TopicServiceGrpc.newBlockingStub(request.admin())
             .describe(TopicServiceDescribeRequest.newBuilder().setName(request.name()).build());
+    resend.setExpectedTopicId(topic.getTopic().getId());
     fixEnds(resend.getSearchBuilder(), topic.getPartitionsList());
     var trial = new ResendRun(resend.clone().setValidateOnly(true).build());
     var records = RecordServiceGrpc.newBlockingStub(request.admin());
@@ -122,7 +121,6 @@ final class ResendActions {
     return review
         .text("The originals stay in %s. Copies cannot be taken back.".formatted(request.name()))
         .review(request.form())
-        .carry(ShownTopic.FIELD, topic.getTopic().getId())
         .previewed(resend.build())
         .destroy("Resend");
   }
@@ -142,7 +140,6 @@ final class ResendActions {
   }
 
   static Response run(Request request) {
-    ShownTopic.require(request, request.name());
     var run = new ResendRun(request.previewed(RecordServiceResendRequest.parser()));
     return new Response.Updates(page -> run(request, run, page));
   }

@@ -27,6 +27,9 @@ public final class Dialog implements Response {
   /** The field of {@link #previewed}. */
   public static final String PREVIEWED = "previewed";
 
+  /** The field with the ID of the shown topic, for a call's {@code expected_topic_id}. */
+  public static final String TOPIC_ID = "topic-id";
+
   private static final int MAX_WARNINGS = 3;
 
   private final String title;

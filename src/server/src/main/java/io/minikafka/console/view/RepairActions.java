@@ -57,7 +57,7 @@ public final class RepairActions {
     boolean cut = request.field("method").equals("cut");
     return LogServiceRepairPartitionRequest.newBuilder()
         .setTopic(request.query("topic"))
-        .setExpectedTopicId(request.field(ShownTopic.FIELD))
+        .setExpectedTopicId(request.field(Dialog.TOPIC_ID))
         .setPartition(Request.smallNumber("The partition", request.query("partition")))
         .setOffset(Request.number("The offset", request.query("offset")))
         .setAction(cut ? RepairAction.REPAIR_ACTION_CUT : RepairAction.REPAIR_ACTION_SKIP);
@@ -68,7 +68,7 @@ public final class RepairActions {
       return new Dialog("Repair " + partition(request), VERIFY)
           .add(new Progress(false, null))
           .carry("method", request.field("method"))
-          .carry(ShownTopic.FIELD, request.field(ShownTopic.FIELD))
+          .carry(Dialog.TOPIC_ID, request.field(Dialog.TOPIC_ID))
           .running(new Url(Url.of("verify/repair/run").path(), request.url().query()));
     }
     var repair = repair(request).setValidateOnly(true).build();
@@ -88,7 +88,7 @@ public final class RepairActions {
                 + " "
                 + repair.getPartition())
         .review(request.form())
-        .carry(ShownTopic.FIELD, effect.getTopicId())
+        .carry(Dialog.TOPIC_ID, effect.getTopicId())
         .destroy("Repair");
   }
 

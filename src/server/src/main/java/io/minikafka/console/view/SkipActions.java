@@ -58,7 +58,7 @@ public final class SkipActions {
     String group = request.query("group");
     GroupServiceDescribeResponse described = GroupViews.describe(request);
     PartitionLag lag = position(request, described);
-    String topicId = ShownTopic.id(request, lag.getTopic());
+    String topicId = TopicViews.id(request, lag.getTopic());
     long committed = Lag.position(lag);
     long from =
         request.query("offset").isEmpty()
@@ -97,7 +97,7 @@ public final class SkipActions {
     return ResetActions.withForce(dialog, members, command)
         .carry("committed", lag.hasCommittedOffset() ? Long.toString(committed) : "")
         .carry("record", Long.toString(record.getOffset()))
-        .carry(ShownTopic.FIELD, topicId)
+        .carry(Dialog.TOPIC_ID, topicId)
         .destroy("Skip record");
   }
 
@@ -189,10 +189,14 @@ public final class SkipActions {
     int partition = Request.smallNumber("The partition", request.query("partition"));
     long record = Request.number("The offset", request.field("record"));
     var wanted = GroupServicePlanOffsetResetRequest.newBuilder().setGroup(group);
-    wanted.setOffset(record + 1).addPartitionsBuilder().setTopic(topic).addPartitions(partition);
+    wanted
+        .setOffset(record + 1)
+        .addPartitionsBuilder()
+        .setTopic(topic)
+        .setExpectedTopicId(request.field(Dialog.TOPIC_ID))
+        .addPartitions(partition);
     var groups = GroupViews.groups(request);
     var plan = groups.planOffsetReset(wanted.build());
-    ShownTopic.require(request, topic);
     var reset = plan.getPartitions(0);
     String committed = reset.hasOldOffset() ? Long.toString(reset.getOldOffset()) : "";
     if (!committed.equals(request.field("committed"))) {

@@ -115,7 +115,7 @@ public final class TopicActions {
       update.setPreviewMode(PreviewMode.PREVIEW_MODE_COUNT);
     } else if (request.form().containsKey("shown")) {
       update
-          .setExpectedTopicId(request.field(ShownTopic.FIELD))
+          .setExpectedTopicId(request.field(Dialog.TOPIC_ID))
           .putExpectedSettings(key, request.field("shown"));
     }
     var command = new ShellCommand("topic alter", name);
@@ -146,7 +146,7 @@ public final class TopicActions {
         .warnings(response.getScheduleWarningsList())
         .command(command)
         .review(request.form())
-        .carry(ShownTopic.FIELD, response.getTopic().getId())
+        .carry(Dialog.TOPIC_ID, response.getTopic().getId())
         .carry("shown", before.getValue())
         .submit("Change setting");
   }
@@ -174,7 +174,7 @@ public final class TopicActions {
         topics(request)
             .addPartitions(
                 TopicServiceAddPartitionsRequest.newBuilder()
-                    .setExpectedTopicId(request.field(ShownTopic.FIELD))
+                    .setExpectedTopicId(request.field(Dialog.TOPIC_ID))
                     .setName(name)
                     .setPartitionCount(total)
                     .setValidateOnly(!request.isConfirmed())
@@ -187,7 +187,7 @@ public final class TopicActions {
                 "Keys will map to different partitions, so a key's old and new records may be read out of order. Partitions cannot be removed.")
             .command(new ShellCommand("topic alter", name).option("--partitions", total))
             .review(request.form())
-            .carry(ShownTopic.FIELD, response.getTopic().getId())
+            .carry(Dialog.TOPIC_ID, response.getTopic().getId())
             .submit("Add partitions");
   }
 
@@ -285,7 +285,7 @@ public final class TopicActions {
                         : "It cannot be undone."))
         .warnings(preview.getScheduleWarningsList())
         .command(new ShellCommand("topic delete", name))
-        .carry(ShownTopic.FIELD, preview.getTopic().getId())
+        .carry(Dialog.TOPIC_ID, preview.getTopic().getId())
         .destroy("Delete topic");
   }
 
@@ -298,7 +298,7 @@ public final class TopicActions {
   private static TopicServiceDeleteResponse delete(Request request, boolean validateOnly) {
     var delete = TopicServiceDeleteRequest.newBuilder().setName(request.name());
     if (!validateOnly) {
-      delete.setExpectedTopicId(request.field(ShownTopic.FIELD));
+      delete.setExpectedTopicId(request.field(Dialog.TOPIC_ID));
     }
     return topics(request).delete(delete.setValidateOnly(validateOnly).build());
   }

@@ -75,6 +75,11 @@ public final class TopicViews {
         .describe(TopicServiceDescribeRequest.newBuilder().setName(name).build());
   }
 
+  /** For {@code expected_topic_id}. Call it before reading what a dialog shows. */
+  public static String id(Request request, String name) {
+    return describe(request, name).getTopic().getId();
+  }
+
   /** Has no settings or partitions if the topic was deleted after it was listed. */
   private static TopicServiceDescribeResponse describeListed(Request request, String name) {
     try {

@@ -31,6 +31,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Throttle;
 import io.minikafka.serde.Role;
+import io.minikafka.topic.TopicPrecondition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -78,7 +79,8 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
   }
 
   private static Location location(RecordLocation at) {
-    return new Location(at.getTopic(), at.getPartition(), at.getOffset());
+    var expected = TopicPrecondition.ofId(at.getExpectedTopicId());
+    return new Location(at.getTopic(), expected, at.getPartition(), at.getOffset());
   }
 
   private CompletableFuture<Result<RecordServiceProduceResponse>> produceNew(
@@ -210,6 +212,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     if (given.getFollow() || given.getOrderValue() != 0) {
       return invalid("search", "records are resent by offset; search must have no order or follow");
     }
+    var expected = TopicPrecondition.ofId(request.getExpectedTopicId());
     long wanted = given.getMaxRecords();
     var search =
         given.toBuilder()
@@ -232,7 +235,8 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             caller,
             () ->
                 SearchRequests.parse(search.build())
-                    .compose(parsed -> controls.records().resendMatches(caller, parsed, to))),
+                    .compose(
+                        parsed -> controls.records().resendMatches(caller, parsed, expected, to))),
         ProduceCalls::response);
   }
 

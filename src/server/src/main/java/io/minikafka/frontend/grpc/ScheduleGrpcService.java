@@ -28,6 +28,7 @@ import io.minikafka.frontend.grpc.convert.ScheduleMessages;
 import io.minikafka.frontend.grpc.convert.TopicMessages;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.topic.TopicPrecondition;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
@@ -65,10 +66,11 @@ public class ScheduleGrpcService implements ScheduleService {
   @Override
   @Blocking
   public Multi<ScheduleServiceListJobsResponse> listJobs(ScheduleServiceListJobsRequest request) {
+    var expected = TopicPrecondition.ofId(request.getExpectedTopicId());
     return calls.stream(
         (controls, caller) ->
             ScheduleMessages.query(request)
-                .flatMap(query -> controls.schedules().listJobs(caller, query))
+                .flatMap(query -> controls.schedules().listJobs(caller, query, expected))
                 .<Feed<ScheduleServiceListJobsResponse>>map(
                     feed ->
                         new ThrottledFeed<>(
@@ -101,6 +103,7 @@ public class ScheduleGrpcService implements ScheduleService {
   @Override
   public Uni<ScheduleServiceCancelJobsResponse> cancelJobs(
       ScheduleServiceCancelJobsRequest request) {
+    var expected = TopicPrecondition.ofId(request.getExpectedTopicId());
     return calls.ask(
         (controls, caller) ->
             ScheduleMessages.selection(request.getSelection())
@@ -109,7 +112,11 @@ public class ScheduleGrpcService implements ScheduleService {
                         controls
                             .schedules()
                             .cancelJobs(
-                                caller, request.getTopic(), jobs, request.getValidateOnly())),
+                                caller,
+                                request.getTopic(),
+                                expected,
+                                jobs,
+                                request.getValidateOnly())),
         found ->
             ScheduleServiceCancelJobsResponse.newBuilder()
                 .addAllJobs(ScheduleMessages.statuses(found))
@@ -119,11 +126,14 @@ public class ScheduleGrpcService implements ScheduleService {
   @Override
   public Uni<ScheduleServiceRunJobsResponse> runJobs(ScheduleServiceRunJobsRequest request) {
     String name = request.getTopic();
+    var expected = TopicPrecondition.ofId(request.getExpectedTopicId());
     return calls.ask(
         (controls, caller) -> {
           ScheduleAdministration schedules = controls.schedules();
           return ScheduleMessages.selection(request.getSelection())
-              .compose(jobs -> schedules.runJobs(caller, name, jobs, request.getValidateOnly()))
+              .compose(
+                  jobs ->
+                      schedules.runJobs(caller, name, expected, jobs, request.getValidateOnly()))
               .thenApply(
                   result ->
                       result.flatMap(jobs -> schedules.status(name).map(now -> ran(jobs, now))));
@@ -144,7 +154,12 @@ public class ScheduleGrpcService implements ScheduleService {
         (controls, caller) ->
             controls
                 .schedules()
-                .setPaused(caller, request.getTopic(), true, request.getValidateOnly()),
+                .setPaused(
+                    caller,
+                    request.getTopic(),
+                    TopicPrecondition.NONE,
+                    true,
+                    request.getValidateOnly()),
         outcome ->
             ScheduleServicePauseResponse.newBuilder()
                 .setSchedule(TopicMessages.schedule(outcome.status()))
@@ -154,11 +169,12 @@ public class ScheduleGrpcService implements ScheduleService {
 
   @Override
   public Uni<ScheduleServiceResumeResponse> resume(ScheduleServiceResumeRequest request) {
+    var expected = TopicPrecondition.ofId(request.getExpectedTopicId());
     return calls.ask(
         (controls, caller) ->
             controls
                 .schedules()
-                .setPaused(caller, request.getTopic(), false, request.getValidateOnly()),
+                .setPaused(caller, request.getTopic(), expected, false, request.getValidateOnly()),
         outcome ->
             ScheduleServiceResumeResponse.newBuilder()
                 .setSchedule(TopicMessages.schedule(outcome.status()))

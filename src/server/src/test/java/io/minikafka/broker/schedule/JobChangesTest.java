@@ -30,6 +30,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.ScheduleMessages;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.result.Result;
+import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,10 +88,14 @@ class JobChangesTest {
 
     assertEquals(expected, states(admin().describeJobs(Caller.BROKER, "later", keys)));
     assertEquals(List.of("waits"), listed(request()).stream().map(JobChangesTest::key).toList());
-    assertEquals(expected, states(admin().cancelJobs(Caller.BROKER, "later", keys, true)));
+    assertEquals(
+        expected,
+        states(admin().cancelJobs(Caller.BROKER, "later", TopicPrecondition.NONE, keys, true)));
     assertEquals(6, jobs.read("later").size());
 
-    assertEquals(expected, states(admin().runJobs(Caller.BROKER, "later", keys, false)));
+    assertEquals(
+        expected,
+        states(admin().runJobs(Caller.BROKER, "later", TopicPrecondition.NONE, keys, false)));
     await(() -> jobs.read("jobs").size() >= 3);
     assertEquals(List.of("1", "2", "3"), jobs.read("jobs").stream().map(Job::value).toList());
     assertEquals(7, jobs.read("later").size());
@@ -110,7 +115,7 @@ class JobChangesTest {
 
     assertEquals(
         List.of(REPLACED, NOT_FOUND, NOT_FOUND, NOT_FOUND),
-        states(admin().cancelJobs(Caller.BROKER, "later", stale, false)));
+        states(admin().cancelJobs(Caller.BROKER, "later", TopicPrecondition.NONE, stale, false)));
     assertEquals(2, jobs.read("later").size());
   }
 
@@ -149,12 +154,42 @@ class JobChangesTest {
   }
 
   @Test
+  void aCallAppliesOnlyToTheScheduleWithTheExpectedId() throws Exception {
+    var topics = broker.controls().topics();
+    var outdated = TopicPrecondition.ofId(topics.idOf("later").orElseThrow().toString());
+    done(topics.delete(Caller.BROKER, "later", false).get());
+    var current = TopicPrecondition.ofId(broker.createTopic("later", 1, TARGET, "jobs").toString());
+    jobs.send("later", new Job("a", "1", tomorrowMs));
+    assertTrue(setPaused(true));
+
+    String recreated = "deleted and created again";
+    var query = done(ScheduleMessages.query(request().build()));
+    assertRefused(
+        recreated,
+        CompletableFuture.completedFuture(admin().listJobs(Caller.BROKER, query, outdated)));
+    assertRefused(recreated, admin().runJobs(Caller.BROKER, "later", outdated, keys("a"), false));
+    assertRefused(
+        recreated, admin().cancelJobs(Caller.BROKER, "later", outdated, keys("a"), false));
+    assertRefused(recreated, admin().setPaused(Caller.BROKER, "later", outdated, false, false));
+
+    assertEquals(
+        List.of(WAITING),
+        states(admin().cancelJobs(Caller.BROKER, "later", current, keys("a"), false)));
+    assertTrue(
+        done(admin().setPaused(Caller.BROKER, "later", current, false, false).get()).changed());
+  }
+
+  @Test
   void onlyAScheduleWithATargetCanBeResumed() throws Exception {
-    assertRefused("is not a schedule", admin().setPaused(Caller.BROKER, "jobs", true, false));
+    assertRefused(
+        "is not a schedule",
+        admin().setPaused(Caller.BROKER, "jobs", TopicPrecondition.NONE, true, false));
     assertRefused("must be 1 to 1000", admin().describeJobs(Caller.BROKER, "later", keys()));
     var empty = List.of(set(TARGET, ""));
     done(broker.controls().topics().updateConfig(Caller.BROKER, "later", empty, false).get());
-    assertRefused(TARGET + "=jobs", admin().setPaused(Caller.BROKER, "later", false, false));
+    assertRefused(
+        TARGET + "=jobs",
+        admin().setPaused(Caller.BROKER, "later", TopicPrecondition.NONE, false, false));
   }
 
   @Test
@@ -170,7 +205,11 @@ class JobChangesTest {
     }
     assertTrue(setPaused(true));
 
-    List<JobStatus> before = done(admin().runJobs(Caller.BROKER, "later", keys(keys), false).get());
+    List<JobStatus> before =
+        done(
+            admin()
+                .runJobs(Caller.BROKER, "later", TopicPrecondition.NONE, keys(keys), false)
+                .get());
 
     assertEquals(
         IntStream.range(0, 7).mapToObj(i -> Optional.of(new Position(tomorrowMs, i))).toList(),
@@ -207,7 +246,8 @@ class JobChangesTest {
     List<Future<?>> sent = new ArrayList<>();
     try (var producer = broker.producer("enable.idempotence", "false", "retries", "0")) {
       producer.send(record("first", "v", tomorrowMs)).get();
-      var cancelled = admin().cancelJobs(Caller.BROKER, "later", keys("a"), false);
+      var cancelled =
+          admin().cancelJobs(Caller.BROKER, "later", TopicPrecondition.NONE, keys("a"), false);
       while (!cancelled.isDone()) {
         sent.add(producer.send(record("k" + sent.size(), "v", tomorrowMs)));
       }
@@ -223,11 +263,15 @@ class JobChangesTest {
   }
 
   private boolean setPaused(boolean paused) {
-    return done(admin().setPaused(Caller.BROKER, "later", paused, false).join()).changed();
+    return done(admin()
+            .setPaused(Caller.BROKER, "later", TopicPrecondition.NONE, paused, false)
+            .join())
+        .changed();
   }
 
   private List<JobStatus.State> cancel(String... keys) {
-    return states(admin().cancelJobs(Caller.BROKER, "later", keys(keys), false));
+    return states(
+        admin().cancelJobs(Caller.BROKER, "later", TopicPrecondition.NONE, keys(keys), false));
   }
 
   private static ScheduleServiceListJobsRequest.Builder request() {
@@ -236,7 +280,12 @@ class JobChangesTest {
 
   private List<FoundRecord> listed(ScheduleServiceListJobsRequest.Builder request) {
     Feed<JobPage> feed =
-        done(admin().listJobs(Caller.BROKER, done(ScheduleMessages.query(request.build()))));
+        done(
+            admin()
+                .listJobs(
+                    Caller.BROKER,
+                    done(ScheduleMessages.query(request.build())),
+                    TopicPrecondition.NONE));
     try {
       return Stream.generate(() -> done(feed.next().join()))
           .takeWhile(Optional::isPresent)

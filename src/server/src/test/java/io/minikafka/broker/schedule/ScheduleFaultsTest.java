@@ -20,6 +20,7 @@ import io.minikafka.net.BufferLeaks;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.security.Access;
 import io.minikafka.suite.Poll;
+import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,7 +74,12 @@ class ScheduleFaultsTest {
   @Test
   void theDoctorReportsAPauseOnlyWithOverdueJobs() throws Exception {
     broker.createTopic("jobs", 1);
-    done(broker.data().topics().setPaused("later", true, false, _ -> {}).get());
+    done(
+        broker
+            .data()
+            .topics()
+            .setPaused("later", TopicPrecondition.NONE, true, false, _ -> {})
+            .get());
     jobs.send("later", new Job("a", "v", tomorrowMs));
     jobs.awaitNextDue("later", tomorrowMs);
     assertEquals(List.of(), findings());

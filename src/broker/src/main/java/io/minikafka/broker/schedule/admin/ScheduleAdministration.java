@@ -21,6 +21,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.topic.TopicEntry;
+import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,17 +68,18 @@ public final class ScheduleAdministration {
   }
 
   public Result<ScheduleStatus> status(String name) {
-    return locate(name).flatMap(schedule -> schedules.statusOrError(schedule.topic()));
+    return locate(name, TopicPrecondition.NONE)
+        .flatMap(schedule -> schedules.statusOrError(schedule.topic()));
   }
 
-  public Result<Feed<JobPage>> listJobs(Caller caller, JobQuery query) {
+  public Result<Feed<JobPage>> listJobs(Caller caller, JobQuery query, TopicPrecondition expected) {
     int windowJobs =
         Math.clamp(searches.memoryBytes() / WINDOW_DIVISOR / Window.JOB_BYTES, 1, 100_000);
     var listing =
         new JobListing.Dependencies(
             schedules, dependencies.executor, dependencies.timers, windowJobs);
     long bytes = (long) windowJobs * Window.JOB_BYTES + 2 * JobListing.PAGE_BYTES;
-    return locate(query.search().topic())
+    return locate(query.search().topic(), expected)
         .flatMap(
             schedule ->
                 searches.scan(
@@ -90,7 +92,7 @@ public final class ScheduleAdministration {
 
   public CompletableFuture<Result<List<JobStatus>>> describeJobs(
       Caller caller, String name, JobSelection selection) {
-    return withLookup(caller, name, selection, this::describe);
+    return withLookup(caller, name, TopicPrecondition.NONE, selection, this::describe);
   }
 
   /** See {@link JobCopyRules.WaitingJobs}. */
@@ -121,24 +123,33 @@ public final class ScheduleAdministration {
 
   /** Cancels the selected jobs that wait, and returns the states from before. */
   public CompletableFuture<Result<List<JobStatus>>> cancelJobs(
-      Caller caller, String name, JobSelection selection, boolean validateOnly) {
-    return change(caller, name, selection, JobChange.Action.CANCEL, validateOnly);
+      Caller caller,
+      String name,
+      TopicPrecondition expected,
+      JobSelection selection,
+      boolean validateOnly) {
+    return change(caller, name, expected, selection, JobChange.Action.CANCEL, validateOnly);
   }
 
   /** Makes the selected jobs that wait due now, and returns the states from before. */
   public CompletableFuture<Result<List<JobStatus>>> runJobs(
-      Caller caller, String name, JobSelection selection, boolean validateOnly) {
-    return change(caller, name, selection, JobChange.Action.RUN, validateOnly);
+      Caller caller,
+      String name,
+      TopicPrecondition expected,
+      JobSelection selection,
+      boolean validateOnly) {
+    return change(caller, name, expected, selection, JobChange.Action.RUN, validateOnly);
   }
 
   private CompletableFuture<Result<List<JobStatus>>> change(
       Caller caller,
       String name,
+      TopicPrecondition expected,
       JobSelection selection,
       JobChange.Action action,
       boolean validateOnly) {
     if (validateOnly) {
-      return describeJobs(caller, name, selection);
+      return withLookup(caller, name, expected, selection, this::describe);
     }
     return dependencies.audit.change(
         caller,
@@ -149,6 +160,7 @@ public final class ScheduleAdministration {
             withLookup(
                 caller,
                 name,
+                expected,
                 selection,
                 (schedule, lookup) -> {
                   var change =
@@ -167,6 +179,7 @@ public final class ScheduleAdministration {
   private CompletableFuture<Result<List<JobStatus>>> withLookup(
       Caller caller,
       String name,
+      TopicPrecondition expected,
       JobSelection selection,
       BiFunction<Target, JobLookup, CompletableFuture<Result<List<JobStatus>>>> use) {
     if (selection.size() < 1 || selection.size() > MAX_SELECTED) {
@@ -174,7 +187,7 @@ public final class ScheduleAdministration {
           "%d jobs are selected, must be 1 to %d".formatted(selection.size(), MAX_SELECTED);
       return completedFuture(Result.refused(Refusal.invalid("selection", message)));
     }
-    return locate(name)
+    return locate(name, expected)
         .compose(
             schedule -> {
               var lookup =
@@ -189,14 +202,18 @@ public final class ScheduleAdministration {
 
   /** After a pause, the result waits for the copies that are in flight. */
   public CompletableFuture<Result<PauseOutcome>> setPaused(
-      Caller caller, String name, boolean paused, boolean validateOnly) {
+      Caller caller,
+      String name,
+      TopicPrecondition expected,
+      boolean paused,
+      boolean validateOnly) {
     return dependencies.audit.change(
         caller,
         paused ? AuditAction.SCHEDULE_PAUSE : AuditAction.SCHEDULE_RESUME,
         name,
         validateOnly,
         audited ->
-            locate(name)
+            locate(name, expected)
                 .compose(schedule -> setPaused(caller, schedule, paused, validateOnly, audited)));
   }
 
@@ -212,7 +229,11 @@ public final class ScheduleAdministration {
     var changed = new AtomicBoolean();
     return then(
         topics.setPaused(
-            entry.name(), paused, validateOnly, old -> changed.set(old.own().isPaused() != paused)),
+            entry.name(),
+            TopicPrecondition.ofId(entry.id().toString()),
+            paused,
+            validateOnly,
+            old -> changed.set(old.own().isPaused() != paused)),
         _ -> {
           if (changed.get() && !validateOnly) {
             audited.applied(_ -> {});
@@ -232,9 +253,9 @@ public final class ScheduleAdministration {
         });
   }
 
-  private Result<Target> locate(String name) {
+  private Result<Target> locate(String name, TopicPrecondition expected) {
     return new Locator(topics)
-        .locate(name, 0)
+        .locate(name, expected, 0)
         .flatMap(
             found ->
                 found.topic().entry().own().isSchedule()

@@ -23,6 +23,7 @@ import io.minikafka.broker.offsets.UndoneReset;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.result.GroupSummary;
+import io.minikafka.topic.TopicPrecondition;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -32,7 +33,12 @@ public final class GroupChangeMessages {
 
   public static List<PartitionSelection> selections(List<TopicPartitions> partitions) {
     return partitions.stream()
-        .map(one -> new PartitionSelection(one.getTopic(), one.getPartitionsList()))
+        .map(
+            one ->
+                new PartitionSelection(
+                    one.getTopic(),
+                    TopicPrecondition.ofId(one.getExpectedTopicId()),
+                    one.getPartitionsList()))
         .toList();
   }
 
