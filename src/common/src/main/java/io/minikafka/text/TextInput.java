@@ -19,6 +19,7 @@ import org.apache.commons.io.input.BOMInputStream;
 /** Reads text files as editors, spreadsheets and Windows shells save them. */
 public final class TextInput {
   private static final int MAX_BYTES = 32 << 20;
+  private static final int BUFFER_BYTES = 64 << 10;
 
   /** No byte-order mark starts with a lower byte. */
   private static final int MIN_MARK_BYTE = 0xEF;
@@ -76,7 +77,7 @@ public final class TextInput {
    * stream passes through byte for byte. Blocks until the first byte arrives.
    */
   public static InputStream asUtf8(InputStream source) throws IOException {
-    InputStream in = new BufferedInputStream(source);
+    InputStream in = new BufferedInputStream(source, BUFFER_BYTES);
     in.mark(1);
     int first = in.read();
     if (first < 0) {

@@ -91,11 +91,12 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    RecordOutput out = new RecordOutput(new FileOutputStream(FileDescriptor.out));
-    RecordPrinter printer =
-        new RecordPrinter(
-            format.layout(format.formats(DisplayFormat.TEXT), output, spec), out, selection.max);
+    RecordFormat layout = format.layout(format.formats(DisplayFormat.TEXT), output, spec);
     Optional<GroupSettings> member = group.settings(spec);
+    var stdout = new FileOutputStream(FileDescriptor.out);
+    // Only a group commits what has been written.
+    RecordOutput out = member.isPresent() ? RecordOutput.exact(stdout) : new RecordOutput(stdout);
+    RecordPrinter printer = new RecordPrinter(layout, out, selection.max);
     checkWhatToRead(member.isPresent());
     ClientSettings client = selection.follow ? broker.patientSettings() : broker.settings();
     // The consumer holds about three responses, and the heap is small next to a broker.

@@ -3,13 +3,13 @@ package io.minikafka.cli.consume;
 import io.minikafka.cli.output.EscapingOutput;
 import io.minikafka.cli.recordjson.FieldSource;
 import io.minikafka.cli.recordjson.RecordJson;
+import io.minikafka.cli.recordjson.RecordTime;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
 import io.minikafka.text.DisplayFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -127,8 +127,7 @@ final class RecordFormat {
       case 'p' -> (record, out) -> out.write(utf8(Integer.toString(record.partition())));
       case 'o' -> (record, out) -> out.write(utf8(Long.toString(record.offset())));
       case 'T' -> (record, out) -> out.write(utf8(Long.toString(record.timestamp())));
-      case 'D' ->
-          (record, out) -> out.write(utf8(Instant.ofEpochMilli(record.timestamp()).toString()));
+      case 'D' -> (record, out) -> out.write(utf8(RecordTime.format(record.timestamp())));
       case 'k' -> (record, out) -> writeNullable(record.key(), formats.key(), out);
       case 'v' -> (record, out) -> writeNullable(record.value(), formats.value(), out);
       case 's' ->

@@ -3,10 +3,7 @@ package io.minikafka.cli.consume;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/**
- * Standard output that knows how much of what was written has left the process, also when writing
- * fails in the middle: a reader that goes away leaves the last pieces unwritten. One thread.
- */
+/** Buffers standard output, and counts the bytes that have left the process. One thread. */
 final class RecordOutput extends OutputStream {
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -14,6 +11,7 @@ final class RecordOutput extends OutputStream {
   private static final int PIECE_BYTES = 4 << 10;
 
   private final OutputStream out;
+  private final int pieceBytes;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private int filled;
   private long putBytes;
@@ -23,7 +21,17 @@ final class RecordOutput extends OutputStream {
    * @param out without a buffer of its own
    */
   RecordOutput(OutputStream out) {
+    this(out, BUFFER_BYTES);
+  }
+
+  private RecordOutput(OutputStream out, int pieceBytes) {
     this.out = out;
+    this.pieceBytes = pieceBytes;
+  }
+
+  /** Makes smaller writes, so that {@link #goneBytes} also counts what precedes a failure. */
+  static RecordOutput exact(OutputStream out) {
+    return new RecordOutput(out, PIECE_BYTES);
   }
 
   /** Everything ever written here. */
@@ -72,7 +80,7 @@ final class RecordOutput extends OutputStream {
     int at = 0;
     try {
       while (at < filled) {
-        int length = Math.min(PIECE_BYTES, filled - at);
+        int length = Math.min(pieceBytes, filled - at);
         out.write(buffer, at, length);
         at += length;
         goneBytes += length;

@@ -11,12 +11,12 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.minikafka.cli.output.Json;
 import io.minikafka.cli.recordjson.RecordJson;
+import io.minikafka.cli.recordjson.RecordTime;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
 import io.minikafka.text.TextInput;
-import io.minikafka.text.Times;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -24,9 +24,7 @@ import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +53,17 @@ final class JsonRecords {
   private final @Nullable Consumer<String> onDecodedValue;
   private Consumer<WaitingJobSink.Origin> onOrigin = _ -> {};
   private boolean isFirst = true;
+
+  /** A key or value, which the input has as text, as base64, as null or not at all. */
+  private static final class BytesField {
+    final String name;
+    boolean isPresent;
+    byte @Nullable [] bytes;
+
+    BytesField(String name) {
+      this.name = name;
+    }
+  }
 
   /**
    * Blocks until the input begins.
@@ -96,7 +105,8 @@ final class JsonRecords {
 
   private ProducerRecord readRecord() throws IOException {
     expect(JsonToken.START_OBJECT, "a record must be a JSON object");
-    Map<String, byte @Nullable []> data = new HashMap<>();
+    var key = new BytesField("key");
+    var value = new BytesField("value");
     List<Header> headers = new ArrayList<>();
     String time = null;
     String topic = null;
@@ -111,7 +121,7 @@ final class JsonRecords {
           json.skipChildren();
         }
         case "offset" -> {
-          offset = json.getText().matches("[0-9]{1,18}") ? Long.parseLong(json.getText()) : -1;
+          offset = isDigits(json.getText(), 18) ? Long.parseLong(json.getText()) : -1;
           json.skipChildren();
         }
         case "state" -> {
@@ -134,7 +144,8 @@ final class JsonRecords {
           json.skipChildren();
         }
         case "headers" -> headers = isNull ? headers : readHeaders();
-        case "key", "keyBase64", "value", "valueBase64" -> readBytes(field, data);
+        case "key", "keyBase64" -> readBytes(field, key);
+        case "value", "valueBase64" -> readBytes(field, value);
         default ->
             throw notARecord(
                 "unknown field '%.60s'; expected key, keyBase64, value, valueBase64, headers, timestamp or partition"
@@ -143,20 +154,20 @@ final class JsonRecords {
     }
     // Parsed last: in a JSON log line, an unknown field says more than the format of its timestamp.
     long timestamp = time == null ? -1 : parseTimestamp(time);
-    if (!data.containsKey("value")) {
+    if (!value.isPresent) {
       throw notARecord("missing field 'value'; write \"value\":null for a tombstone");
     }
     isFirst = false;
     if (topic != null && offset >= 0) {
       onOrigin.accept(new WaitingJobSink.Origin(topic, offset, timestamp, waited));
     }
-    ProducerRecord record = records.of(data.get("key"), data.get("value"), headers, line());
+    ProducerRecord record = records.of(key.bytes, value.bytes, headers, line());
     record = timestamp < 0 ? record : record.at(timestamp);
     return partition < 0 ? record : record.inPartition(partition);
   }
 
   private int readPartition() throws IOException {
-    if (!json.getText().matches("[0-9]{1,9}")) {
+    if (!isDigits(json.getText(), 9)) {
       throw invalid("partition must be an integer of 0 or more");
     }
     if (partitionCount == null) {
@@ -175,9 +186,9 @@ final class JsonRecords {
   private long parseTimestamp(String text) throws IOException {
     try {
       long ms =
-          text.matches("-?[0-9]{1,19}")
+          isDigits(text.startsWith("-") ? text.substring(1) : text, 19)
               ? epochMillis(new BigInteger(text))
-              : Times.absolute(text).toEpochMilli();
+              : RecordTime.parse(text).toEpochMilli();
       if (ms < -1) {
         throw invalid("timestamp '%s' is before 1970".formatted(text));
       }
@@ -192,7 +203,9 @@ final class JsonRecords {
   /** Rejects what is almost certainly seconds, microseconds or nanoseconds. */
   private long epochMillis(BigInteger number) throws IOException {
     boolean tooLate = number.compareTo(LAST_MS_OF_9999) > 0;
-    if (tooLate || (number.signum() > 0 && number.toString().length() == EPOCH_SECONDS_DIGITS)) {
+    if (tooLate
+        || (number.signum() > 0
+            && Long.toString(number.longValue()).length() == EPOCH_SECONDS_DIGITS)) {
       throw invalid(
           "timestamp %d is %s as epoch milliseconds; convert it to milliseconds, or write a time with a zone (2026-01-31T12:00:00Z)"
               .formatted(number, tooLate ? "after the year 9999" : "in 1970"));
@@ -206,46 +219,58 @@ final class JsonRecords {
     List<Header> headers = new ArrayList<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       expect(JsonToken.START_OBJECT, shape);
-      Map<String, byte @Nullable []> data = new HashMap<>();
+      var key = new BytesField("key");
+      var value = new BytesField("value");
       for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
         json.nextToken();
         switch (field) {
-          case "key", "value", "valueBase64" -> readBytes(field, data);
+          case "key" -> readBytes(field, key);
+          case "value", "valueBase64" -> readBytes(field, value);
           default -> throw invalid(shape);
         }
       }
-      byte[] key = data.get("key");
-      if (key == null) {
+      if (key.bytes == null) {
         throw invalid(shape);
       }
       headers.add(
           new Header(
-              new String(key, UTF_8), Optional.ofNullable(data.get("value")).map(Bytes::of)));
+              new String(key.bytes, UTF_8), Optional.ofNullable(value.bytes).map(Bytes::of)));
     }
     return headers;
   }
 
-  /** Stores the field's bytes under "key" or "value", whichever encoding it has. */
-  private void readBytes(String field, Map<String, byte @Nullable []> data) throws IOException {
-    String name = field.replace("Base64", "");
+  /** Reads the current field, which is the target's name with or without the suffix Base64. */
+  private void readBytes(String field, BytesField target) throws IOException {
+    target.isPresent = true;
     if (json.hasToken(JsonToken.VALUE_NULL)) {
-      data.putIfAbsent(name, null);
       return;
     }
-    boolean nested = name.equals(field) && json.currentToken().isStructStart();
-    if (!nested) {
-      String others = name.equals(field) ? ", an object, an array" : "";
-      expect(JsonToken.VALUE_STRING, field + " must be a string" + others + " or null");
+    boolean isText = field.equals(target.name);
+    boolean nested = isText && json.currentToken().isStructStart();
+    if (!nested && !json.hasToken(JsonToken.VALUE_STRING)) {
+      String others = isText ? ", an object, an array" : "";
+      throw notARecord(field + " must be a string" + others + " or null");
     }
     String text = nested ? readNested(field) : json.getText();
-    if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+    byte[] bytes = isText ? encodeUtf8(field, text) : decodeBase64(field, text);
+    if (target.bytes != null) {
+      throw invalid("specify %s or %sBase64, not both".formatted(target.name, target.name));
+    }
+    target.bytes = bytes;
+  }
+
+  private byte[] encodeUtf8(String field, String text) throws IOException {
+    byte[] bytes = text.getBytes(UTF_8);
+    // A lone surrogate has become '?'. Decoding again is faster than looking at each character.
+    if (!new String(bytes, UTF_8).equals(text)) {
       throw invalid(field + " is not valid Unicode");
     }
+    return bytes;
+  }
+
+  private byte[] decodeBase64(String field, String text) throws IOException {
     try {
-      byte[] bytes = name.equals(field) ? text.getBytes(UTF_8) : Base64.getDecoder().decode(text);
-      if (data.put(name, bytes) != null) {
-        throw invalid("specify %s or %sBase64, not both".formatted(name, name));
-      }
+      return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
       throw invalid(field + " is not valid base64");
     }
@@ -267,6 +292,15 @@ final class JsonRecords {
       } while (!out.getOutputContext().inRoot() && json.nextToken() != null);
     }
     return text.toString();
+  }
+
+  private static boolean isDigits(String text, int maxLength) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return !text.isEmpty() && text.length() <= maxLength;
   }
 
   private void expect(JsonToken token, String problem) throws IOException {

@@ -115,7 +115,8 @@ final class LineRecords {
 
   private static int indexOf(byte[] in, byte[] what) {
     for (int at = 0; at <= in.length - what.length; at++) {
-      if (Arrays.equals(in, at, at + what.length, what, 0, what.length)) {
+      if ((what.length == 0 || in[at] == what[0])
+          && Arrays.equals(in, at, at + what.length, what, 0, what.length)) {
         return at;
       }
     }

@@ -25,6 +25,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,6 +58,13 @@ import picocli.CommandLine.Parameters;
     })
 public final class ProduceCommand extends BaseCommand implements Change {
   private static final int MAX_BUFFERED_BYTES = 32 << 20;
+
+  // Large batches halve the broker's CPU time, but the producer keeps 32 of their buffers for
+  // reuse.
+  private static final int BUFFERED_BATCHES = 64;
+  private static final int MIN_BATCH_BYTES = 128 << 10;
+
+  private static final int LARGE_FILE_BYTES = 1 << 20;
 
   @Parameters(paramLabel = "TOPIC", description = "Topic name. The topic must exist.")
   String topic = "";
@@ -130,18 +138,17 @@ public final class ProduceCommand extends BaseCommand implements Change {
       defaultValue = "10000",
       converter = WholeNumber.BatchRecords.class,
       description =
-          "Maximum records per batch, 1 to 1000000. A batch is also full at 128 KiB."
+          "Maximum records per batch, 1 to 1000000. A batch is also full at 512 KiB, or less with little memory."
               + " Default: 10000.")
   int batch;
 
   @Option(
       names = "--linger-ms",
       paramLabel = "MS",
-      defaultValue = "0",
       converter = WholeNumber.LingerMs.class,
       description =
-          "Time to wait for a batch to fill, 0 to 86400000 ms or with a unit (2s). Default: 0.")
-  int lingerMs;
+          "Time to wait for a batch to fill, 0 to 86400000 ms or with a unit (2s). Default: 0, or 1s for a file over 1 MiB.")
+  @Nullable Integer lingerMs;
 
   @Option(
       names = "--durability",
@@ -377,11 +384,21 @@ public final class ProduceCommand extends BaseCommand implements Change {
     int bufferedBytes = (int) Math.min(MAX_BUFFERED_BYTES, Runtime.getRuntime().maxMemory() / 5);
     return ProducerSettings.builder(broker.settings())
         .maxBufferedBytes(bufferedBytes)
+        .batchBytes(Math.max(MIN_BATCH_BYTES, bufferedBytes / BUFFERED_BATCHES))
         .batchRecords(batch)
-        .lingerMs(lingerMs)
+        .lingerMs(lingerMs == null ? defaultLingerMs() : lingerMs)
         .idempotence(!noIdempotence)
         .durability(durability.ofClient())
         .build();
+  }
+
+  /**
+   * Reading a file never waits, so its batches can fill. Otherwise a broker that keeps up would get
+   * many small ones. A pipe or terminal has no length, and its records leave at once.
+   */
+  private int defaultLingerMs() {
+    Path source = Objects.requireNonNullElse(namedFile(), Path.of("/dev/stdin"));
+    return source.toFile().length() > LARGE_FILE_BYTES ? 1_000 : 0;
   }
 
   private void checkPartition(int count) throws IOException {

@@ -9,33 +9,38 @@ import io.minikafka.client.SendCallback;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** What became of the records that were sent. Any thread: the acknowledgements come on others. */
 final class ProduceOutcome {
+  // The sending thread uses these for each record, so they do not need the lock.
+  private final AtomicLong taken = new AtomicLong();
+  private final AtomicReference<@Nullable MinikafkaException> failure = new AtomicReference<>();
+
   // Guarded by this.
   private long acknowledgedBytes;
   private long acknowledged;
-  private long taken;
-  private @Nullable MinikafkaException failure;
   private @Nullable Durability least;
   private final NavigableMap<Integer, Part> parts = new TreeMap<>();
 
   /** What of one partition was acknowledged; others may have written in between. */
-  private record Part(long records, long firstOffset, long lastOffset) {
-    Part with(Part other) {
-      return new Part(
-          records + other.records,
-          Math.min(firstOffset, other.firstOffset),
-          Math.max(lastOffset, other.lastOffset));
+  private static final class Part {
+    long records;
+    long firstOffset = Long.MAX_VALUE;
+    long lastOffset = Long.MIN_VALUE;
+
+    void add(long offset) {
+      records++;
+      firstOffset = Math.min(firstOffset, offset);
+      lastOffset = Math.max(lastOffset, offset);
     }
   }
 
   /** For one record with a value of so many bytes. */
   SendCallback of(int valueBytes) {
-    synchronized (this) {
-      taken++;
-    }
+    taken.incrementAndGet();
     return new SendCallback() {
       @Override
       public void acknowledged(Ack ack) {
@@ -44,7 +49,7 @@ final class ProduceOutcome {
 
       @Override
       public void failed(MinikafkaException error) {
-        fail(error);
+        failure.compareAndSet(null, error);
       }
     };
   }
@@ -52,25 +57,23 @@ final class ProduceOutcome {
   private synchronized void accept(Ack ack, int valueBytes) {
     acknowledged++;
     acknowledgedBytes += valueBytes;
-    parts.merge(ack.partition().partition(), new Part(1, ack.offset(), ack.offset()), Part::with);
+    parts.computeIfAbsent(ack.partition().partition(), _ -> new Part()).add(ack.offset());
     if (least == null || ack.durability().compareTo(least) < 0) {
       least = ack.durability();
     }
   }
 
-  private synchronized void fail(MinikafkaException error) {
-    if (failure == null) {
-      failure = error;
-    }
-  }
-
   /** The first failure, if there was one. */
-  synchronized @Nullable MinikafkaException failure() {
-    return failure;
+  @Nullable MinikafkaException failure() {
+    return failure.get();
   }
 
-  synchronized void show(Progress progress) {
-    progress.show(acknowledged, acknowledgedBytes);
+  void show(Progress progress) {
+    if (progress.isVisible()) {
+      synchronized (this) {
+        progress.show(acknowledged, acknowledgedBytes);
+      }
+    }
   }
 
   /** The fields of the one object for programs. */
@@ -80,7 +83,7 @@ final class ProduceOutcome {
     return new JsonObject()
         .put("topic", topic)
         .put("recordCount", acknowledged)
-        .put("failedRecordCount", taken - acknowledged)
+        .put("failedRecordCount", taken.get() - acknowledged)
         .put("valueBytes", acknowledgedBytes)
         .putIf(least != null, "durability", durability)
         .put(
@@ -104,9 +107,9 @@ final class ProduceOutcome {
             case FLUSHED -> "; acknowledged as flushed";
           };
     }
-    return taken == acknowledged
+    long unacknowledged = taken.get() - acknowledged;
+    return unacknowledged == 0
         ? line
-        : "%s; %s not acknowledged"
-            .formatted(line, Counted.grouped(taken - acknowledged, "record"));
+        : "%s; %s not acknowledged".formatted(line, Counted.grouped(unacknowledged, "record"));
   }
 }

@@ -34,6 +34,10 @@ final class Progress {
     this.visible = wanted && StandardOutput.isTerminal();
   }
 
+  boolean isVisible() {
+    return visible;
+  }
+
   /** Shows the state if the last one is old enough. */
   synchronized void show(long records, long bytes) {
     long now = System.nanoTime();

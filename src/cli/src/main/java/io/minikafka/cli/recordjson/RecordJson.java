@@ -6,12 +6,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.codec.Bytes;
+import io.minikafka.record.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.nio.charset.CharacterCodingException;
-import java.time.Instant;
 import java.util.Optional;
 
 /** Writes the JSON lines that {@code produce --input json} reads. */
@@ -70,7 +69,7 @@ public final class RecordJson {
       json.writeStringField("topic", record.topic);
       json.writeNumberField("partition", record.partition);
       json.writeNumberField("offset", record.offset);
-      json.writeStringField("timestamp", Instant.ofEpochMilli(record.timestamp).toString());
+      json.writeStringField("timestamp", RecordTime.format(record.timestamp));
       writeBytes(json, "key", fields.next());
       writeBytes(json, "value", fields.next());
       json.writeArrayFieldStart("headers");
@@ -100,10 +99,11 @@ public final class RecordJson {
     switch (field.orElse(null)) {
       case null -> json.writeNullField(name);
       case Content.InMemory(Bytes bytes) -> {
-        try {
-          String text = UTF_8.newDecoder().decode(bytes.buffer()).toString();
+        String text = new String(bytes.toArray(), UTF_8);
+        // Decoding replaces malformed bytes with U+FFFD, so only such a text needs the check.
+        if (text.indexOf('\uFFFD') < 0 || Utf8.isWellFormed(bytes.buffer(), 0, bytes.length())) {
           json.writeStringField(name, text);
-        } catch (CharacterCodingException e) {
+        } else {
           json.writeBinaryField(name + "Base64", bytes.toArray());
         }
       }

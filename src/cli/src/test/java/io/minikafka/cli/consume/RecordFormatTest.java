@@ -12,6 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordFormatTest {
   private static RecordFormat template(String text) {
@@ -39,6 +41,33 @@ class RecordFormatTest {
     var out = new ByteArrayOutputStream();
     RecordFormat.of("%v", new ShownFormats(DisplayFormat.TEXT, format)).write(record, out);
     return out.toString(UTF_8);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          61220a   | "value":"a\\"\\n"
+          c3a9     | "value":"é"
+          efbfbd   | "value":"\uFFFD"
+          f09f9880 | "value":"\\uD83D\\uDE00"
+          61c3     | "valueBase64":"YcM="
+          c080     | "valueBase64":"wIA="
+          eda080   | "valueBase64":"7aCA"
+          efbfbdff | "valueBase64":"77+9/w=="
+          """)
+  void jsonHasUtf8AsTextAndOtherBytesAsBase64(String hex, String field) throws IOException {
+    var value = Optional.of(Bytes.of(HexFormat.of().parseHex(hex)));
+    var out = new ByteArrayOutputStream();
+    RecordFormat.json(new ShownFormats(DisplayFormat.TEXT, DisplayFormat.TEXT))
+        .write(new PrintedRecord("t", 1, 2, 3, Optional.empty(), value, List.of()), out);
+    assertEquals(
+        """
+        {"topic":"t","partition":1,"offset":2,"timestamp":"1970-01-01T00:00:00.003Z","key":null,%s,"headers":[]}
+        """
+            .formatted(field),
+        out.toString(UTF_8));
   }
 
   @Test

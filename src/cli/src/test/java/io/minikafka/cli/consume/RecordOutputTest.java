@@ -11,6 +11,8 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordOutputTest {
   /** Takes so many bytes, then breaks as a pipe does whose reader has gone. */
@@ -36,12 +38,13 @@ class RecordOutputTest {
     }
   }
 
-  @Test
-  void allBytesAreWrittenInOrder() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void allBytesAreWrittenInOrder(boolean exact) throws IOException {
     byte[] bytes = new byte[300_000];
     new Random(5).nextBytes(bytes);
     Pipe pipe = new Pipe(Integer.MAX_VALUE);
-    RecordOutput out = new RecordOutput(pipe);
+    RecordOutput out = exact ? RecordOutput.exact(pipe) : new RecordOutput(pipe);
 
     for (int at = 0; at < bytes.length; ) {
       int length = Math.min(1 + at % 9_000, bytes.length - at);
@@ -61,7 +64,7 @@ class RecordOutputTest {
   @Test
   void countsTheBytesWrittenBeforeABrokenPipe() throws IOException {
     Pipe pipe = new Pipe(10_000);
-    RecordOutput out = new RecordOutput(pipe);
+    RecordOutput out = RecordOutput.exact(pipe);
     out.write(new byte[50_000]);
     assertEquals(0, out.goneBytes());
 
