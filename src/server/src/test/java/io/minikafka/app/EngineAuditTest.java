@@ -19,8 +19,8 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.health.Doctor;
 import io.minikafka.broker.health.Finding;
 import io.minikafka.broker.logs.NewRecord;
-import io.minikafka.broker.records.Destination;
-import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.records.resend.Destination;
+import io.minikafka.broker.records.scan.Location;
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
@@ -141,7 +141,7 @@ class EngineAuditTest {
                 .records()
                 .resend(
                     ALICE,
-                    new RecordAccess.Location(AUDIT, 0, 0),
+                    new Location(AUDIT, 0, 0),
                     new Destination(AUDIT, OptionalInt.of(0), false, quota)),
             controls()
                 .groups()

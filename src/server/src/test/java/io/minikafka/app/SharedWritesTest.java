@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.app.process.NodeThreads;
-import io.minikafka.broker.records.Destination;
+import io.minikafka.broker.records.resend.Destination;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;

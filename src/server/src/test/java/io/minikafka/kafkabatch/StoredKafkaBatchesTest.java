@@ -11,7 +11,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.logs.Tail;
 import io.minikafka.broker.logs.TailStart;
-import io.minikafka.broker.records.TailItem;
+import io.minikafka.broker.records.scan.TailItem;
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.caller.Caller;
 import io.minikafka.client.CorruptDataException;

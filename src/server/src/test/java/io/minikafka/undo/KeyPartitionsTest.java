@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.broker.records.Destination;
-import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.records.resend.Destination;
+import io.minikafka.broker.records.scan.Location;
 import io.minikafka.caller.Caller;
 import io.minikafka.suite.Interop;
 import io.minikafka.suite.Slow;
@@ -118,7 +118,7 @@ class KeyPartitionsTest extends UndoRig {
         new Destination(
             "t", OptionalInt.empty(), false, broker.controls().security().quotas().produce());
     for (var record : records("t-replaced", KEYS.size())) {
-      var from = new RecordAccess.Location(record.topic(), record.partition(), record.offset());
+      var from = new Location(record.topic(), record.partition(), record.offset());
       orThrow(broker.controls().records().resend(Caller.BROKER, from, to).join());
     }
   }

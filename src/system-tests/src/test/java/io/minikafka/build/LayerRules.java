@@ -85,6 +85,10 @@ final class LayerRules {
           entry("directory partition log transaction group topic coordinator", "protocol"),
           entry("group.classic group.consumer", "group.nativeprotocol"),
           entry("group.share", "group.nativeprotocol group.classic group.consumer"),
+          entry("broker.records.scan", "broker.records.keys broker.records.search"),
+          entry(
+              "broker.records.scan broker.records.keys broker.records.search",
+              "broker.records.resend"),
           entry("frontend.kafka", "frontend.nativeprotocol"),
           entry("frontend.grpc", "frontend.kafka frontend.nativeprotocol"),
           entry(

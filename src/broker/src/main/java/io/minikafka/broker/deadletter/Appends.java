@@ -1,6 +1,6 @@
 package io.minikafka.broker.deadletter;
 
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.Partition;

@@ -8,7 +8,7 @@ import io.minikafka.Counted;
 import io.minikafka.PartitionId;
 import io.minikafka.audit.Audit;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.FailedRecords;

@@ -1,6 +1,6 @@
 package io.minikafka.broker.deadletter;
 
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;

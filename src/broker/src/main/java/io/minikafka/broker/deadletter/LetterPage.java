@@ -2,8 +2,8 @@ package io.minikafka.broker.deadletter;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
-import io.minikafka.broker.records.Skipped;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.records.scan.Skipped;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.partition.Partition;

@@ -2,7 +2,7 @@ package io.minikafka.broker.deadletter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.security.LetterKeys;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

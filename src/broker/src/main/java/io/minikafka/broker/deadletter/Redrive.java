@@ -2,7 +2,7 @@ package io.minikafka.broker.deadletter;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;

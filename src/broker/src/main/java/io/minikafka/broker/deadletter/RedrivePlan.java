@@ -4,7 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.TopicIds;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.group.share.OffsetRange;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.result.BrokerError;

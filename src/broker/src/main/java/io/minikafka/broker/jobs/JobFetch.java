@@ -12,7 +12,7 @@ import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.data.ShareFetch;
 import io.minikafka.broker.data.ShareSession;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.share.Worker;

@@ -1,6 +1,6 @@
 package io.minikafka.broker.jobs;
 
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import java.util.function.Function;
 
 /**

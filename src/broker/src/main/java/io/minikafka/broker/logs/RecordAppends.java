@@ -1,6 +1,6 @@
 package io.minikafka.broker.logs;
 
-import io.minikafka.broker.records.AppendedRecord;
+import io.minikafka.broker.records.resend.AppendedRecord;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;

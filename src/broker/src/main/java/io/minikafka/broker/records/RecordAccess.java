@@ -6,17 +6,32 @@ import io.minikafka.audit.AuditAction;
 import io.minikafka.broker.api.FairLimit;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
-import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.match.TimeLimit;
+import io.minikafka.broker.records.keys.KeyPlacement;
+import io.minikafka.broker.records.keys.KeySample;
+import io.minikafka.broker.records.resend.AppendedRecord;
+import io.minikafka.broker.records.resend.Destination;
+import io.minikafka.broker.records.resend.JobCopyRules;
+import io.minikafka.broker.records.resend.RecordResender;
+import io.minikafka.broker.records.resend.ResentMatches;
+import io.minikafka.broker.records.scan.Location;
+import io.minikafka.broker.records.search.Display;
+import io.minikafka.broker.records.search.FieldDecoder;
+import io.minikafka.broker.records.search.Piece;
+import io.minikafka.broker.records.search.PieceFeed;
+import io.minikafka.broker.records.search.RecordMatcher;
+import io.minikafka.broker.records.search.ScanRange;
+import io.minikafka.broker.records.search.Search;
+import io.minikafka.broker.records.search.SearchFeed;
+import io.minikafka.broker.records.search.SearchMemory;
+import io.minikafka.broker.records.search.SearchPage;
+import io.minikafka.broker.records.search.ShownRecord;
 import io.minikafka.broker.schema.SchemaCache;
 import io.minikafka.caller.Caller;
-import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,18 +41,11 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** Starts searches, reads and resends, within their share of memory. Any thread; never blocks. */
 public final class RecordAccess {
   /** Each further search slows the others down. */
   private static final int MAX_CALLS = 32;
-
-  /** The position of a search in one partition. */
-  private static final int PARTITION_BYTES = 250;
-
-  /** More spare memory would not help: this holds the records of a large batch. */
-  private static final int MAX_SPARE_BYTES = 8 << 20;
 
   /** The heap for one match of a resend, while it waits and while its copy is in flight. */
   private static final int MATCH_BYTES = 250;
@@ -69,18 +77,12 @@ public final class RecordAccess {
       Optional<SchemaCache> registry,
       Audit audit) {}
 
-  /** The position of a stored record. */
-  public record Location(String topic, TopicPrecondition expected, int partition, long offset) {
-    public Location(String topic, int partition, long offset) {
-      this(topic, TopicPrecondition.NONE, partition, offset);
-    }
-  }
-
   public RecordAccess(Topics topics, Dependencies dependencies) {
     this.topics = topics;
     this.locator = new Locator(topics);
     this.dependencies = dependencies;
-    this.resender = new RecordResender(locator, dependencies, jobRules);
+    this.resender =
+        new RecordResender(locator, dependencies.executor, dependencies.wallClock, jobRules);
   }
 
   public Result<Feed<SearchPage>> search(Caller caller, Search search) {
@@ -93,14 +95,10 @@ public final class RecordAccess {
   private Result<Feed<SearchPage>> search(Caller caller, Search search, long callerBytes) {
     return locator
         .topic(search.topic())
-        .flatMap(topic -> ranges(topic, search))
+        .flatMap(topic -> ScanRange.allOf(topic, search))
         .flatMap(
             ranges -> {
-              long bytes =
-                  (long) PARTITION_BYTES * ranges.size()
-                      + SearchResults.PAGE_BYTES
-                      + bytes(search)
-                      + callerBytes;
+              long bytes = SearchMemory.neededBytes(search, ranges.size()) + callerBytes;
               long spare = spareBytes(search, bytes);
               ShownRecord shown = shown(caller, search.display(), search.topic());
               return this.<Feed<SearchPage>>admit(
@@ -108,7 +106,15 @@ public final class RecordAccess {
                   caller,
                   bytes + spare,
                   release ->
-                      new SearchFeed(search, ranges, shown, topics, dependencies, spare, release));
+                      new SearchFeed(
+                          search,
+                          ranges,
+                          shown,
+                          topics,
+                          dependencies.executor,
+                          dependencies.timers,
+                          spare,
+                          release));
             })
         .map(feed -> feed.after(audit(caller, search)));
   }
@@ -129,7 +135,11 @@ public final class RecordAccess {
             search,
             shown(caller, search.display(), search.topic()),
             new TimeLimit(dependencies.timers::nanoTime));
-    return admit(searches, caller, bytes + bytes(search), release -> start.apply(matcher, release))
+    return admit(
+            searches,
+            caller,
+            bytes + SearchMemory.matchingBytes(search),
+            release -> start.apply(matcher, release))
         .map(feed -> feed.after(audit(caller, search)));
   }
 
@@ -148,20 +158,7 @@ public final class RecordAccess {
   private long spareBytes(Search search, long neededBytes) {
     long memory = memoryBytes();
     long offered = Math.max(memory / MAX_CALLS, memory / 4 - searches.used() - tails.used());
-    return Math.clamp(offered - neededBytes, 0, usefulBytes(search));
-  }
-
-  /** A live tail gets none, because it would never return it. */
-  private static long usefulBytes(Search search) {
-    long results =
-        Math.min(search.limits().records(), MAX_SPARE_BYTES / RecordPreview.TYPICAL_BYTES);
-    return search.follow() ? 0 : results * RecordPreview.TYPICAL_BYTES;
-  }
-
-  /** The heap for the expressions of a search, and for one result. */
-  private static long bytes(Search search) {
-    return search.expressionBytes()
-        + RecordPreview.maxHeapBytes(search.limits().payloadBytes(), search.columns().size());
+    return Math.clamp(offered - neededBytes, 0, SearchMemory.usefulBytes(search));
   }
 
   private CompletableFuture<Void> audit(Caller caller, Search search) {
@@ -175,29 +172,10 @@ public final class RecordAccess {
                 .detail("export", search.isExport() ? "true" : ""));
   }
 
-  private static Result<List<ScanRange>> ranges(Topic topic, Search search) {
-    List<Search.Range> wanted =
-        search.ranges().isEmpty()
-            ? IntStream.range(0, topic.partitions().size())
-                .mapToObj(n -> new Search.Range(n, OptionalLong.empty(), OptionalLong.empty()))
-                .toList()
-            : search.ranges();
-    List<ScanRange> ranges = new ArrayList<>();
-    for (Search.Range range : wanted) {
-      switch (Locator.in(topic, range.partition())) {
-        case Result.Done<Target>(Target target) -> ranges.add(new ScanRange(target, range, search));
-        case Result.Refused<Target>(Refusal refusal) -> {
-          return Result.refused(refusal);
-        }
-      }
-    }
-    return Result.done(ranges);
-  }
-
   /** Streams one whole record. */
   public Result<Feed<List<Piece>>> read(Caller caller, Location at, Display display) {
     return locator
-        .locate(at.topic, at.expected, at.partition)
+        .locate(at.topic(), at.expected(), at.partition())
         .flatMap(
             target ->
                 this.<Feed<List<Piece>>>admit(
@@ -207,8 +185,8 @@ public final class RecordAccess {
                     release ->
                         new PieceFeed(
                             target,
-                            at.offset,
-                            shown(caller, display, at.topic),
+                            at.offset(),
+                            shown(caller, display, at.topic()),
                             dependencies.executor,
                             release)))
         .map(
@@ -217,9 +195,11 @@ public final class RecordAccess {
                     dependencies.audit.access(
                         caller,
                         AuditAction.RECORDS_READ,
-                        at.topic,
+                        at.topic(),
                         event ->
-                            event.detail("partition", at.partition).detail("offset", at.offset))));
+                            event
+                                .detail("partition", at.partition())
+                                .detail("offset", at.offset()))));
   }
 
   /** Call once, before any record is copied between schedules. */

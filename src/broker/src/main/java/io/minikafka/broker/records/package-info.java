@@ -1,7 +1,8 @@
 /**
- * Searches, reads and resends records for people. Calls come from event loops. The work runs on the
- * search threads in steps of about 50 ms, so searches take turns and never occupy the workers that
- * appends need. Between reads a search holds no file and no scratch memory.
+ * Admits and audits the searches, reads and resends of users, within their share of memory. Calls
+ * come from event loops, and the work runs on the search threads, never on the workers that appends
+ * need. Imports go from {@code resend} to {@code search} and {@code keys}, and from all three to
+ * {@code scan}.
  */
 @NullMarked
 package io.minikafka.broker.records;

@@ -1,8 +1,8 @@
 package io.minikafka.broker.schedule;
 
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
-import io.minikafka.broker.records.RecordScan;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.Window.Job;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;

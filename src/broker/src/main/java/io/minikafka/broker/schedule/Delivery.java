@@ -3,7 +3,7 @@ package io.minikafka.broker.schedule;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.schedule.Window.Job;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;

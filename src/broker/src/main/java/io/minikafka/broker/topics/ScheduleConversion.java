@@ -3,7 +3,7 @@ package io.minikafka.broker.topics;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.Result;

@@ -14,7 +14,7 @@ import io.minikafka.broker.TestDataPlane;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupTopics;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.schedule.FaultyStores.Fault;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.Partition;

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.schedule.FaultyStores.Fault;
 import io.minikafka.broker.schedule.JobTable.Row;
 import io.minikafka.broker.schedule.JobTable.State;

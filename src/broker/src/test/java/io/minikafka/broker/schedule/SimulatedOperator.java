@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.match.FieldPattern;
-import io.minikafka.broker.records.Display;
-import io.minikafka.broker.records.RecordPreview;
-import io.minikafka.broker.records.Search;
+import io.minikafka.broker.records.scan.Visibility;
+import io.minikafka.broker.records.search.Display;
+import io.minikafka.broker.records.search.RecordPreview;
+import io.minikafka.broker.records.search.Search;
 import io.minikafka.broker.schedule.JobTable.Row;
 import io.minikafka.broker.schedule.admin.JobPage;
 import io.minikafka.broker.schedule.admin.JobQuery;
@@ -174,7 +175,7 @@ final class SimulatedOperator {
             conditions,
             Search.Order.ANY,
             false,
-            new Search.Visibility(false, false),
+            new Visibility(false, false),
             new Search.Limits(limit, Long.MAX_VALUE, Long.MAX_VALUE, 100),
             new Display(DisplayFormat.AUTO, DisplayFormat.AUTO, false),
             List.of());

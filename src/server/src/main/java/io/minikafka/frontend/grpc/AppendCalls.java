@@ -4,7 +4,7 @@ import com.google.protobuf.util.Timestamps;
 import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.LogServiceAppendRequest;
 import io.minikafka.broker.ControlPlane;
-import io.minikafka.broker.records.AppendedRecord;
+import io.minikafka.broker.records.resend.AppendedRecord;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.LogMessages;
 import io.minikafka.partition.Durability;

@@ -12,7 +12,7 @@ import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.broker.records.RecordAccess.Location;
+import io.minikafka.broker.records.scan.Location;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.convert.RecordMessages;
 import io.minikafka.frontend.grpc.convert.SearchRequests;

@@ -2,7 +2,7 @@ package io.minikafka.frontend.jobs;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.record.Header;
 import io.vertx.core.MultiMap;
 import java.nio.ByteBuffer;

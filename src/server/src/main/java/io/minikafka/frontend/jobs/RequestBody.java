@@ -1,6 +1,6 @@
 package io.minikafka.frontend.jobs;
 
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.Reservation;
 import io.minikafka.record.BatchCheck;

@@ -2,7 +2,7 @@ package io.minikafka.frontend.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.codec.Bytes;
 import io.minikafka.net.http.HttpSettings;
 import io.minikafka.partition.AppendResult;

@@ -1,8 +1,8 @@
 package io.minikafka.frontend.nativeprotocol;
 
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.records.KeySample;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.records.keys.KeySample;
 import io.minikafka.protocol.InferKeyHash;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;

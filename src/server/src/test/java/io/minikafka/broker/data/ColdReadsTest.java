@@ -14,11 +14,12 @@ import io.minikafka.broker.logs.TailStart;
 import io.minikafka.broker.offsets.OffsetPlan;
 import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
-import io.minikafka.broker.records.Display;
-import io.minikafka.broker.records.RecordAccess;
-import io.minikafka.broker.records.Search;
-import io.minikafka.broker.records.SearchPage;
-import io.minikafka.broker.records.Skipped;
+import io.minikafka.broker.records.scan.Location;
+import io.minikafka.broker.records.scan.Skipped;
+import io.minikafka.broker.records.scan.Visibility;
+import io.minikafka.broker.records.search.Display;
+import io.minikafka.broker.records.search.Search;
+import io.minikafka.broker.records.search.SearchPage;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.bucket.RequestCounters.Operation;
@@ -299,7 +300,7 @@ class ColdReadsTest {
                         Optional.empty()),
                     Search.Order.ANY,
                     false,
-                    new Search.Visibility(false, false),
+                    new Visibility(false, false),
                     new Search.Limits(1000, Long.MAX_VALUE, Duration.ofMinutes(1).toNanos(), 100),
                     AS_STORED,
                     List.of())));
@@ -448,10 +449,7 @@ class ColdReadsTest {
                   .tail(Caller.BROKER, "native", 0, new Tail(new TailStart.At(0), false, 1, 1)));
       assertEquals(BrokerError.BUCKET_UNAVAILABLE, error(tail.next().join()));
       var read =
-          done(
-              controls
-                  .records()
-                  .read(Caller.BROKER, new RecordAccess.Location("native", 0, 1), AS_STORED));
+          done(controls.records().read(Caller.BROKER, new Location("native", 0, 1), AS_STORED));
       assertEquals(BrokerError.BUCKET_UNAVAILABLE, error(read.next().join()));
       long localStart = offset(NATIVE, OffsetSpec.earliestLocal());
       List<SearchPage> pages = search();

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.suite.Poll;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

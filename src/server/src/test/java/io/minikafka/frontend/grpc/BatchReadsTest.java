@@ -19,7 +19,7 @@ import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.logs.NewRecord;
-import io.minikafka.broker.records.RecordScan;
+import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.caller.Caller;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.serde.ClientHash;

@@ -13,7 +13,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.records.RecordAccess;
-import io.minikafka.broker.records.RecordAccess.Location;
+import io.minikafka.broker.records.scan.Location;
 import io.minikafka.caller.Caller;
 import io.minikafka.cli.recordjson.FoundRecords;
 import io.minikafka.cli.recordjson.RecordJson;

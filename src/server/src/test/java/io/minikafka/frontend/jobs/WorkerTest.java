@@ -13,7 +13,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.deadletter.DeadLetterQueues.RedriveRequest;
 import io.minikafka.broker.groups.GroupReport;
 import io.minikafka.broker.groups.PartitionLag;
-import io.minikafka.broker.records.RawRecord;
+import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.BufferLeaks;

@@ -3,8 +3,8 @@ package io.minikafka.broker.schedule.admin;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RawRecord;
-import io.minikafka.broker.records.RecordScan;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.FinishedJobs;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.admin.JobStatus.State;

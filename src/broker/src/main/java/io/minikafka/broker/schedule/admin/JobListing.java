@@ -2,10 +2,10 @@ package io.minikafka.broker.schedule.admin;
 
 import io.minikafka.Timers;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RecordMatcher;
-import io.minikafka.broker.records.RecordPreview;
-import io.minikafka.broker.records.RecordScan;
-import io.minikafka.broker.records.SteppedFeed;
+import io.minikafka.broker.records.scan.RecordScan;
+import io.minikafka.broker.records.search.RecordMatcher;
+import io.minikafka.broker.records.search.RecordPreview;
+import io.minikafka.broker.records.search.SteppedFeed;
 import io.minikafka.broker.schedule.FinishedJobs;
 import io.minikafka.broker.schedule.Position;
 import io.minikafka.broker.schedule.Schedules;

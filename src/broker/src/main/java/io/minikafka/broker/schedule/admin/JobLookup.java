@@ -3,7 +3,7 @@ package io.minikafka.broker.schedule.admin;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.records.RecordScan;
+import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.FinishedJobs;
 import io.minikafka.broker.schedule.KeyHasher;
 import io.minikafka.broker.schedule.Position;

@@ -1,7 +1,7 @@
 package io.minikafka.broker.schedule.admin;
 
-import io.minikafka.broker.records.RecordPreview;
-import io.minikafka.broker.records.Unevaluated;
+import io.minikafka.broker.records.search.RecordPreview;
+import io.minikafka.broker.records.search.Unevaluated;
 import java.util.List;
 
 /**

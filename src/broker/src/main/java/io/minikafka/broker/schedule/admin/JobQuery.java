@@ -1,6 +1,6 @@
 package io.minikafka.broker.schedule.admin;
 
-import io.minikafka.broker.records.Search;
+import io.minikafka.broker.records.search.Search;
 import io.minikafka.broker.schedule.Position;
 import java.util.Optional;
 

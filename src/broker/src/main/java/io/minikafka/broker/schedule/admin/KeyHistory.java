@@ -2,8 +2,8 @@ package io.minikafka.broker.schedule.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.minikafka.broker.records.RawRecord;
-import io.minikafka.broker.records.RecordScan;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.FinishedJobs;
 import io.minikafka.broker.schedule.Position;
 import io.minikafka.broker.schedule.admin.JobStatus.State;

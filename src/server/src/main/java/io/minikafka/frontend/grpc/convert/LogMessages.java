@@ -21,7 +21,7 @@ import io.minikafka.admin.v1.VerifyFinding;
 import io.minikafka.broker.logs.FlushedPartition;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.logs.VerifyReport;
-import io.minikafka.broker.records.AppendedRecord;
+import io.minikafka.broker.records.resend.AppendedRecord;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.admin.LogCheck;
 import io.minikafka.partition.admin.Repair;

@@ -13,8 +13,9 @@ import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.SearchRange;
 import io.minikafka.broker.match.Expression;
 import io.minikafka.broker.match.FieldPattern;
-import io.minikafka.broker.records.Display;
-import io.minikafka.broker.records.Search;
+import io.minikafka.broker.records.scan.Visibility;
+import io.minikafka.broker.records.search.Display;
+import io.minikafka.broker.records.search.Search;
 import io.minikafka.codec.Bytes;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Refusal.FieldError;
@@ -71,7 +72,7 @@ public final class SearchRequests {
             filter(request.getFilter())),
         order(request),
         request.getFollow(),
-        new Search.Visibility(request.getIncludeAborted(), request.getIncludePending()),
+        new Visibility(request.getIncludeAborted(), request.getIncludePending()),
         limits(request),
         display(request.getKeyFormat(), request.getValueFormat(), request.getSkipDecoding()),
         columns(request.getColumnsList()));

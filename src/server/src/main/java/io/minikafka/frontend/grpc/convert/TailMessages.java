@@ -10,7 +10,7 @@ import io.minikafka.admin.v1.TailedHeader;
 import io.minikafka.admin.v1.TailedRecord;
 import io.minikafka.broker.logs.Tail;
 import io.minikafka.broker.logs.TailStart;
-import io.minikafka.broker.records.TailItem;
+import io.minikafka.broker.records.scan.TailItem;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.List;

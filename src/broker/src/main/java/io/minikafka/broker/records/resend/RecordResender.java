@@ -1,0 +1,349 @@
+package io.minikafka.broker.records.resend;
+
+import io.minikafka.Counted;
+import io.minikafka.TopicIds;
+import io.minikafka.audit.Audit;
+import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.keys.KeyPlacement;
+import io.minikafka.broker.records.resend.JobCopyRules.Original;
+import io.minikafka.broker.records.scan.Location;
+import io.minikafka.broker.records.scan.OffsetReader;
+import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.records.scan.RecordFields;
+import io.minikafka.broker.records.search.SearchPage;
+import io.minikafka.caller.Caller;
+import io.minikafka.codec.Bytes;
+import io.minikafka.record.BatchCheck;
+import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.TopicOrigin;
+import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicPrecondition;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends copies of stored records. One window of them is in flight at a time, which limits their
+ * memory and lets them share a write. Any thread.
+ */
+public final class RecordResender {
+  private static final System.Logger LOG = System.getLogger(RecordResender.class.getName());
+
+  /** A window ends with the record that reaches this size. */
+  private static final int WINDOW_BYTES = 1 << 20;
+
+  private final Locator locator;
+  private final Executor executor;
+  private final InstantSource wallClock;
+  private final JobCopyRules jobRules;
+  private final AtomicInteger turn = new AtomicInteger();
+
+  /** Completes when the last request has ended. Guarded by this. */
+  private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+
+  /** The records of one call go from one topic to another. */
+  private record Request(
+      Caller caller, Topic source, Topic topic, Destination to, KeyPlacement keys) {
+    boolean isWithinQuota() {
+      return RecordResender.isWithinQuota(caller, to);
+    }
+  }
+
+  public RecordResender(
+      Locator locator, Executor executor, InstantSource wallClock, JobCopyRules jobRules) {
+    this.jobRules = jobRules;
+    this.locator = locator;
+    this.executor = executor;
+    this.wallClock = wallClock;
+  }
+
+  /** Cancelling the result withdraws a request that has not started. */
+  public CompletableFuture<Result<AppendedRecord>> resend(
+      Caller caller, Location from, Destination to, Audit.Change change) {
+    String what =
+        "offset %d of partition %d of topic '%s'"
+            .formatted(from.offset(), from.partition(), from.topic());
+    Runnable onSent =
+        () -> {
+          log(what, to, caller);
+          change.applied(
+              event ->
+                  event
+                      .topic(from.topic())
+                      .detail("source", from.topic())
+                      .detail("partition", from.partition())
+                      .detail("offset", from.offset()));
+        };
+    var record = new Original(from.partition(), from.offset(), 0);
+    return request(caller, from.topic(), from.expected(), to, new KeyPlacement())
+        .compose(
+            request ->
+                enqueue(
+                    () ->
+                        checkJob(caller, from, to.topic())
+                            .thenCompose(
+                                checked ->
+                                    checked.compose(_ -> sendOne(request, record, onSent)))));
+  }
+
+  private CompletableFuture<Result<AppendedRecord>> sendOne(
+      Request request, Original record, Runnable onSent) {
+    return sendWindow(request, List.of(record), onSent).thenApply(List::getFirst);
+  }
+
+  /**
+   * Applies the {@link JobCopyRules} to the copy or edit of one record.
+   *
+   * @return its timestamp; empty for the current time
+   */
+  public CompletableFuture<Result<OptionalLong>> checkJob(Caller caller, Location from, String to) {
+    return locator
+        .topic(to)
+        .compose(
+            destination ->
+                locator
+                    .locate(from.topic(), from.expected(), from.partition())
+                    .compose(source -> checkJob(caller, source, from.offset(), destination)));
+  }
+
+  private CompletableFuture<Result<OptionalLong>> checkJob(
+      Caller caller, Target source, long offset, Topic to) {
+    if (!JobCopyRules.isSchedule(source.topic()) && !JobCopyRules.isSchedule(to)) {
+      return CompletableFuture.completedFuture(Result.done(OptionalLong.empty()));
+    }
+    return CompletableFuture.supplyAsync(
+            () ->
+                OffsetReader.readOne(
+                    source, offset, in -> new Original(source.number(), offset, in.timestamp)),
+            executor)
+        .thenCompose(read -> read.compose(one -> jobRules.require(caller, source.topic(), to, one)))
+        .thenApply(
+            checked ->
+                checked.map(one -> OptionalLong.of(timestampOfCopy(source, to, one.timestamp()))));
+  }
+
+  private long timestampOfCopy(Target source, Topic to, long timestamp) {
+    long nowMs = wallClock.millis();
+    return JobCopyRules.timestampOfCopy(source.topic(), to, timestamp, nowMs);
+  }
+
+  /** Logs one line for all matches. */
+  public CompletableFuture<Result<ResentMatches>> resendMatches(
+      Caller caller,
+      String topic,
+      TopicPrecondition expected,
+      Supplier<Result<Feed<SearchPage>>> search,
+      Destination to,
+      Audit.Change change) {
+    AtomicInteger sent = new AtomicInteger();
+    var keys = new KeyPlacement();
+    BooleanSupplier withinQuota = () -> isWithinQuota(caller, to);
+    MatchResender.Sender sender =
+        matches ->
+            switch (request(caller, topic, expected, to, keys)) {
+              case Result.Done<Request>(Request request) ->
+                  enqueue(() -> sendWindow(request, matches, sent::incrementAndGet));
+              case Result.Refused<Request>(Refusal why) ->
+                  CompletableFuture.completedFuture(List.of(Result.refused(why)));
+            };
+    Runnable onEnd =
+        () -> {
+          if (sent.get() > 0) {
+            log("%s of topic '%s'".formatted(Counted.of(sent.get(), "record"), topic), to, caller);
+            change.applied(
+                event -> event.topic(topic).detail("source", topic).detail("records", sent.get()));
+          }
+        };
+    MatchResender.Selector selector =
+        matches ->
+            writable(to)
+                .compose(
+                    destination ->
+                        locator
+                            .topic(topic)
+                            .compose(
+                                source -> jobRules.select(caller, source, destination, matches)));
+    return request(caller, topic, expected, to, keys)
+        .flatMap(_ -> search.get())
+        .compose(
+            feed ->
+                new MatchResender(feed, selector, sender, withinQuota, onEnd, executor).start());
+  }
+
+  private static void log(String what, Destination to, Caller caller) {
+    LOG.log(
+        System.Logger.Level.INFO,
+        "%s resent to topic '%s', by %s at %s"
+            .formatted(what, to.topic(), caller.principal(), caller.host()));
+  }
+
+  private Result<Topic> writable(Destination to) {
+    return locator
+        .locate(to.topic(), to.partition().orElse(0))
+        .flatMap(
+            target ->
+                target.topic().isInternal()
+                    ? Result.refused(
+                        BrokerError.FORBIDDEN,
+                        "topic '%s' is internal and cannot be written".formatted(to.topic()))
+                    : Result.done(target.topic()));
+  }
+
+  private static boolean isWithinQuota(Caller caller, Destination to) {
+    return to.quota().delayMs(caller.principal()) == 0;
+  }
+
+  private Result<Request> request(
+      Caller caller, String from, TopicPrecondition expected, Destination to, KeyPlacement keys) {
+    return writable(to)
+        .flatMap(
+            topic ->
+                locator
+                    .topic(from)
+                    .flatMap(expected::require)
+                    .map(source -> new Request(caller, source, topic, to, keys)));
+  }
+
+  private synchronized <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> window) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    last =
+        last.thenComposeAsync(_ -> result.isDone() ? result : window.get(), executor)
+            .handle(
+                (done, failure) ->
+                    failure == null
+                        ? result.complete(done)
+                        : result.completeExceptionally(failure));
+    return result;
+  }
+
+  /**
+   * Returns the outcomes of the first records, at least one.
+   *
+   * @param onSent runs for each copy that was appended, even after a cancellation
+   */
+  @SuppressWarnings("MustBeClosedChecker") // The arena is closed when the appends have ended.
+  private CompletableFuture<List<Result<AppendedRecord>>> sendWindow(
+      Request request, List<Original> records, Runnable onSent) {
+    Arena arena = Arena.ofShared();
+    var window = new Window(request, arena);
+    return CompletableFuture.completedFuture(records)
+        .thenComposeAsync(window::send, executor)
+        // Closing a shared arena stops every thread briefly; not on a flush thread.
+        .whenCompleteAsync((_, _) -> arena.close(), executor)
+        .thenApply(
+            outcomes -> {
+              outcomes.stream()
+                  .filter(one -> one instanceof Result.Done<?>(AppendedRecord.Done _))
+                  .forEach(_ -> onSent.run());
+              return outcomes;
+            });
+  }
+
+  /** Copies records up to the one that fails, or that reaches the window's size or the quota. */
+  private final class Window {
+    private final Request request;
+    private final Arena arena;
+    private final CopyBatches batches;
+    private Optional<Refusal> refusal = Optional.empty();
+    private boolean isFull;
+
+    Window(Request request, Arena arena) {
+      this.request = request;
+      this.arena = arena;
+      this.batches = new CopyBatches(arena);
+    }
+
+    CompletableFuture<List<Result<AppendedRecord>>> send(List<Original> records) {
+      for (int next = 0; next < records.size() && isOpen(); ) {
+        int partition = records.get(next).partition();
+        List<Long> offsets =
+            records.subList(next, records.size()).stream()
+                .takeWhile(record -> record.partition() == partition)
+                .map(Original::offset)
+                .toList();
+        switch (Locator.in(request.source, partition)) {
+          case Result.Done<Target>(Target source) ->
+              OffsetReader.readEach(source, offsets, (_, record) -> add(source, record));
+          case Result.Refused<Target>(Refusal why) -> refusal = Optional.of(why);
+        }
+        next += offsets.size();
+      }
+      Stream<Result<AppendedRecord>> refused = refusal.stream().map(Result::refused);
+      return (request.to.validateOnly() ? batches.validated() : batches.append())
+          .thenApply(outcomes -> Stream.concat(outcomes.stream(), refused).toList());
+    }
+
+    private boolean isOpen() {
+      return refusal.isEmpty() && !isFull;
+    }
+
+    private boolean add(Target source, Result<RecordFields> read) {
+      refusal =
+          switch (read) {
+            case Result.Done<RecordFields>(RecordFields in) ->
+                add(source, RawRecord.of(in, timestampOfCopy(source, request.topic, in.timestamp)));
+            case Result.Refused<RecordFields>(Refusal why) -> Optional.of(why);
+          };
+      isFull = batches.bytes() >= WINDOW_BYTES || !request.isWithinQuota();
+      return isOpen();
+    }
+
+    private Optional<Refusal> add(Target source, RawRecord record) {
+      return switch (record.toBatch(arena)) {
+        case BatchCheck.Refused(String reason) ->
+            Optional.of(Refusal.of(BrokerError.MESSAGE_TOO_LARGE, reason));
+        case CheckedBatch copy ->
+            switch (partition(request, source, record.key())) {
+              case Result.Done<Integer>(Integer partition) -> add(partition, copy);
+              case Result.Refused<Integer>(Refusal why) -> Optional.of(why);
+            };
+      };
+    }
+
+    private Optional<Refusal> add(int partition, CheckedBatch copy) {
+      Optional<Refusal> refused =
+          batches.add(new Target(request.topic, request.topic.partitions().get(partition)), copy);
+      if (refused.isEmpty() && !request.to.validateOnly()) {
+        request.to.quota().charge(request.caller.principal(), copy.bytes());
+      }
+      return refused;
+    }
+  }
+
+  private Result<Integer> partition(Request request, Target source, @Nullable ByteBuffer key) {
+    Topic topic = request.topic;
+    if (request.to.partition().isPresent() || hasSamePartitions(request.source, topic)) {
+      return Result.done(request.to.partition().orElse(source.number()));
+    }
+    return key == null
+        ? Result.done(Integer.remainderUnsigned(turn.getAndIncrement(), topic.partitions().size()))
+        : request.keys.partition(topic, Bytes.of(key).toArray());
+  }
+
+  /**
+   * A topic, its restored copies and the topics that it replaced were written by the same
+   * producers.
+   */
+  private static boolean hasSamePartitions(Topic source, Topic target) {
+    boolean related =
+        TopicIds.original(source.id()).equals(TopicIds.original(target.id()))
+            || (TopicIds.isRestored(source.id())
+                && source.name().startsWith(target.name() + TopicOrigin.REPLACED));
+    return related && source.partitions().size() == target.partitions().size();
+  }
+}
