@@ -13,16 +13,22 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class CostTable {
   enum Figure {
-    WALL("Wall time", Cost::wall),
-    CPU("CPU of both", Cost::cpu),
-    BROKER_CPU("Broker CPU", Cost::brokerCpu);
+    WALL("Wall time"),
+    CPU("CPU of both"),
+    BROKER_CPU("Broker CPU");
 
     private final String title;
-    private final ToDoubleFunction<Cost> seconds;
 
-    Figure(String title, ToDoubleFunction<Cost> seconds) {
+    Figure(String title) {
       this.title = title;
-      this.seconds = seconds;
+    }
+
+    double seconds(Cost cost) {
+      return switch (this) {
+        case WALL -> cost.wall();
+        case CPU -> cost.cpu();
+        case BROKER_CPU -> cost.brokerCpu();
+      };
     }
   }
 
@@ -40,10 +46,7 @@ final class CostTable {
         "  %s: %s; %s: %s%n", command.title, command.cost, baseline.title, baseline.cost);
     for (Figure figure : figures) {
       rows.computeIfAbsent(new Row(command.title, baseline.title, figure), _ -> new ArrayList<>())
-          .add(
-              new Round(
-                  figure.seconds.applyAsDouble(command.cost),
-                  figure.seconds.applyAsDouble(baseline.cost)));
+          .add(new Round(figure.seconds(command.cost), figure.seconds(baseline.cost)));
     }
   }
 

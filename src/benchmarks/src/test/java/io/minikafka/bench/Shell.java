@@ -33,14 +33,14 @@ record Shell(List<String> program, Map<String, String> environment, Path directo
     }
 
     long countLines(String containing) throws IOException {
-      try (Stream<String> lines = lines()) {
+      try (Stream<String> lines = Files.lines(file, ISO_8859_1)) {
         return lines.filter(line -> line.contains(containing)).count();
       }
     }
 
     /** A checksum of the lines that does not depend on their order. */
     long checksum() throws IOException {
-      try (Stream<String> lines = lines()) {
+      try (Stream<String> lines = Files.lines(file, ISO_8859_1)) {
         return lines.mapToLong(String::hashCode).sum();
       }
     }
@@ -57,11 +57,6 @@ record Shell(List<String> program, Map<String, String> environment, Path directo
 
     void keepAs(String name) throws IOException {
       Files.move(file, file.resolveSibling(name), REPLACE_EXISTING);
-    }
-
-    /** Bytes are enough to count and compare lines. */
-    private Stream<String> lines() throws IOException {
-      return Files.lines(file, ISO_8859_1);
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -21,14 +22,15 @@ final class Registry {
   private final List<Topic> sorted;
 
   /** The same topics as a sorted map, which a new snapshot can copy without sorting again. */
-  private final TreeMap<String, Topic> inOrder;
+  private final SortedMap<String, Topic> inOrder;
 
   private final List<Topic> schedules;
 
   /**
    * @param candidates include a version of every schedule, so that no other topic is looked at
    */
-  private Registry(TreeMap<String, Topic> byName, Map<UUID, Topic> byId, Stream<Topic> candidates) {
+  private Registry(
+      SortedMap<String, Topic> byName, Map<UUID, Topic> byId, Stream<Topic> candidates) {
     this.byName = Collections.unmodifiableMap(new HashMap<>(byName));
     this.byId = Collections.unmodifiableMap(byId);
     this.sorted = List.copyOf(byName.values());

@@ -198,7 +198,8 @@ class BatchReadsTest {
     assertTrue(read < 10 * onePass, () -> read / onePass + " passes");
     double written = batches.meter().measure().iterator().next().getValue() - batchesBefore;
     assertTrue(written < 100, () -> written + " batches");
-    var expected = find(in("many")).stream().sorted(Comparator.comparing(it -> partition(it, 3)));
+    var expected =
+        find(in("many")).stream().sorted(Comparator.comparingInt(it -> partition(it, 3)));
     assertEquals(
         expected.map(it -> List.of(partition(it, 3), it.getKey(), it.getValue())).toList(),
         find(in("copies")).stream()
