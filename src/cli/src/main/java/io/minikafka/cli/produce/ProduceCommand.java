@@ -59,13 +59,6 @@ import picocli.CommandLine.Parameters;
 public final class ProduceCommand extends BaseCommand implements Change {
   private static final int MAX_BUFFERED_BYTES = 32 << 20;
 
-  // Large batches halve the broker's CPU time, but the producer keeps 32 of their buffers for
-  // reuse.
-  private static final int BUFFERED_BATCHES = 64;
-  private static final int MIN_BATCH_BYTES = 128 << 10;
-
-  private static final int LARGE_FILE_BYTES = 1 << 20;
-
   @Parameters(paramLabel = "TOPIC", description = "Topic name. The topic must exist.")
   String topic = "";
 
@@ -138,7 +131,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
       defaultValue = "10000",
       converter = WholeNumber.BatchRecords.class,
       description =
-          "Maximum records per batch, 1 to 1000000. A batch is also full at 512 KiB, or less with little memory."
+          "Maximum records per batch, 1 to 1000000. A batch is also full at 128 KiB, or at up to 512 KiB for a file over 128 MiB."
               + " Default: 10000.")
   int batch;
 
@@ -147,7 +140,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
       paramLabel = "MS",
       converter = WholeNumber.LingerMs.class,
       description =
-          "Time to wait for a batch to fill, 0 to 86400000 ms or with a unit (2s). Default: 0, or 1s for a file over 1 MiB.")
+          "Time to wait for a batch to fill, 0 to 86400000 ms or with a unit (2s). Default: 0, or 1s for a file over 128 MiB.")
   @Nullable Integer lingerMs;
 
   @Option(
@@ -382,23 +375,16 @@ public final class ProduceCommand extends BaseCommand implements Change {
   private ProducerSettings settings() {
     // Buffers take up to twice their content, and the heap is small next to a broker.
     int bufferedBytes = (int) Math.min(MAX_BUFFERED_BYTES, Runtime.getRuntime().maxMemory() / 5);
+    Path source = Objects.requireNonNullElse(namedFile(), Path.of("/dev/stdin"));
+    Batching batching = Batching.of(source.toFile().length(), bufferedBytes);
     return ProducerSettings.builder(broker.settings())
         .maxBufferedBytes(bufferedBytes)
-        .batchBytes(Math.max(MIN_BATCH_BYTES, bufferedBytes / BUFFERED_BATCHES))
+        .batchBytes(batching.bytes())
         .batchRecords(batch)
-        .lingerMs(lingerMs == null ? defaultLingerMs() : lingerMs)
+        .lingerMs(lingerMs == null ? batching.lingerMs() : lingerMs)
         .idempotence(!noIdempotence)
         .durability(durability.ofClient())
         .build();
-  }
-
-  /**
-   * Reading a file never waits, so its batches can fill. Otherwise a broker that keeps up would get
-   * many small ones. A pipe or terminal has no length, and its records leave at once.
-   */
-  private int defaultLingerMs() {
-    Path source = Objects.requireNonNullElse(namedFile(), Path.of("/dev/stdin"));
-    return source.toFile().length() > LARGE_FILE_BYTES ? 1_000 : 0;
   }
 
   private void checkPartition(int count) throws IOException {

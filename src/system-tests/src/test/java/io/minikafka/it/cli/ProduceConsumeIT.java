@@ -92,6 +92,16 @@ public class ProduceConsumeIT {
   }
 
   @Test
+  void aFileOfAFewMegabytesWithoutKeysReachesEveryPartition() throws Exception {
+    ok("topic create spread --partitions 12");
+    Path file = Files.writeString(dir.resolve("jobs"), ("x".repeat(99) + "\n").repeat(20_000));
+
+    ok("produce spread --file " + file);
+
+    assertEquals(12, ok("consume spread --format %p\\n").lines().distinct().count());
+  }
+
+  @Test
   void followSurvivesDroppedConnectionsAndReadsAddedPartitions() throws Exception {
     follow("plain", "", Api.FETCH);
   }
