@@ -82,7 +82,12 @@ public final class RecordAccess {
     this.locator = new Locator(topics);
     this.dependencies = dependencies;
     this.resender =
-        new RecordResender(locator, dependencies.executor, dependencies.wallClock, jobRules);
+        new RecordResender(
+            locator,
+            dependencies.executor,
+            dependencies.wallClock,
+            dependencies.timers::nanoTime,
+            jobRules);
   }
 
   public Result<Feed<SearchPage>> search(Caller caller, Search search) {

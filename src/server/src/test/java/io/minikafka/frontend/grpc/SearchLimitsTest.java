@@ -5,6 +5,7 @@ import static io.minikafka.frontend.grpc.LocalRecords.in;
 import static io.minikafka.frontend.grpc.LocalRecords.offsets;
 import static io.minikafka.frontend.grpc.LocalRecords.text;
 import static io.minikafka.frontend.grpc.LocalRecords.utf8;
+import static io.minikafka.frontend.grpc.LocalRecords.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,8 +24,11 @@ import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.records.resend.Destination;
+import io.minikafka.broker.records.resend.ResentMatches;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.LocalRecords.Responses;
+import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.kafkabatch.Compression;
 import io.minikafka.kafkabatch.GapBatch;
 import io.minikafka.kafkabatch.KafkaBatches;
@@ -34,18 +38,21 @@ import io.minikafka.partition.Durability;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,10 +77,12 @@ class SearchLimitsTest {
   private static final class TickingTimers implements Timers {
     private final AtomicLong nanos = new AtomicLong();
     volatile long tickMs;
+    volatile LongSupplier extraMs = () -> 0;
 
     @Override
     public long nanoTime() {
-      return nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(tickMs));
+      return nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(tickMs))
+          + TimeUnit.MILLISECONDS.toNanos(extraMs.getAsLong());
     }
 
     @Override
@@ -154,6 +163,30 @@ class SearchLimitsTest {
 
     assertEquals(List.of(1_020_000L, 19_999L, 19_998L), offsets(found));
     assertTrue(found.getProgress().getScannedRecords() < 1_000, found.getProgress()::toString);
+  }
+
+  @Test
+  void aResendToSlowStorageRespondsBeforeItsClientTimesOut() throws Exception {
+    appendBatch(Collections.nCopies(700, "x".repeat(10_000)));
+    Partition slow = broker.create("slow", 1).partitions().getFirst();
+    broker.create("fast", 1);
+    timers.extraMs = () -> 50 * slow.highWatermark();
+
+    ResentMatches part = resend("slow");
+
+    assertTrue(50 * part.count() < 10_000, () -> part.count() + " copies of 50 ms each");
+    assertEquals(part.count(), slow.highWatermark());
+    assertEquals(part.count(), part.search().remaining().getFirst().from().orElseThrow());
+    assertEquals(700, resend("fast").count());
+  }
+
+  private ResentMatches resend(String to) {
+    var search =
+        value(SearchRequests.parse(in("t").setMaxRecords(700).setMaxPayloadBytes(1).build()));
+    var destination =
+        new Destination(to, OptionalInt.empty(), false, broker.data.security().quotas().produce());
+    return value(
+        access.resendMatches(Caller.BROKER, search, TopicPrecondition.NONE, destination).join());
   }
 
   @Test

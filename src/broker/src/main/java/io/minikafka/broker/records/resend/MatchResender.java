@@ -39,7 +39,7 @@ final class MatchResender {
   private final Feed<SearchPage> search;
   private final Selector selector;
   private final Sender sender;
-  private final BooleanSupplier withinQuota;
+  private final BooleanSupplier mayContinue;
   private final Runnable onEnd;
   private final Executor executor;
   private final CompletableFuture<Result<ResentMatches>> result = new CompletableFuture<>();
@@ -63,19 +63,20 @@ final class MatchResender {
   /**
    * @param search in the order of offsets, with a limit on its results. It stays open until the
    *     end, because its memory covers the matches.
+   * @param mayContinue whether to send another window; the first is always sent
    * @param onEnd runs after the last record that is sent, even after a cancellation
    */
   MatchResender(
       Feed<SearchPage> search,
       Selector selector,
       Sender sender,
-      BooleanSupplier withinQuota,
+      BooleanSupplier mayContinue,
       Runnable onEnd,
       Executor executor) {
     this.search = search;
     this.selector = selector;
     this.sender = sender;
-    this.withinQuota = withinQuota;
+    this.mayContinue = mayContinue;
     this.onEnd = onEnd;
     this.executor = executor;
   }
@@ -128,7 +129,7 @@ final class MatchResender {
   }
 
   private void sendNext(SearchPage last) {
-    if (unsent.isEmpty() || result.isDone() || (sent > 0 && !withinQuota.getAsBoolean())) {
+    if (unsent.isEmpty() || result.isDone() || (sent > 0 && !mayContinue.getAsBoolean())) {
       finish(last);
       return;
     }

@@ -31,8 +31,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +49,16 @@ public final class RecordResender {
   /** A window ends with the record that reaches this size. */
   private static final int WINDOW_BYTES = 1 << 20;
 
+  /**
+   * A call starts no further window after this time. Its matches can be gigabytes, and a client
+   * that times out does not learn how many were sent.
+   */
+  private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(4);
+
   private final Locator locator;
   private final Executor executor;
   private final InstantSource wallClock;
+  private final LongSupplier nanoTime;
   private final JobCopyRules jobRules;
   private final AtomicInteger turn = new AtomicInteger();
 
@@ -65,11 +74,16 @@ public final class RecordResender {
   }
 
   public RecordResender(
-      Locator locator, Executor executor, InstantSource wallClock, JobCopyRules jobRules) {
+      Locator locator,
+      Executor executor,
+      InstantSource wallClock,
+      LongSupplier nanoTime,
+      JobCopyRules jobRules) {
     this.jobRules = jobRules;
     this.locator = locator;
     this.executor = executor;
     this.wallClock = wallClock;
+    this.nanoTime = nanoTime;
   }
 
   /** Cancelling the result withdraws a request that has not started. */
@@ -152,7 +166,9 @@ public final class RecordResender {
       Audit.Change change) {
     AtomicInteger sent = new AtomicInteger();
     var keys = new KeyPlacement();
-    BooleanSupplier withinQuota = () -> isWithinQuota(caller, to);
+    long startNanos = nanoTime.getAsLong();
+    BooleanSupplier mayContinue =
+        () -> isWithinQuota(caller, to) && nanoTime.getAsLong() - startNanos < CALL_NANOS;
     MatchResender.Sender sender =
         matches ->
             switch (request(caller, topic, expected, to, keys)) {
@@ -182,7 +198,7 @@ public final class RecordResender {
         .flatMap(_ -> search.get())
         .compose(
             feed ->
-                new MatchResender(feed, selector, sender, withinQuota, onEnd, executor).start());
+                new MatchResender(feed, selector, sender, mayContinue, onEnd, executor).start());
   }
 
   private static void log(String what, Destination to, Caller caller) {
