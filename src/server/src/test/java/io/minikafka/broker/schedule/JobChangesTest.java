@@ -34,10 +34,12 @@ import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -47,6 +49,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator lists and changes the jobs of the schedule "later", which delivers to "jobs". */
 @Timeout(120)
@@ -240,6 +244,72 @@ class JobChangesTest {
     assertEquals(all.subList(1_990, 2_000), listed(request().setBeforeOffset(10)));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBulkChangeDoesNotReadItsEarlierPages(boolean withProducer) throws Exception {
+    fill(10_000);
+    for (int first = 0; first < 9_800; first += 980) {
+      assertEquals(Collections.nCopies(980, WAITING), cancel(versions(first, first + 980, 10_000)));
+      if (withProducer) {
+        jobs.send("later", new Job("new" + first, "v", tomorrowMs));
+      }
+    }
+    var last = versions(9_999, 10_000, 10_000);
+    long all = bytesReadBy(() -> admin().describeJobs(Caller.BROKER, "later", keys("k0")));
+
+    // Unlike a change, this wakes no delivery, whose reads would be counted.
+    long read = bytesReadBy(() -> admin().describeJobs(Caller.BROKER, "later", last));
+
+    assertTrue(read < all / 3, () -> read + " of " + all + " bytes");
+  }
+
+  @Test
+  void aBulkChangeSeesWhatOthersHaveDoneBetweenItsPages() throws Exception {
+    fill(1_000);
+    assertTrue(setPaused(true));
+    cancel(versions(0, 200, 1_000));
+    // Its record directly follows those of the first page, and is remembered with them.
+    cancel("k900");
+    cancel(versions(200, 400, 1_000));
+    jobs.send("later", new Job("k901", "new", tomorrowMs), new Job("k902", null, nowMs));
+    cancel(versions(400, 600, 1_000));
+    states(admin().runJobs(Caller.BROKER, "later", TopicPrecondition.NONE, keys("k903"), false));
+    cancel("k901", "k903");
+    cancel(versions(600, 800, 1_000));
+
+    var page = versions(900, 905, 1_000);
+    assertEquals(
+        List.of(CANCELLED, REPLACED, CANCELLED, REPLACED, WAITING),
+        states(admin().runJobs(Caller.BROKER, "later", TopicPrecondition.NONE, page, false)));
+    assertEquals(List.of(CANCELLED, CANCELLED), cancel(versions(199, 201, 1_000)));
+  }
+
+  /** The job at offset i has the key "k" + i. */
+  private void fill(int count) {
+    try (var producer = broker.producer()) {
+      for (int i = 0; i < count; i++) {
+        var _ = producer.send(record("k" + i, "v", tomorrowMs + i));
+      }
+    }
+  }
+
+  private JobSelection versions(int from, int to, long checkedTo) {
+    return new JobSelection.Versions(
+        IntStream.range(from, to).mapToObj(i -> new Position(tomorrowMs + i, i)).toList(),
+        checkedTo);
+  }
+
+  /** The least of three runs, because the delivery may still be reading during one. */
+  private long bytesReadBy(Supplier<CompletableFuture<Result<List<JobStatus>>>> call) {
+    long least = Long.MAX_VALUE;
+    for (int i = 0; i < 3; i++) {
+      long before = broker.readBytes();
+      states(call.get());
+      least = Math.min(least, broker.readBytes() - before);
+    }
+    return least;
+  }
+
   @Test
   void aCancellationDoesNotStarveOrRefuseABusyProducer() throws Exception {
     jobs.send("later", new Job("a", "1", tomorrowMs));
@@ -270,8 +340,12 @@ class JobChangesTest {
   }
 
   private List<JobStatus.State> cancel(String... keys) {
+    return cancel(keys(keys));
+  }
+
+  private List<JobStatus.State> cancel(JobSelection selection) {
     return states(
-        admin().cancelJobs(Caller.BROKER, "later", TopicPrecondition.NONE, keys(keys), false));
+        admin().cancelJobs(Caller.BROKER, "later", TopicPrecondition.NONE, selection, false));
   }
 
   private static ScheduleServiceListJobsRequest.Builder request() {

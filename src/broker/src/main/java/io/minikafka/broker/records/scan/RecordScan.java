@@ -15,6 +15,9 @@ import java.util.function.LongSupplier;
 public final class RecordScan {
   private static final int STEP_BYTES = 1 << 20;
 
+  /** A step near its end reads only this much for each remaining offset. */
+  private static final int OFFSET_BYTES = 1 << 10;
+
   private static final int PICK_BYTES = 16 << 10;
 
   /** A wanted offset this far from the next gets a read of only its own entry. */
@@ -82,7 +85,7 @@ public final class RecordScan {
    * @param to above the position, and at most the high watermark
    */
   public Optional<Refusal> step(long to, Consumer<Current> visitor) {
-    return read(to, STEP_BYTES, visitor);
+    return read(to, Math.clamp((to - position) * OFFSET_BYTES, OFFSET_BYTES, STEP_BYTES), visitor);
   }
 
   /**

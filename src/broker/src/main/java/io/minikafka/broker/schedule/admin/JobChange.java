@@ -6,8 +6,10 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.broker.schedule.FinishedJobs;
+import io.minikafka.broker.schedule.Position;
 import io.minikafka.broker.schedule.Schedules;
 import io.minikafka.broker.schedule.admin.JobStatus.State;
+import io.minikafka.partition.PartitionStore;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
@@ -19,8 +21,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -45,6 +49,7 @@ final class JobChange {
 
   private final Target schedule;
   private final Schedules schedules;
+  private final RecentWrites writes;
   private final JobLookup lookup;
   private final Action action;
   private final Executor executor;
@@ -63,9 +68,15 @@ final class JobChange {
   }
 
   JobChange(
-      Target schedule, Schedules schedules, JobLookup lookup, Action action, Executor executor) {
+      Target schedule,
+      Schedules schedules,
+      RecentWrites writes,
+      JobLookup lookup,
+      Action action,
+      Executor executor) {
     this.schedule = schedule;
     this.schedules = schedules;
+    this.writes = writes;
     this.lookup = lookup;
     this.action = action;
     this.executor = executor;
@@ -89,6 +100,8 @@ final class JobChange {
 
   private final class Write {
     private final List<CheckedBatch> batches = new ArrayList<>();
+    private final NavigableSet<Position> changed = new TreeSet<>();
+    private Optional<RecentWrites.Write> written = Optional.empty();
     private Result<List<JobStatus>> statuses = Result.done(List.of());
     private Optional<Refusal> invalid = Optional.empty();
     private long bytes;
@@ -109,6 +122,7 @@ final class JobChange {
                   return Result.refused(refused.get().refusal());
                 }
                 changedJobs += batches.size();
+                written.ifPresent(write -> writes.add(schedule.partition(), write));
                 return statuses.map(this::asBefore);
               });
     }
@@ -120,6 +134,18 @@ final class JobChange {
       if (statuses instanceof Result.Refused<?>) {
         batches.clear();
       }
+      if (!batches.isEmpty()) {
+        // Other appends are held back, so the records get the next offsets.
+        PartitionStore.Snapshot log = schedule.partition().snapshot();
+        written =
+            Optional.of(
+                new RecentWrites.Write(
+                    log.epoch(),
+                    log.end(),
+                    log.end() + batches.size(),
+                    changed.first(),
+                    changed.last()));
+      }
       return batches;
     }
 
@@ -130,6 +156,7 @@ final class JobChange {
         return;
       }
       handled.add(job.offset());
+      changed.add(new Position(job.timestamp(), job.offset()));
       RawRecord old = job.raw();
       RawRecord record =
           action == Action.CANCEL

@@ -11,13 +11,16 @@ import io.minikafka.broker.schedule.admin.JobStatus.State;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,7 +36,11 @@ final class JobLookup {
   /** The heap for one selected job. */
   static final int JOB_BYTES = 400;
 
+  /** Fewer records are read faster than a step can end before them and another begin. */
+  private static final int MIN_SKIPPED_RECORDS = 100;
+
   private final Target schedule;
+  private final RecentWrites writes;
   private final JobSelection selection;
   private final Executor executor;
   private final RecordScan scan;
@@ -43,10 +50,19 @@ final class JobLookup {
   /** One for each selected job. */
   private final List<KeyHistory> histories = new ArrayList<>();
 
+  /** The writes after {@link #next} that need not be read. */
+  private final Queue<RecentWrites.Write> unrelated = new ArrayDeque<>();
+
   private long next;
 
-  JobLookup(Target schedule, JobSelection selection, Executor executor, LongSupplier nanoTime) {
+  JobLookup(
+      Target schedule,
+      RecentWrites writes,
+      JobSelection selection,
+      Executor executor,
+      LongSupplier nanoTime) {
     this.schedule = schedule;
+    this.writes = writes;
     this.selection = selection;
     this.executor = executor;
     this.scan = new RecordScan(schedule, nanoTime);
@@ -73,6 +89,8 @@ final class JobLookup {
     NavigableSet<Long> offsets = new TreeSet<>();
     jobs.stream().map(Position::offset).filter(at -> at >= 0 && at < end).forEach(offsets::add);
     next = offsets.isEmpty() ? end : Math.clamp(checkedTo, offsets.first(), end);
+    unrelated.addAll(
+        writes.outside(schedule.partition(), Collections.min(jobs), Collections.max(jobs)));
     Map<Position, KeyHistory> found = new HashMap<>();
     Optional<Refusal> error =
         scan.pick(
@@ -119,11 +137,20 @@ final class JobLookup {
   }
 
   private Optional<Refusal> step(long end) {
+    while (!unrelated.isEmpty() && unrelated.element().from() <= next) {
+      next = Math.max(next, unrelated.remove().to());
+    }
     if (next >= end) {
       return Optional.empty();
     }
+    long to =
+        unrelated.stream()
+            .filter(write -> write.to() - write.from() >= MIN_SKIPPED_RECORDS)
+            .findFirst()
+            .map(write -> Math.min(end, write.from()))
+            .orElse(end);
     scan.seek(next);
-    Optional<Refusal> error = scan.step(end, this::apply);
+    Optional<Refusal> error = scan.step(to, this::apply);
     next = scan.position();
     return error;
   }

@@ -44,6 +44,7 @@ public final class ScheduleAdministration {
   private final Schedules schedules;
   private final RecordAccess searches;
   private final Dependencies dependencies;
+  private final RecentWrites writes = new RecentWrites();
 
   /**
    * @param executor reads the logs; not the thread of the schedules
@@ -164,7 +165,8 @@ public final class ScheduleAdministration {
                 selection,
                 (schedule, lookup) -> {
                   var change =
-                      new JobChange(schedule, schedules, lookup, action, dependencies.executor);
+                      new JobChange(
+                          schedule, schedules, writes, lookup, action, dependencies.executor);
                   return change.run().whenComplete((_, _) -> report(change, audited));
                 }));
   }
@@ -192,7 +194,11 @@ public final class ScheduleAdministration {
             schedule -> {
               var lookup =
                   new JobLookup(
-                      schedule, selection, dependencies.executor, dependencies.timers::nanoTime);
+                      schedule,
+                      writes,
+                      selection,
+                      dependencies.executor,
+                      dependencies.timers::nanoTime);
               return searches.withMemory(
                   caller,
                   (long) selection.size() * JobLookup.JOB_BYTES,
