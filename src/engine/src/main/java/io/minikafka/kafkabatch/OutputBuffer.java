@@ -57,7 +57,7 @@ public final class OutputBuffer implements AutoCloseable, KafkaRecords.ByteSink 
     }
   }
 
-  void truncate(int newSize) {
+  public void truncate(int newSize) {
     size = newSize;
   }
 

@@ -105,6 +105,8 @@ public final class Fetcher implements FetchPlan<List<PartitionData>> {
      * even if that entry exceeds the byte limit.
      */
     NATIVE_V0,
+    /** Like {@code NATIVE}, for one record of a share group; see {@link UnpackedRecords}. */
+    ONE_RECORD,
     /**
      * Reads partitions in request order, as Kafka specifies. If the broker allows fewer bytes than
      * requested, the starting partition rotates instead.
@@ -422,7 +424,10 @@ public final class Fetcher implements FetchPlan<List<PartitionData>> {
             && !expands(partition)
             && partition.readMayBlock(at.offset, maxBytes);
     while (left > 0 || !firstEntryOfEach) {
-      CommittedRead read = readLog(partition, at.offset, maxBytes, scratch);
+      CommittedRead read =
+          limits.api == Api.ONE_RECORD && onWorker && expands(partition)
+              ? readOneRecord(partition, at.offset, scratch)
+              : readLog(partition, at.offset, maxBytes, maxBytes, scratch);
       switch (read.result()) {
         case ReadResult.Entries entries -> {
           if (preparing != null && entries.blob().length() > left) {
@@ -557,8 +562,24 @@ public final class Fetcher implements FetchPlan<List<PartitionData>> {
         : records;
   }
 
+  private CommittedRead readOneRecord(Partition partition, long offset, ScratchMemory scratch)
+      throws IOException {
+    UnpackedRecords unpacked = data.parkedFetches().unpacked;
+    var source = new UnpackedRecords.Source(partition, partition.revision(), limits.isolation);
+    Optional<ReadResult> kept = unpacked.take(source, offset);
+    if (kept.isPresent()) {
+      return new CommittedRead(kept.get());
+    }
+    CommittedRead read = readLog(partition, offset, 1, UnpackedRecords.MAX_BYTES, scratch);
+    return read.result() instanceof ReadResult.Entries(ExpandedRecords records, long end)
+            && end > offset + 1
+        ? new CommittedRead(unpacked.keepRest(data, source, offset, records, end))
+        : read;
+  }
+
   private CommittedRead readLog(
-      Partition partition, long offset, int maxBytes, ScratchMemory scratch) throws IOException {
+      Partition partition, long offset, int maxBytes, int maxExpandedBytes, ScratchMemory scratch)
+      throws IOException {
     boolean firstWhole = firstEntryOfEach || bytes == 0;
     Optional<CommittedRead> read;
     if (limits.isolation != Isolation.READ_UNCOMMITTED) {
@@ -576,7 +597,7 @@ public final class Fetcher implements FetchPlan<List<PartitionData>> {
       if (onWorker) {
         scratch.require(stored.length());
         return new CommittedRead(
-            expand(stored, offset, maxBytes, firstWhole, read.get().aborted()));
+            expand(stored, offset, maxExpandedBytes, firstWhole, read.get().aborted()));
       }
       stored.release();
       read = Optional.empty();

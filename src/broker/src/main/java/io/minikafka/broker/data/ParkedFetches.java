@@ -45,6 +45,7 @@ public final class ParkedFetches {
   final FetchSessions sessions;
   final ShareWatches shareWatches = new ShareWatches();
   final ActiveShareFetches shareFetches = new ActiveShareFetches();
+  final UnpackedRecords unpacked = new UnpackedRecords();
 
   /**
    * Reads the bucket for all sessions of one request. With a reader for each, its download would be
@@ -82,6 +83,7 @@ public final class ParkedFetches {
    */
   public void stop() {
     stopped = true;
+    unpacked.stop();
     parked.forEach(FetchRun::finish);
   }
 

@@ -328,7 +328,11 @@ public final class ShareFetch {
       var read =
           new ShareRead(Objects.requireNonNull(session.partitions.get(id)), entry.getValue());
       reads.put(id, read);
-      positions.add(new Position(locate(id), read.first, 0, read.maxBytes()).upTo(read.end));
+      boolean wholeBatches =
+          request.wholeBatch
+              || data.topics().partition(id).filter(Partition::hasKafkaBatches).isPresent();
+      positions.add(
+          new Position(locate(id), read.first, 0, read.maxBytes(wholeBatches)).upTo(read.end));
       overhead += RANGE_BYTES * (read.end - read.first);
     }
     Fetches.fetchNow(

@@ -62,7 +62,8 @@ sealed interface ShareFormat {
 
     @Override
     public Fetcher.Limits limits(int maxBytes, long overheadBytes, Isolation isolation) {
-      return new Fetcher.Limits(0, 0, maxBytes, overheadBytes, Fetcher.Api.NATIVE, true, isolation);
+      return new Fetcher.Limits(
+          0, 0, maxBytes, overheadBytes, Fetcher.Api.ONE_RECORD, true, isolation);
     }
 
     @Override

@@ -23,6 +23,11 @@ final class ShareRead {
   record Sizes(double bytesPerOffset, int batchBytes) {
     static final Sizes UNKNOWN = new Sizes(0, 256 << 10);
 
+    /** A read of native records can end anywhere, so it needs only a small margin. */
+    Sizes withoutBatches() {
+      return equals(UNKNOWN) ? this : new Sizes(bytesPerOffset, Math.min(batchBytes, 8 << 10));
+    }
+
     /** Estimates the bytes to read, allowing 25% extra and a partly acquired batch at each end. */
     int bytesFor(long offsets) {
       return (int) (1.25 * bytesPerOffset * (double) offsets + 2.0 * batchBytes + 4096);
@@ -51,8 +56,8 @@ final class ShareRead {
     this.coveredEnd = first;
   }
 
-  int maxBytes() {
-    return watch.sizes.bytesFor(end - first);
+  int maxBytes(boolean wholeBatches) {
+    return (wholeBatches ? watch.sizes : watch.sizes.withoutBatches()).bytesFor(end - first);
   }
 
   void onMiss(int downloads, long nowNanos) {
