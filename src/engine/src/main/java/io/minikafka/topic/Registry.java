@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -22,7 +22,7 @@ final class Registry {
   private final List<Topic> sorted;
 
   /** The same topics as a sorted map, which a new snapshot can copy without sorting again. */
-  private final SortedMap<String, Topic> inOrder;
+  private final NavigableMap<String, Topic> inOrder;
 
   private final List<Topic> schedules;
 
@@ -30,7 +30,7 @@ final class Registry {
    * @param candidates include a version of every schedule, so that no other topic is looked at
    */
   private Registry(
-      SortedMap<String, Topic> byName, Map<UUID, Topic> byId, Stream<Topic> candidates) {
+      NavigableMap<String, Topic> byName, Map<UUID, Topic> byId, Stream<Topic> candidates) {
     this.byName = Collections.unmodifiableMap(new HashMap<>(byName));
     this.byId = Collections.unmodifiableMap(byId);
     this.sorted = List.copyOf(byName.values());
