@@ -26,8 +26,8 @@ import org.jspecify.annotations.NullMarked;
 final class ReadRows {
   private static final int SEARCHED_RECORDS = 600_000;
 
-  /** A worker has to receive these first. */
-  private static final int QUEUED_RECORDS = 200_000;
+  /** With more, the redriven records would exceed the limit on a partition's unfinished ranges. */
+  private static final int QUEUED_RECORDS = 96_000;
 
   /** An average event with its key and its overhead in a batch. */
   private static final int RECORD_BYTES = 195;
