@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Computes the lag of groups. Every API and metric gets its lag from this class, so that they all
@@ -39,6 +40,13 @@ import java.util.function.LongSupplier;
  */
 final class LagLookup {
   static final int LOOKUPS_AT_ONCE = 64;
+
+  /**
+   * A group without members that has left more partitions of a topic without a commit has probably
+   * chosen its partitions itself. It lags only in those. Otherwise each of many abandoned groups
+   * would cost a lookup for every partition of a wide topic.
+   */
+  private static final int MAX_UNCOMMITTED = 100;
 
   private final Topics topics;
   private final InstantSource wallClock;
@@ -255,17 +263,31 @@ final class LagLookup {
     return group.topics().stream()
         .flatMap(id -> topics.topic(id).stream())
         .filter(Topic::isConsumable)
-        .flatMap(
-            topic ->
-                topic.partitions().stream()
-                    .map(
-                        partition ->
-                            new Reading(
-                                new TopicPartition(topic.name(), partition.id().partition()),
-                                partition,
-                                owners.getOrDefault(partition.id(), ""),
-                                commits.getOrDefault(partition.id(), Optional.empty()))))
+        .flatMap(topic -> limitUncommitted(group, readings(topic, owners, commits)))
         .sorted(Comparator.comparing(Reading::name))
         .toList();
+  }
+
+  private static List<Reading> readings(
+      Topic topic,
+      Map<PartitionId, String> owners,
+      Map<PartitionId, Optional<CommittedOffset>> commits) {
+    return topic.partitions().stream()
+        .map(
+            partition ->
+                new Reading(
+                    new TopicPartition(topic.name(), partition.id().partition()),
+                    partition,
+                    owners.getOrDefault(partition.id(), ""),
+                    commits.getOrDefault(partition.id(), Optional.empty())))
+        .toList();
+  }
+
+  /** Takes the readings of one topic; see {@link #MAX_UNCOMMITTED}. */
+  private static Stream<Reading> limitUncommitted(GroupDescription group, List<Reading> all) {
+    List<Reading> committed = all.stream().filter(reading -> reading.commit.isPresent()).toList();
+    return group.members().isEmpty() && all.size() - committed.size() > MAX_UNCOMMITTED
+        ? committed.stream()
+        : all.stream();
   }
 }

@@ -461,6 +461,23 @@ class LagTest {
     assertLag("orders-0 10 9.000", "orders-1 0 0.000");
   }
 
+  @Test
+  void groupWithoutMembersOmitsMoreThanAHundredPartitionsWithoutACommit() {
+    create("orders", 102, Map.of());
+    commit(GROUP, "orders", 0, 0);
+    assertEquals(1, describe().getPartitionsCount());
+
+    commit(GROUP, "orders", 1, 0);
+    assertEquals(102, describe().getPartitionsCount());
+  }
+
+  @Test
+  void runningGroupLagsInEveryPartitionOfAWideTopic() {
+    create("orders", 102, Map.of());
+    join(GROUP, "m1", "orders");
+    assertEquals(102, describe().getPartitionsCount());
+  }
+
   private PartitionLag only0() {
     return describe().getPartitions(0);
   }
