@@ -9,7 +9,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** An immutable snapshot of all topics, for lookups by name or ID. */
 final class Registry {
@@ -26,23 +25,12 @@ final class Registry {
 
   private final List<Topic> schedules;
 
-  /**
-   * @param candidates include a version of every schedule, so that no other topic is looked at
-   */
-  private Registry(
-      NavigableMap<String, Topic> byName, Map<UUID, Topic> byId, Stream<Topic> candidates) {
+  private Registry(NavigableMap<String, Topic> byName, Map<UUID, Topic> byId) {
     this.byName = Collections.unmodifiableMap(new HashMap<>(byName));
     this.byId = Collections.unmodifiableMap(byId);
     this.sorted = List.copyOf(byName.values());
     this.inOrder = byName;
-    this.schedules =
-        candidates
-            .map(Topic::name)
-            .distinct()
-            .sorted()
-            .map(byName::get)
-            .filter(topic -> topic != null && topic.entry().own().isSchedule())
-            .toList();
+    this.schedules = sorted.stream().filter(topic -> topic.entry().own().isSchedule()).toList();
   }
 
   static Registry of(Collection<Topic> topics) {
@@ -52,7 +40,7 @@ final class Registry {
       byName.put(topic.name(), topic);
       byId.put(topic.id(), topic);
     }
-    return new Registry(byName, byId, byName.values().stream());
+    return new Registry(byName, byId);
   }
 
   /** Returns a copy that adds the topic, or replaces the one with the same ID. */
@@ -61,7 +49,7 @@ final class Registry {
     names.put(topic.name(), topic);
     Map<UUID, Topic> ids = new HashMap<>(byId);
     ids.put(topic.id(), topic);
-    return new Registry(names, ids, Stream.concat(schedules.stream(), Stream.of(topic)));
+    return new Registry(names, ids);
   }
 
   Registry without(Topic topic) {
@@ -69,7 +57,7 @@ final class Registry {
     names.remove(topic.name());
     Map<UUID, Topic> ids = new HashMap<>(byId);
     ids.remove(topic.id());
-    return new Registry(names, ids, schedules.stream());
+    return new Registry(names, ids);
   }
 
   Optional<Topic> topic(String name) {
