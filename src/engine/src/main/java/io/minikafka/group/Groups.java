@@ -2,7 +2,6 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicIds;
-import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupDescription;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -296,11 +294,7 @@ public final class Groups {
         return new GroupsPart(described, true);
       }
       GroupDescription description = description(group, nowMs);
-      partitions +=
-          description.topics().stream()
-              .flatMap(id -> table.topics.withId(id).stream())
-              .mapToInt(TopicView::partitions)
-              .sum();
+      partitions += description.partitions().size();
       described.add(description);
     }
     return new GroupsPart(described, false);
@@ -371,26 +365,16 @@ public final class Groups {
 
   private static GroupDescription description(Group group, long nowMs) {
     List<MemberView> members = group.describeMembers(nowMs);
+    List<GroupResult.FetchedOffset> commits = group.offsets.fetchAll();
     return new GroupDescription(
         group.summary(),
         group.isInUse() ? Long.MAX_VALUE : group.lastUsedMs(),
         members,
-        group.offsets.fetchAll(),
-        topicsOf(group, members),
+        commits,
+        GroupPartitions.of(group.table.topics, members, commits),
         List.copyOf(group.history.all()),
         group.inFlight(),
         group.table.config(group.name));
-  }
-
-  private static List<UUID> topicsOf(Group group, List<MemberView> members) {
-    Set<UUID> ids = new HashSet<>(group.offsets.topicIds());
-    for (MemberView member : members) {
-      member.owned().forEach(owned -> ids.add(owned.partition().topicId()));
-      for (String name : member.topics()) {
-        group.table.topics.named(name).ifPresent(topic -> ids.add(topic.id()));
-      }
-    }
-    return List.copyOf(ids);
   }
 
   /** The whole persistent state: what a replay of all records so far would make. */

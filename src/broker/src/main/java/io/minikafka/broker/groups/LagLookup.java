@@ -25,28 +25,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * Computes the lag of groups. Every API and metric gets its lag from this class, so that they all
  * agree.
  *
- * <p>A group lags in every partition of its topics. Where it has no commit, its lag counts from the
- * log start. That is an upper bound, because only a consumer knows its reset policy. Omitting such
- * a partition would hide a consumer that fails on its first record.
+ * <p>Where a group has no commit, its lag counts from the log start. That is an upper bound,
+ * because only a consumer knows its reset policy.
  *
  * <p>Any thread may call it. The computation runs on the worker. After {@link #LOOKUPS_AT_ONCE}
  * lookups that may have read the disk, it resubmits itself, so that other tasks can use the worker.
  */
 final class LagLookup {
   static final int LOOKUPS_AT_ONCE = 64;
-
-  /**
-   * A group without members that has left more partitions of a topic without a commit has probably
-   * chosen its partitions itself. It lags only in those. Otherwise each of many abandoned groups
-   * would cost a lookup for every partition of a wide topic.
-   */
-  private static final int MAX_UNCOMMITTED = 100;
 
   private final Topics topics;
   private final InstantSource wallClock;
@@ -252,7 +243,7 @@ final class LagLookup {
     }
   }
 
-  /** Returns the partitions of the group's existing topics, sorted by topic and number. */
+  /** Returns the group's partitions that still exist, sorted by topic and number. */
   private List<Reading> readings(GroupDescription group) {
     Map<PartitionId, Optional<CommittedOffset>> commits = new HashMap<>();
     group.commits().forEach(fetched -> commits.put(fetched.partition(), fetched.commit()));
@@ -260,34 +251,20 @@ final class LagLookup {
     for (MemberView member : group.members()) {
       member.owned().forEach(owned -> owners.put(owned.partition(), member.member()));
     }
-    return group.topics().stream()
-        .flatMap(id -> topics.topic(id).stream())
-        .filter(Topic::isConsumable)
-        .flatMap(topic -> limitUncommitted(group, readings(topic, owners, commits)))
-        .sorted(Comparator.comparing(Reading::name))
-        .toList();
-  }
-
-  private static List<Reading> readings(
-      Topic topic,
-      Map<PartitionId, String> owners,
-      Map<PartitionId, Optional<CommittedOffset>> commits) {
-    return topic.partitions().stream()
-        .map(
-            partition ->
-                new Reading(
-                    new TopicPartition(topic.name(), partition.id().partition()),
-                    partition,
-                    owners.getOrDefault(partition.id(), ""),
-                    commits.getOrDefault(partition.id(), Optional.empty())))
-        .toList();
-  }
-
-  /** Takes the readings of one topic; see {@link #MAX_UNCOMMITTED}. */
-  private static Stream<Reading> limitUncommitted(GroupDescription group, List<Reading> all) {
-    List<Reading> committed = all.stream().filter(reading -> reading.commit.isPresent()).toList();
-    return group.members().isEmpty() && all.size() - committed.size() > MAX_UNCOMMITTED
-        ? committed.stream()
-        : all.stream();
+    List<Reading> readings = new ArrayList<>();
+    for (PartitionId id : group.partitions()) {
+      Optional<Topic> topic = topics.topic(id.topicId()).filter(Topic::isConsumable);
+      Optional<Partition> partition = topic.flatMap(found -> found.partition(id.partition()));
+      if (partition.isPresent()) {
+        readings.add(
+            new Reading(
+                new TopicPartition(topic.orElseThrow().name(), id.partition()),
+                partition.get(),
+                owners.getOrDefault(id, ""),
+                commits.getOrDefault(id, Optional.empty())));
+      }
+    }
+    readings.sort(Comparator.comparing(Reading::name));
+    return readings;
   }
 }

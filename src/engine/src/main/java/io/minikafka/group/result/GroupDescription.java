@@ -5,14 +5,12 @@ import io.minikafka.group.config.GroupConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.UUID;
 
 /**
  * All there is to know about a group.
  *
  * @param lastUsedMs when it last had a member or a commit; the highest value while it has members
- * @param topics the IDs of the topics in which the group has a commit, an owned partition or a
- *     subscription
+ * @param partitions those in which the group can lag, with or without a commit
  * @param rebalances the newest first
  * @param inFlight the locked records of a share group, in the partitions that have any
  */
@@ -21,7 +19,7 @@ public record GroupDescription(
     long lastUsedMs,
     List<MemberView> members,
     List<GroupResult.FetchedOffset> commits,
-    List<UUID> topics,
+    List<PartitionId> partitions,
     List<Rebalance> rebalances,
     Map<PartitionId, Long> inFlight,
     GroupConfig config) {
