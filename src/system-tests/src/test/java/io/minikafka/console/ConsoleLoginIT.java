@@ -470,12 +470,11 @@ class ConsoleLoginIT {
     logIn("admin", "/ui/users");
     browser.press("Create user").fill("name", name).fill("password", "one").fill("repeated", "two");
     browser.press("Create user").sees("The passwords differ.");
-    assertEquals("", browser.script("return document.querySelector('[name=password]').value"));
-    browser
-        .fill("password", "one")
-        .fill("repeated", "one")
-        .press("Create user")
-        .sees("Created user " + name);
+    // The browser keeps the password. The response must not repeat it.
+    String password = "return document.querySelector('[name=password]')";
+    assertEquals("one", browser.script(password + ".value"));
+    assertEquals("", browser.script(password + ".defaultValue"));
+    browser.fill("repeated", "one").press("Create user").sees("Created user " + name);
 
     browser.open("/ui/acls").press("Create ACL").fill("principal", name).choose("type", "CLUSTER");
     browser
