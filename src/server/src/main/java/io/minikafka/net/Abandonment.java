@@ -7,6 +7,9 @@ import io.minikafka.broker.data.Session;
  * client typically sends its records right after it connects, and none later. Silence alone is not
  * enough, because a fast leak fills the limit before any of its connections is silent for long.
  *
+ * <p>Discovery requests do not end a silence. A librdkafka client whose second connection is
+ * refused sends one every second on its first, for as long as the limit is full.
+ *
  * <p>Event loop only.
  */
 final class Abandonment {
@@ -16,13 +19,18 @@ final class Abandonment {
   private static final long SILENCE_MS = 30_000;
 
   private long firstUseRequests;
+  private long seenRequests;
+  private long silentMs;
 
   /** Returns whether the connection is abandoned. Call it at every check of the timeouts. */
-  boolean check(Session session, long ageMs, long idleMs) {
+  boolean check(Session session, long requests, boolean busy, long ageMs, long intervalMs) {
+    long withoutDiscovery = requests - session.discoveryRequests();
+    silentMs = busy || withoutDiscovery != seenRequests ? 0 : silentMs + intervalMs;
+    seenRequests = withoutDiscovery;
     if (ageMs <= FIRST_USE_MS) {
       firstUseRequests = session.recordRequests();
     }
-    return idleMs >= SILENCE_MS
+    return silentMs >= SILENCE_MS
         && session.recordRequests() == firstUseRequests
         && !session.isCoordinated();
   }

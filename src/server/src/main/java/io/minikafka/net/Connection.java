@@ -373,7 +373,8 @@ final class Connection extends ChannelInboundHandlerAdapter
         .check(intervalMs, state)
         .ifPresent(close -> close(close.reason(), label(), close.advice()));
     // Producers that disconnect faster than their quota drains must not lock out other addresses.
-    if (isDraining() || abandonment.check(opening.session, opening.ageMs, timeouts.idleMs())) {
+    if (isDraining()
+        || abandonment.check(opening.session, requests, busy, opening.ageMs, intervalMs)) {
       slot.abandon();
     }
     if (opening.hasAddress() && !slot.tryKeep(!needsLogin) && timeouts.idleMs() > 0) {

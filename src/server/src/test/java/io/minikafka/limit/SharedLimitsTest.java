@@ -31,9 +31,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -241,6 +245,37 @@ class SharedLimitsTest {
       for (WireProducer producer : large) {
         assertEquals(Errors.NONE, producer.commit());
       }
+    }
+  }
+
+  /** After a restart, leaked librdkafka clients keep looking for the broker that refuses them. */
+  @Test
+  void connectionsThatOnlyLookUpBrokersAreAbandoned() throws Exception {
+    broker = EmbeddedBroker.start(dir, "net.max-connections", "60");
+    Runnable skipSecond = broker.restartWithSkippingTimers();
+    List<ApiMessage> requests =
+        List.of(
+            new MetadataRequestData(),
+            new FindCoordinatorRequestData().setKey("workers"),
+            new ListGroupsRequestData());
+    try (var faulty = new FaultyApplication(broker)) {
+      List<KafkaWire> wires = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        wires.add(faulty.connectFrom(FaultyApplication.ADDRESS));
+      }
+
+      // The third that lists groups is in use.
+      new Poll(20, 20)
+          .until(
+              () -> limitFindings().toString(),
+              () -> {
+                boolean named = limitFindings().toString().contains("has abandoned 40 of 60");
+                for (int i = 0; i < wires.size(); i++) {
+                  wires.get(i).call(requests.get(i % requests.size()), 2);
+                }
+                skipSecond.run();
+                return named;
+              });
     }
   }
 

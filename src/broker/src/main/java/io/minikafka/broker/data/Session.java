@@ -82,6 +82,7 @@ public final class Session {
   final NativeDivergence divergence = new NativeDivergence();
 
   private long recordRequests;
+  private long discoveryRequests;
   private int rotation;
   private boolean held;
 
@@ -429,6 +430,15 @@ public final class Session {
   /** Grows with each produce and fetch, but not with the metadata requests of an idle client. */
   public long recordRequests() {
     return recordRequests;
+  }
+
+  /** Counts a request that asks which broker leads a partition or coordinates a group. */
+  public void countDiscoveryRequest() {
+    discoveryRequests++;
+  }
+
+  public long discoveryRequests() {
+    return discoveryRequests;
   }
 
   /** Whether the client may have a group membership, share locks or an open transaction. */

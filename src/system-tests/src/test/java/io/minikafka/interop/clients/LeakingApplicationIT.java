@@ -107,6 +107,10 @@ class LeakingApplicationIT {
           large.poll();
           Thread.sleep(20);
         }
+        if (second == 5 || second == 10) {
+          // The producers must reuse their connections within 30 s, also if this loop is slow.
+          large.sendAndRead();
+        }
         if (second == 15 || second == 55) {
           // Before and after the first leaked connections count as abandoned.
           awaitRefusal("connections", 0);
@@ -244,7 +248,7 @@ class LeakingApplicationIT {
     List<String> broken = report.lines().filter(line -> line.startsWith("BROKEN")).toList();
     assertTrue(
         report.lines().anyMatch(line -> line.contains("[limits]") && line.contains(holder)),
-        report);
+        report + broker.output());
     assertTrue(broken.stream().allMatch(line -> line.contains("[limits]")), report);
     assertFalse(report.contains("Set minikafka.advertised-host"), report);
   }

@@ -56,6 +56,7 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
 
   @Override
   public void handle(MetadataRequestData request, KafkaCall call) {
+    call.session().countDiscoveryRequest();
     List<MetadataRequestTopic> asked = request.topics();
     if (asked == null || (asked.isEmpty() && call.version() == 0)) {
       call.respond(

@@ -23,6 +23,7 @@ record FindCoordinatorHandler(KafkaBroker broker) {
   private static final int FIRST_BATCHED_VERSION = 4;
 
   void handle(FindCoordinatorRequestData request, KafkaCall call) {
+    call.session().countDiscoveryRequest();
     boolean batched = call.version() >= FIRST_BATCHED_VERSION;
     List<String> keys = batched ? request.coordinatorKeys() : List.of(request.key());
     List<Coordinator> found =
