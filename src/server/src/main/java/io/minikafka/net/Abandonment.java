@@ -30,7 +30,13 @@ final class Abandonment {
     if (ageMs <= FIRST_USE_MS) {
       firstUseRequests = session.recordRequests();
     }
+    return holds(session, requests);
+  }
+
+  /** Whether the connection is still abandoned after the requests since the last check. */
+  boolean holds(Session session, long requests) {
     return silentMs >= SILENCE_MS
+        && requests - session.discoveryRequests() == seenRequests
         && session.recordRequests() == firstUseRequests
         && !session.isCoordinated();
   }

@@ -176,11 +176,19 @@ final class Connection extends ChannelInboundHandlerAdapter
   public void onBurstEnd() {
     try {
       opening.session.endOfBurst();
+      // Each frame protects the slot when it arrives, before its kind is known.
+      if (abandonment.holds(opening.session, requests) && !isReceiving()) {
+        slot.abandon();
+      }
     } finally {
       responses.endBurst();
     }
     slowFrameTimer.start();
     inFlight.reportIfStored();
+  }
+
+  private boolean isReceiving() {
+    return decoder.frameNumber() > 0 || decoder.isHeld();
   }
 
   private boolean hasUnreadInput() {
@@ -348,11 +356,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void checkTimeouts(long intervalMs) {
-    boolean busy =
-        inFlight.count() > 0
-            || responses.unsentBytes() > 0
-            || decoder.frameNumber() > 0
-            || decoder.isHeld();
+    boolean busy = inFlight.count() > 0 || responses.unsentBytes() > 0 || isReceiving();
     var unsent = socket.channel().unsafe().outboundBuffer();
     long held = inFlight.bytes() + responses.unsentMemoryBytes();
     long sent = tlsWriter == null ? responses.sentBytes() : tlsWriter.sentBytes();

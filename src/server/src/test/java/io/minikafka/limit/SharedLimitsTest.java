@@ -270,12 +270,22 @@ class SharedLimitsTest {
               () -> limitFindings().toString(),
               () -> {
                 boolean named = limitFindings().toString().contains("has abandoned 40 of 60");
-                for (int i = 0; i < wires.size(); i++) {
-                  wires.get(i).call(requests.get(i % requests.size()), 2);
-                }
+                callInTurn(wires, requests);
                 skipSecond.run();
                 return named;
               });
+
+      // They stay replaceable between a request and the next check.
+      callInTurn(wires, requests);
+      String findings = limitFindings().toString();
+      assertTrue(findings.contains("has abandoned 40 of 60"), findings);
+    }
+  }
+
+  private static void callInTurn(List<KafkaWire> wires, List<ApiMessage> requests)
+      throws IOException {
+    for (int i = 0; i < wires.size(); i++) {
+      wires.get(i).call(requests.get(i % requests.size()), 2);
     }
   }
 
