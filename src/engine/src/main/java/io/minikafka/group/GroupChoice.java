@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * @param names only these; empty for all
  * @param visible only names that pass this test
  * @param mostGroups at most so many
- * @param mostPartitions no further group once the topics of those before have so many partitions
+ * @param mostPartitions no further group once those before can lag in this many partitions
  */
 public record GroupChoice(
     String after,
