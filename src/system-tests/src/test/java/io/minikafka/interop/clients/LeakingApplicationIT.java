@@ -9,6 +9,7 @@ import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
+import io.minikafka.it.smallpod.Cgroup;
 import io.minikafka.it.smallpod.MemoryCgroup;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Interop;
@@ -58,6 +59,12 @@ class LeakingApplicationIT {
   private BrokerProcess broker;
   private long peakBytes;
 
+  /**
+   * Gives the leak one share of the processors, as its container would. With TLS, its reconnecting
+   * clients keep about 200 threads runnable, which would starve every other process of this test.
+   */
+  private Cgroup leakCpu;
+
   @AfterEach
   void stopAll() throws Exception {
     for (ChildProcess child : children) {
@@ -71,6 +78,9 @@ class LeakingApplicationIT {
     }
     if (cgroup != null) {
       cgroup.close();
+    }
+    if (leakCpu != null) {
+      leakCpu.close();
     }
   }
 
@@ -139,8 +149,9 @@ class LeakingApplicationIT {
   }
 
   private void restartBesideLeak(String bug, boolean secure, String holder) throws Exception {
-    Program leak = Program.python("python/leaking_client.py", "confluent_kafka");
+    Program python = Program.python("python/leaking_client.py", "confluent_kafka");
     startBroker(secure);
+    Program leak = new Program(leakCpu.prefix()).with(python.command());
     run("topic", "create", "clicks", "--partitions=12");
     ChildProcess worker = startWorker();
     connect.createConnectors(
@@ -171,6 +182,7 @@ class LeakingApplicationIT {
   private void startBroker(boolean secure) throws Exception {
     try {
       cgroup = new MemoryCgroup((long) MEMORY_MIB << 20);
+      leakCpu = new Cgroup("cpu");
     } catch (IOException e) {
       Assumptions.abort(e.getMessage());
     }
