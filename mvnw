@@ -16,7 +16,6 @@ say() { [ "${MVNW_VERBOSE:-}" != true ] || printf 'mvnw: %s\n' "$*" >&2; }
 
 least=$(property minimumMavenVersion)
 case " $* " in *' quarkus:dev '*)
-  least=3.9.0
   # Maven finds the other modules' test fixtures only after their test-compile phase.
   set -- -DskipTests -pl :minikafka -am test-compile "$@" ;;
 esac

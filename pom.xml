@@ -105,10 +105,10 @@
     <!-- Newer than in the Quarkus BOM, for the HTTP/2 security fixes of 4.1.138. -->
     <netty.version>4.1.142.Final</netty.version>
     <!-- Newer than in the Quarkus BOM and in BookKeeper, for the security fixes of 2.21.5. -->
-    <jackson.version>2.21.9</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- Newer than in the Quarkus BOM or in BookKeeper, for security fixes. -->
     <vertx.version>4.5.38</vertx.version>
-    <micrometer.version>1.16.9</micrometer.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <parsson.version>1.1.9</parsson.version>
     <guava.version>33.8.0-jre</guava.version>
     <commons-codec.version>1.23.0</commons-codec.version>
@@ -123,9 +123,9 @@
          4. Run ".ci/release apache-kafka import interop fuzz-requests fuzz-batches". -->
     <kafka.version>4.4.0</kafka.version>
     <!-- Newer than in kafka-clients and in the Quarkus BOM, for security fixes. -->
-    <zstd.version>1.6.0-2</zstd.version>
-    <lz4.version>1.11.4</lz4.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <lz4.version>1.17.1</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <!-- The client of cluster mode. 4.18 needs Netty 4.2, so src/storage-node/pom.xml sets its own version until
          Quarkus uses that. bookkeeper.peer and FreeSpacePlacement are compiled against this version and run on both.
 
@@ -151,36 +151,36 @@
     <bookkeeper.version>4.17.3</bookkeeper.version>
     <!-- Newer than in BookKeeper, for security fixes. After an upgrade, run the parts of step 3 above. -->
     <zookeeper.version>3.9.7</zookeeper.version>
-    <msal4j.version>1.23.1</msal4j.version>
-    <nimbus-oidc.version>11.39</nimbus-oidc.version>
+    <msal4j.version>1.26.1</msal4j.version>
+    <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
     <!-- What that SDK is built with. The Quarkus BOM has an older one. -->
-    <nimbus-jose.version>10.9.1</nimbus-jose.version>
+    <nimbus-jose.version>10.11.1</nimbus-jose.version>
     <!-- Fencing needs each PUT sent once. After an upgrade, compare RetryAndFollowUpInterceptor with bucket.http.Connections. -->
-    <okhttp.version>5.4.0</okhttp.version>
-    <aws.version>2.59.7</aws.version>
-    <google-auth.version>1.58.0</google-auth.version>
-    <google-http.version>2.2.0</google-http.version>
+    <okhttp.version>5.5.1</okhttp.version>
+    <aws.version>2.61.10</aws.version>
+    <google-auth.version>1.61.0</google-auth.version>
+    <google-http.version>2.2.1</google-http.version>
     <cel.version>0.15.0</cel.version>
-    <wire.version>6.4.7</wire.version>
+    <wire.version>7.2.2</wire.version>
     <!-- 3.x needs Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
-    <htmx.version>2.0.8</htmx.version>
+    <htmx.version>2.0.10</htmx.version>
     <uplot.version>1.6.30</uplot.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <xchart.version>3.8.8</xchart.version>
-    <archunit.version>1.5.0</archunit.version>
+    <xchart.version>4.0.3</xchart.version>
+    <archunit.version>1.5.1</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <jmh.version>1.37</jmh.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>1.35.0</google-java-format.version>
 
-    <junit.version>6.0.3</junit.version>
-    <surefire-plugin.version>3.5.5</surefire-plugin.version>
+    <junit.version>6.1.3</junit.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
 
     <!-- -DskipTests only builds the product: no test compilation, format check or Error Prone. -->
     <skipTests>false</skipTests>
@@ -201,7 +201,7 @@
       <plugins>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -209,14 +209,14 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <configuration>
             <propertiesEncoding>UTF-8</propertiesEncoding>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <addMavenDescriptor>false</addMavenDescriptor>
@@ -229,11 +229,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
           <configuration>
             <appendAssemblyId>false</appendAssemblyId>
             <outputDirectory>${dist.directory}</outputDirectory>
@@ -249,7 +249,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>io.quarkus</groupId>
@@ -265,7 +265,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -357,7 +357,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.8.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>
@@ -369,8 +369,8 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
-                  <message>minikafka is built with Maven 3.8.6 or newer.</message>
+                  <version>[3.10,)</version>
+                  <message>minikafka is built with Maven 3.10 or newer: use ./mvnw, which fetches it.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[25,)</version>
@@ -527,7 +527,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <id>one-module</id>

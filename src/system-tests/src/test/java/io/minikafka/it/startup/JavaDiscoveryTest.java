@@ -49,7 +49,7 @@ class JavaDiscoveryTest {
   void mvnwExportsTheRealJdk() throws Exception {
     script(
         "maven/bin/mvn",
-        "case $* in *-v) echo Apache Maven 3.9.9 ;; *) echo \"$JAVA_HOME\" ;; esac");
+        "case $* in *-v) echo Apache Maven 3.10.0 ;; *) echo \"$JAVA_HOME\" ;; esac");
 
     assertEquals(dir + "/real jdk\n", run(Path.of("mvnw")));
   }
