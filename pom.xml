@@ -177,7 +177,7 @@
     <errorprone.version>2.54.0</errorprone.version>
     <jmh.version>1.37</jmh.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <google-java-format.version>1.35.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <junit.version>6.1.3</junit.version>
     <surefire-plugin.version>3.7.0</surefire-plugin.version>

@@ -15,11 +15,10 @@ public final class Transfers {
   public static void main(String[] args) {
     StreamsBuilder builder = new StreamsBuilder();
     builder.<String, Long>stream("transfers")
-        .flatMap(
-            (accounts, amount) ->
-                List.of(
-                    KeyValue.pair(accounts.split(" ")[0], -amount),
-                    KeyValue.pair(accounts.split(" ")[1], amount)))
+        .flatMap((accounts, amount) ->
+            List.of(
+                KeyValue.pair(accounts.split(" ")[0], -amount),
+                KeyValue.pair(accounts.split(" ")[1], amount)))
         .groupByKey()
         .reduce(
             Long::sum,

@@ -132,11 +132,10 @@ final class BucketClusterCosts implements Callable<Integer> {
     switch (row) {
       case IDLE -> {
         Thread.sleep(5_000);
-        countingRequests(
-            () -> {
-              Thread.sleep(SECONDS.toMillis(seconds) / 2);
-              return "Idle";
-            });
+        countingRequests(() -> {
+          Thread.sleep(SECONDS.toMillis(seconds) / 2);
+          return "Idle";
+        });
       }
       case THROUGHPUT -> fillTo(historyMb.getFirst());
       case LATENCY -> {
@@ -179,25 +178,24 @@ final class BucketClusterCosts implements Callable<Integer> {
   private void fillTo(int mb) throws Exception {
     long bytes = (long) mb * MB - producedBytes;
     if (bytes >= MB) {
-      countingRequests(
-          () -> {
-            long start = System.nanoTime();
-            produce(
-                bytes,
-                10_000,
-                Long.MAX_VALUE,
-                Map.of(
-                    "batch.size",
-                    256 << 10,
-                    "linger.ms",
-                    60,
-                    "max.request.size",
-                    4 << 20,
-                    "buffer.memory",
-                    128 << 20));
-            return "Sustained produce of %d MB: %.1f MB/s, resident MB %s"
-                .formatted(bytes / MB, bytes / secondsSince(start) / MB, cluster.residentMb());
-          });
+      countingRequests(() -> {
+        long start = System.nanoTime();
+        produce(
+            bytes,
+            10_000,
+            Long.MAX_VALUE,
+            Map.of(
+                "batch.size",
+                256 << 10,
+                "linger.ms",
+                60,
+                "max.request.size",
+                4 << 20,
+                "buffer.memory",
+                128 << 20));
+        return "Sustained produce of %d MB: %.1f MB/s, resident MB %s"
+            .formatted(bytes / MB, bytes / secondsSince(start) / MB, cluster.residentMb());
+      });
     }
   }
 
@@ -235,12 +233,11 @@ final class BucketClusterCosts implements Callable<Integer> {
   }
 
   private void printLatency(String name, Callable<double[]> sortedMs) throws Exception {
-    countingRequests(
-        () -> {
-          double[] ms = sortedMs.call();
-          return "%s: p50 %.0f ms, p99 %.0f ms, max %.0f ms"
-              .formatted(name, ms[ms.length / 2], ms[ms.length * 99 / 100], ms[ms.length - 1]);
-        });
+    countingRequests(() -> {
+      double[] ms = sortedMs.call();
+      return "%s: p50 %.0f ms, p99 %.0f ms, max %.0f ms"
+          .formatted(name, ms[ms.length / 2], ms[ms.length * 99 / 100], ms[ms.length - 1]);
+    });
   }
 
   /** A failover's time depends on the lease's age, so the signals are spread over its renewal. */

@@ -193,12 +193,11 @@ final class CompareWithKafka implements Callable<Integer> {
         saturate(
             start(),
             codecs.stream()
-                .map(
-                    codec ->
-                        new Load(
-                            "%d, TLS, %s".formatted(WARM_UP_PARTITIONS, codec),
-                            WARM_UP_PARTITIONS,
-                            Payload.json(codec)))
+                .map(codec ->
+                    new Load(
+                        "%d, TLS, %s".formatted(WARM_UP_PARTITIONS, codec),
+                        WARM_UP_PARTITIONS,
+                        Payload.json(codec)))
                 .toList());
       }
     } finally {

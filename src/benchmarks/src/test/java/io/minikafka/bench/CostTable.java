@@ -53,20 +53,19 @@ final class CostTable {
   String markdown() {
     var table = new StringBuilder("| Command | Baseline | Figure | Command, s | Baseline, s |");
     table.append(" Ratio |\n|---|---|---|---|---|---|\n");
-    rows.forEach(
-        (row, rounds) -> {
-          Spread command = spread(rounds, Round::command);
-          Spread baseline = spread(rounds, Round::baseline);
-          table.append(
-              "| %s | %s | %s | %s | %s | %s |\n"
-                  .formatted(
-                      row.command,
-                      row.baseline,
-                      row.figure.title,
-                      text(command),
-                      text(baseline),
-                      baseline.median() > 0 ? text(command.median() / baseline.median()) : "-"));
-        });
+    rows.forEach((row, rounds) -> {
+      Spread command = spread(rounds, Round::command);
+      Spread baseline = spread(rounds, Round::baseline);
+      table.append(
+          "| %s | %s | %s | %s | %s | %s |\n"
+              .formatted(
+                  row.command,
+                  row.baseline,
+                  row.figure.title,
+                  text(command),
+                  text(baseline),
+                  baseline.median() > 0 ? text(command.median() / baseline.median()) : "-"));
+    });
     return table.toString();
   }
 

@@ -101,11 +101,10 @@ final class HttpJobs implements Callable<Integer> {
     Rate jobs;
     try (var backlog = new Queue(broker, protocol, name + "-backlog")) {
       sends =
-          backlog.measure(
-              client -> {
-                client.send(job);
-                return true;
-              });
+          backlog.measure(client -> {
+            client.send(job);
+            return true;
+          });
       jobs = backlog.measure(client -> client.work(0, _ -> {}));
     }
     try (var idle = new Queue(broker, protocol, name + "-idle")) {
@@ -156,15 +155,14 @@ final class HttpJobs implements Callable<Integer> {
       int[] micros = new int[seconds * LatencySeries.PER_SECOND];
       var received = new AtomicInteger();
       CompletableFuture<?> workers =
-          repeat(
-              client -> {
-                client.work(
-                    WAIT_MS,
-                    job ->
-                        micros[received.getAndIncrement()] =
-                            (int) ((System.nanoTime() - job.getLong()) / 1000));
-                return received.get() < micros.length;
-              });
+          repeat(client -> {
+            client.work(
+                WAIT_MS,
+                job ->
+                    micros[received.getAndIncrement()] =
+                        (int) ((System.nanoTime() - job.getLong()) / 1000));
+            return received.get() < micros.length;
+          });
       byte[] job = RecordValues.value(JOB_BYTES);
       // The workers need time to join.
       long firstNanos = System.nanoTime() + SECONDS.toNanos(1);

@@ -91,12 +91,11 @@ final class KafkaJobClient implements JobClient {
     check(partition.acknowledgeErrorCode());
     accepted =
         partition.acquiredRecords().stream()
-            .map(
-                range ->
-                    new AcknowledgementBatch()
-                        .setFirstOffset(range.firstOffset())
-                        .setLastOffset(range.lastOffset())
-                        .setAcknowledgeTypes(List.of(ACCEPT)))
+            .map(range ->
+                new AcknowledgementBatch()
+                    .setFirstOffset(range.firstOffset())
+                    .setLastOffset(range.lastOffset())
+                    .setAcknowledgeTypes(List.of(ACCEPT)))
             .toList();
     ((MemoryRecords) partition.records()).records().forEach(record -> run.accept(record.value()));
     return !accepted.isEmpty();

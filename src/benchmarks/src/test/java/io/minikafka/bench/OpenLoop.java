@@ -27,14 +27,13 @@ final class OpenLoop {
     // Leaves time for the second thread to start.
     long firstNanos = System.nanoTime() + 20_000_000;
     var completions =
-        new FutureTask<int[]>(
-            () -> {
-              for (int i = 0; i < micros.length; i++) {
-                operations.awaitOldest();
-                micros[i] = (int) ((System.nanoTime() - firstNanos - i * intervalNanos) / 1000);
-              }
-              return micros;
-            });
+        new FutureTask<int[]>(() -> {
+          for (int i = 0; i < micros.length; i++) {
+            operations.awaitOldest();
+            micros[i] = (int) ((System.nanoTime() - firstNanos - i * intervalNanos) / 1000);
+          }
+          return micros;
+        });
     Thread.ofPlatform().daemon().start(completions);
     for (int i = 0; i < micros.length && !completions.isDone(); i++) {
       long dueNanos = firstNanos + i * intervalNanos;

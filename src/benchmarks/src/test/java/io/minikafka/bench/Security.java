@@ -57,7 +57,8 @@ record Security(Certificate certificate, String password, Path passwordFile) {
       - {principal: %1$s, topic: dlq.%3$s, prefixed: true, operations: [all]}
       - {principal: %1$s, group: %3$s, prefixed: true, operations: [all]}
       - {principal: %1$s, cluster: true, operations: [describe, describe-configs]}
-    %4$s"""
+    %4$s\
+    """
         .formatted(USER, passwordFile, prefix, others);
   }
 

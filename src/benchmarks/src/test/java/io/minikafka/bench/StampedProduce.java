@@ -73,16 +73,15 @@ final class StampedProduce implements AutoCloseable {
   private Thread repeat(Step step) {
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                for (int count = 0; ; count++) {
-                  step.run(count);
-                }
-              } catch (IOException | InterruptedException | RuntimeException e) {
-                failure.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            for (int count = 0; ; count++) {
+              step.run(count);
+            }
+          } catch (IOException | InterruptedException | RuntimeException e) {
+            failure.completeExceptionally(e);
+          }
+        });
   }
 
   private void send(ByteBuffer frame) throws IOException, InterruptedException {

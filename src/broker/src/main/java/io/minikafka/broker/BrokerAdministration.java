@@ -162,11 +162,10 @@ public final class BrokerAdministration {
             () -> count.complete(OptionalInt.empty()));
     coordinator
         .query(found -> OptionalInt.of(found.list().size()))
-        .whenComplete(
-            (found, refused) -> {
-              limit.cancel();
-              count.complete(refused == null ? found : OptionalInt.empty());
-            });
+        .whenComplete((found, refused) -> {
+          limit.cancel();
+          count.complete(refused == null ? found : OptionalInt.empty());
+        });
     return count;
   }
 
@@ -208,13 +207,12 @@ public final class BrokerAdministration {
   private CompletableFuture<Result<ConnectionPage>> page(int size, long after) {
     return connections
         .list(after, size + 1)
-        .thenApply(
-            found ->
-                Result.done(
-                    found.size() <= size
-                        ? new ConnectionPage(found, OptionalLong.empty())
-                        : new ConnectionPage(
-                            found.subList(0, size), OptionalLong.of(found.get(size - 1).id()))));
+        .thenApply(found ->
+            Result.done(
+                found.size() <= size
+                    ? new ConnectionPage(found, OptionalLong.empty())
+                    : new ConnectionPage(
+                        found.subList(0, size), OptionalLong.of(found.get(size - 1).id()))));
   }
 
   /**
@@ -231,13 +229,12 @@ public final class BrokerAdministration {
         validateOnly,
         () ->
             (validateOnly ? connections.describe(id) : connections.close(id))
-                .thenApply(
-                    found -> {
-                      if (!validateOnly) {
-                        found.ifPresent(closed -> log(caller, closed));
-                      }
-                      return found.map(Result::done).orElseGet(() -> unknown(id));
-                    }),
+                .thenApply(found -> {
+                  if (!validateOnly) {
+                    found.ifPresent(closed -> log(caller, closed));
+                  }
+                  return found.map(Result::done).orElseGet(() -> unknown(id));
+                }),
         (event, closed) ->
             event.detail("client", closed.clientName()).detail("peer", closed.peer()));
   }

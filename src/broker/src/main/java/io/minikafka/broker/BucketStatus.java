@@ -119,11 +119,10 @@ public record BucketStatus(
   /** With the names of only those topics that the caller may see. */
   public List<String> problems(Predicate<String> visible) {
     return problems().stream()
-        .map(
-            text ->
-                PARTITION
-                    .matcher(text)
-                    .replaceAll(found -> visible.test(found.group(1)) ? "$0" : "a hidden topic: "))
+        .map(text ->
+            PARTITION
+                .matcher(text)
+                .replaceAll(found -> visible.test(found.group(1)) ? "$0" : "a hidden topic: "))
         .toList();
   }
 

@@ -34,11 +34,10 @@ public record SingleNodeAdministration(BrokerAdministration broker)
   public CompletableFuture<Result<Decommission>> decommission(
       Caller caller, String address, boolean validateOnly) {
     return describe()
-        .thenApply(
-            found ->
-                found
-                    .flatMap(status -> Decommission.check(status, address, validateOnly))
-                    .map(node -> new Decommission(node, false)));
+        .thenApply(found ->
+            found
+                .flatMap(status -> Decommission.check(status, address, validateOnly))
+                .map(node -> new Decommission(node, false)));
   }
 
   @Override

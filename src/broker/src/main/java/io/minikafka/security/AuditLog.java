@@ -41,14 +41,13 @@ final class AuditLog {
 
   void changed(Caller caller, boolean created, Acl acl, Audit.Change change) {
     String verb = created ? "created" : "deleted";
-    change.applied(
-        event -> {
-          var values = Map.of("acl", acl);
-          event
-              .resource(acl.principal())
-              .topic(acl.type() == ResourceType.TOPIC && !acl.prefixed() ? acl.name() : "")
-              .difference(created ? Map.of() : values, created ? values : Map.of());
-        });
+    change.applied(event -> {
+      var values = Map.of("acl", acl);
+      event
+          .resource(acl.principal())
+          .topic(acl.type() == ResourceType.TOPIC && !acl.prefixed() ? acl.name() : "")
+          .difference(created ? Map.of() : values, created ? values : Map.of());
+    });
     LOG.log(
         Level.INFO,
         Printable.of(

@@ -182,13 +182,12 @@ public final class Authenticator {
     return tokens
         .get()
         .verify(token, hasher)
-        .thenApply(
-            result -> {
-              if (result instanceof Result.Refused<Login>(Refusal refusal)) {
-                report(source, "", refusal);
-              }
-              return result;
-            })
+        .thenApply(result -> {
+          if (result instanceof Result.Refused<Login>(Refusal refusal)) {
+            report(source, "", refusal);
+          }
+          return result;
+        })
         .copy();
   }
 

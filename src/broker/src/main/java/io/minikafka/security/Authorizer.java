@@ -133,30 +133,23 @@ public final class Authorizer {
             validateOnly,
             audited ->
                 stored
-                    .update(
-                        old -> {
-                          List<Acl> next = edit.apply(old);
-                          return next.size() > MAX_ACLS
-                              ? Result.refused(
-                                  BrokerError.LIMIT_REACHED,
-                                  "The limit is %d ACLs; use prefixes or delete unused ones"
-                                      .formatted(MAX_ACLS))
-                              : Result.done(
-                                  validateOnly || changed.isEmpty() ? old : new AclSet(next));
-                        })
-                    .thenApply(
-                        result -> {
-                          if (!validateOnly
-                              && !changed.isEmpty()
-                              && result instanceof Result.Done<?>) {
-                            notifyListeners();
-                            changed.forEach(
-                                acl ->
-                                    audit.changed(
-                                        caller, action == AuditAction.ACL_CREATE, acl, audited));
-                          }
-                          return result.map(_ -> changed);
-                        }))
+                    .update(old -> {
+                      List<Acl> next = edit.apply(old);
+                      return next.size() > MAX_ACLS
+                          ? Result.refused(
+                              BrokerError.LIMIT_REACHED,
+                              "The limit is %d ACLs; use prefixes or delete unused ones"
+                                  .formatted(MAX_ACLS))
+                          : Result.done(validateOnly || changed.isEmpty() ? old : new AclSet(next));
+                    })
+                    .thenApply(result -> {
+                      if (!validateOnly && !changed.isEmpty() && result instanceof Result.Done<?>) {
+                        notifyListeners();
+                        changed.forEach(acl ->
+                            audit.changed(caller, action == AuditAction.ACL_CREATE, acl, audited));
+                      }
+                      return result.map(_ -> changed);
+                    }))
         // A caller that cancels must not skip the listeners and the audit log.
         .copy();
   }
@@ -165,12 +158,11 @@ public final class Authorizer {
   public List<String> additionalReaders(TopicOrigin original, TopicOrigin copy) {
     AclSet acls = acls();
     return acls.matching(TOPIC, copy.name())
-        .filter(
-            acl -> {
-              Requester who = requester(acl.typicalCaller());
-              return copy.decide(acls, openWithoutAcls, who, READ).allowed()
-                  && !original.decide(acls, openWithoutAcls, who, READ).allowed();
-            })
+        .filter(acl -> {
+          Requester who = requester(acl.typicalCaller());
+          return copy.decide(acls, openWithoutAcls, who, READ).allowed()
+              && !original.decide(acls, openWithoutAcls, who, READ).allowed();
+        })
         .map(Acl::principal)
         .distinct()
         .toList();
@@ -191,13 +183,11 @@ public final class Authorizer {
       return Stream.empty();
     }
     return grants.stream()
-        .flatMap(
-            acl ->
-                (acl.prefixed() ? existing.get().filter(acl::matches) : Stream.of(acl.name()))
-                    .filter(
-                        topic ->
-                            decide(new Caller(0, user, "", acl.host(), groups), WRITE, TOPIC, topic)
-                                .allowed()));
+        .flatMap(acl ->
+            (acl.prefixed() ? existing.get().filter(acl::matches) : Stream.of(acl.name()))
+                .filter(topic ->
+                    decide(new Caller(0, user, "", acl.host(), groups), WRITE, TOPIC, topic)
+                        .allowed()));
   }
 
   /** The ACLs, for any host, that decide which topics the requester may write. */
@@ -240,10 +230,9 @@ public final class Authorizer {
     return topics
         .apply(name)
         .flatMap(topic -> topic.entry().own().lastScheduleTarget())
-        .filter(
-            target ->
-                !decideByName(caller, WRITE, TOPIC, target).allowed()
-                    && decideByName(caller, WRITE, TOPIC, name).allowed());
+        .filter(target ->
+            !decideByName(caller, WRITE, TOPIC, target).allowed()
+                && decideByName(caller, WRITE, TOPIC, name).allowed());
   }
 
   private Decision decideByName(

@@ -104,11 +104,10 @@ public final class BearerTokens {
                   .formatted(token.length(), options.maxChars())));
     }
     return attempt(token, hasher)
-        .thenCompose(
-            verdict ->
-                verdict.isPresent()
-                    ? CompletableFuture.completedFuture(verdict.get())
-                    : afterRefresh(token, hasher));
+        .thenCompose(verdict ->
+            verdict.isPresent()
+                ? CompletableFuture.completedFuture(verdict.get())
+                : afterRefresh(token, hasher));
   }
 
   private CompletableFuture<Result<Login>> afterRefresh(String token, Executor hasher) {
@@ -116,11 +115,10 @@ public final class BearerTokens {
       return CompletableFuture.completedFuture(Authenticator.tooManyAttempts());
     }
     return keys.refresh()
-        .map(
-            refreshed ->
-                refreshed
-                    .thenCompose(_ -> attempt(token, hasher))
-                    .thenApply(verdict -> verdict.orElseGet(this::unknownKey)))
+        .map(refreshed ->
+            refreshed
+                .thenCompose(_ -> attempt(token, hasher))
+                .thenApply(verdict -> verdict.orElseGet(this::unknownKey)))
         .orElseGet(() -> CompletableFuture.completedFuture(Authenticator.tooManyAttempts()))
         .whenComplete((_, _) -> charsAwaitingKeys.release(token.length()));
   }

@@ -61,16 +61,11 @@ public record Explanation(
     Access access = security.access(caller);
     return security
         .authorizer()
-        .map(
-            authorizer ->
-                access.isUnrestricted()
-                    ? new Explanation(
-                        true,
-                        "no ACL restricts a superuser",
-                        Optional.empty(),
-                        List.of(),
-                        List.of())
-                    : explain(access, authorizer, authorizer.requester(caller), request, notes));
+        .map(authorizer ->
+            access.isUnrestricted()
+                ? new Explanation(
+                    true, "no ACL restricts a superuser", Optional.empty(), List.of(), List.of())
+                : explain(access, authorizer, authorizer.requester(caller), request, notes));
   }
 
   /**

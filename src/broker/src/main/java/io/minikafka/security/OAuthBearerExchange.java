@@ -47,12 +47,11 @@ final class OAuthBearerExchange {
     String actAs = first.group("actAs");
     return authenticator
         .token(source, first.group("token"))
-        .thenApply(
-            result ->
-                switch (result) {
-                  case Result.Done<Login>(Login login) -> accept(login, actAs);
-                  case Result.Refused<Login>(Refusal refusal) -> challenge(refusal);
-                });
+        .thenApply(result ->
+            switch (result) {
+              case Result.Done<Login>(Login login) -> accept(login, actAs);
+              case Result.Refused<Login>(Refusal refusal) -> challenge(refusal);
+            });
   }
 
   private Result<SaslExchange.Step> accept(Login login, @Nullable String actAs) {

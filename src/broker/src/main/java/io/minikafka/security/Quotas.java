@@ -130,22 +130,19 @@ public final class Quotas {
     }
     var before = new AtomicReference<Quota>();
     return stored
-        .update(
-            all -> {
-              Quota old = find(all, change.user.orElse(Quota.DEFAULT));
-              before.set(old);
-              var rates = new Rates(old.produceRate(), old.fetchRate());
-              return expected.orElse(rates).equals(rates)
-                  ? Result.done(with(all, change.applyTo(all)))
-                  : Result.refused(Refusal.sincePreview("the quota was changed"));
-            })
-        .thenApply(
-            result ->
-                result
-                    .map(change::applyTo)
-                    .map(
-                        quota ->
-                            reported(caller, Objects.requireNonNull(before.get()), quota, audited)))
+        .update(all -> {
+          Quota old = find(all, change.user.orElse(Quota.DEFAULT));
+          before.set(old);
+          var rates = new Rates(old.produceRate(), old.fetchRate());
+          return expected.orElse(rates).equals(rates)
+              ? Result.done(with(all, change.applyTo(all)))
+              : Result.refused(Refusal.sincePreview("the quota was changed"));
+        })
+        .thenApply(result ->
+            result
+                .map(change::applyTo)
+                .map(quota ->
+                    reported(caller, Objects.requireNonNull(before.get()), quota, audited)))
         // A caller that cancels must not skip the log line.
         .copy();
   }

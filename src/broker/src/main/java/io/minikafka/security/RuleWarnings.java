@@ -71,11 +71,10 @@ public final class RuleWarnings {
         authorizer.list().stream()
             .filter(allow -> !allow.deny() && !allow.forGroup() && overlap(allow, deny))
             .map(Acl::grantee)
-            .filter(
-                name ->
-                    !name.equals(Acl.ANY)
-                        && security.requiresGroupsClaim(name)
-                        && !security.isLocal(name))
+            .filter(name ->
+                !name.equals(Acl.ANY)
+                    && security.requiresGroupsClaim(name)
+                    && !security.isLocal(name))
             .distinct()
             .limit(MAX_EXAMPLES)
             .toList();
@@ -96,14 +95,13 @@ public final class RuleWarnings {
     boolean applies =
         security.enabled() || user.equals(Quota.DEFAULT) || user.equals(Caller.ANONYMOUS);
     return inPrincipal(user)
-        .or(
-            () ->
-                applies
-                    ? Optional.empty()
-                    : found(
-                        NO_EFFECT,
-                        "security is off, so every client is the user '%s'"
-                            .formatted(Caller.ANONYMOUS)));
+        .or(() ->
+            applies
+                ? Optional.empty()
+                : found(
+                    NO_EFFECT,
+                    "security is off, so every client is the user '%s'"
+                        .formatted(Caller.ANONYMOUS)));
   }
 
   private Optional<RuleWarning> inPrincipal(String user) {

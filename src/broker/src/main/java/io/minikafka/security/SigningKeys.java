@@ -218,13 +218,12 @@ public final class SigningKeys {
         published.stream()
             .map(jwk -> new Key(jwk, Objects.requireNonNull(after.get(jwk.getPublicKey()))))
             .toList();
-    before.forEach(
-        (key, login) -> {
-          if (!after.containsKey(key)) {
-            login.revoke();
-            login.notifyListeners();
-          }
-        });
+    before.forEach((key, login) -> {
+      if (!after.containsKey(key)) {
+        login.revoke();
+        login.notifyListeners();
+      }
+    });
     return !after.keySet().equals(before.keySet());
   }
 

@@ -202,12 +202,11 @@ public record SubjectAcls(Access access, Topics topics, Caller caller, Audit aud
     return access
         .topicAcls(subject)
         .filter(SubjectAcls::isGrantByName)
-        .anyMatch(
-            acl ->
-                topics.topics().stream()
-                    .map(Topic::name)
-                    .filter(acl::matches)
-                    .noneMatch(topic -> access.allows(operation, TOPIC, topic)));
+        .anyMatch(acl ->
+            topics.topics().stream()
+                .map(Topic::name)
+                .filter(acl::matches)
+                .noneMatch(topic -> access.allows(operation, TOPIC, topic)));
   }
 
   @Override

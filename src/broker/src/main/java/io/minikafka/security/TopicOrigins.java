@@ -149,21 +149,18 @@ public final class TopicOrigins {
   private CompletableFuture<Result<Boolean>> update(
       Predicate<TopicOrigin> keep, Supplier<List<TopicOrigin>> changed) {
     return stored
-        .update(
-            old -> {
-              Map<UUID, TopicOrigin> next = new LinkedHashMap<>();
-              Stream.concat(old.all.stream().filter(keep), changed.get().stream())
-                  .forEach(origin -> next.put(origin.id(), origin));
-              next.values()
-                  .removeIf(
-                      origin -> origin.equals(TopicOrigin.implied(origin.id(), origin.name())));
-              return Result.done(Index.of(List.copyOf(next.values())));
-            })
-        .thenApply(
-            result -> {
-              onChange.run();
-              return result.map(_ -> true);
-            });
+        .update(old -> {
+          Map<UUID, TopicOrigin> next = new LinkedHashMap<>();
+          Stream.concat(old.all.stream().filter(keep), changed.get().stream())
+              .forEach(origin -> next.put(origin.id(), origin));
+          next.values()
+              .removeIf(origin -> origin.equals(TopicOrigin.implied(origin.id(), origin.name())));
+          return Result.done(Index.of(List.copyOf(next.values())));
+        })
+        .thenApply(result -> {
+          onChange.run();
+          return result.map(_ -> true);
+        });
   }
 
   /** The dead-letter topics and restored copies that have records of another topic. */

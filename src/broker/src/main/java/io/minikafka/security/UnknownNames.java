@@ -60,10 +60,9 @@ public record UnknownNames(Security security, Access access) {
     }
     List<String> users = security.users().list().stream().map(User::name).toList();
     return misspelled("there is no user", name, users)
-        .or(
-            () ->
-                Optional.of(Printable.of("there is no user '%s' yet".formatted(name)))
-                    .filter(_ -> !security.mayBeExternal(name)));
+        .or(() ->
+            Optional.of(Printable.of("there is no user '%s' yet".formatted(name)))
+                .filter(_ -> !security.mayBeExternal(name)));
   }
 
   private Optional<String> inGroup(String name) {

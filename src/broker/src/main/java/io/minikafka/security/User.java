@@ -65,10 +65,8 @@ public record User(String name, List<ScramCredential> credentials, Set<String> g
             throw new MalformedException("the lists of users and of their groups differ in length");
           }
           return IntStream.range(0, users.size())
-              .mapToObj(
-                  i ->
-                      new User(
-                          users.get(i).name, users.get(i).credentials, Set.copyOf(groups.get(i))))
+              .mapToObj(i ->
+                  new User(users.get(i).name, users.get(i).credentials, Set.copyOf(groups.get(i))))
               .toList();
         }
 
@@ -150,17 +148,15 @@ public record User(String name, List<ScramCredential> credentials, Set<String> g
       return Optional.of("A user can have at most %d groups".formatted(MAX_GROUPS));
     }
     return groups.stream()
-        .filter(
-            group ->
-                group.isEmpty()
-                    || group.length() > MAX_NAME_CHARS
-                    || !group.equals(Pasted.trim(Printable.of(group)))
-                    || group.matches("(?i)group:.*|.*[,*].*"))
+        .filter(group ->
+            group.isEmpty()
+                || group.length() > MAX_NAME_CHARS
+                || !group.equals(Pasted.trim(Printable.of(group)))
+                || group.matches("(?i)group:.*|.*[,*].*"))
         .findAny()
-        .map(
-            group ->
-                "The group '%s' must have 1 to %d printable characters, without ',', '*', the prefix 'Group:' or surrounding spaces"
-                    .formatted(Echo.of(group), MAX_NAME_CHARS));
+        .map(group ->
+            "The group '%s' must have 1 to %d printable characters, without ',', '*', the prefix 'Group:' or surrounding spaces"
+                .formatted(Echo.of(group), MAX_NAME_CHARS));
   }
 
   public static Optional<String> passwordError(String password) {

@@ -134,21 +134,19 @@ public final class Users {
     Refusal exists =
         Refusal.of(BrokerError.USER_EXISTS, "User '%s' already exists".formatted(Echo.of(name)));
     return hash(password)
-        .thenCompose(
-            hashed ->
-                hashed.compose(
-                    _ ->
-                        change(
-                            caller,
-                            AuditAction.USER_CREATE,
-                            groups.isEmpty()
-                                ? "created"
-                                : "created with the groups " + new TreeSet<>(groups),
-                            name,
-                            groups,
-                            validateOnly,
-                            Connections.KEEP,
-                            current -> current.isEmpty() ? hashed : Result.refused(exists))));
+        .thenCompose(hashed ->
+            hashed.compose(_ ->
+                change(
+                    caller,
+                    AuditAction.USER_CREATE,
+                    groups.isEmpty()
+                        ? "created"
+                        : "created with the groups " + new TreeSet<>(groups),
+                    name,
+                    groups,
+                    validateOnly,
+                    Connections.KEEP,
+                    current -> current.isEmpty() ? hashed : Result.refused(exists))));
   }
 
   /**
@@ -190,22 +188,21 @@ public final class Users {
     return hash(password)
         .thenComposeAsync(
             result ->
-                result.compose(
-                    hashed -> {
-                      List<ScramCredential> matching =
-                          matching(withReplaced(name, published(name)), password);
-                      return change(
-                          caller,
-                          AuditAction.USER_SET_PASSWORD,
-                          "password changed",
-                          name,
-                          validateOnly,
-                          used -> !matching.containsAll(used),
-                          current ->
-                              current.isEmpty()
-                                  ? unknown(name)
-                                  : Result.done(merge(current, matching, hashed)));
-                    }),
+                result.compose(hashed -> {
+                  List<ScramCredential> matching =
+                      matching(withReplaced(name, published(name)), password);
+                  return change(
+                      caller,
+                      AuditAction.USER_SET_PASSWORD,
+                      "password changed",
+                      name,
+                      validateOnly,
+                      used -> !matching.containsAll(used),
+                      current ->
+                          current.isEmpty()
+                              ? unknown(name)
+                              : Result.done(merge(current, matching, hashed)));
+                }),
             hasher);
   }
 
@@ -350,14 +347,12 @@ public final class Users {
                           revoked.addAll(refresh(close ? Set.of(name) : Set.of()));
                           report(caller, action, name, before, after, close, audited);
                         }))
-            .whenComplete(
-                (result, failure) -> {
-                  // Respond before closing connections: the caller may have changed its own
-                  // password.
-                  var _ =
-                      failure == null ? done.complete(result) : done.completeExceptionally(failure);
-                  revoked.forEach(Login::notifyListeners);
-                });
+            .whenComplete((result, failure) -> {
+              // Respond before closing connections: the caller may have changed its own
+              // password.
+              var _ = failure == null ? done.complete(result) : done.completeExceptionally(failure);
+              revoked.forEach(Login::notifyListeners);
+            });
     return done;
   }
 
@@ -424,18 +419,16 @@ public final class Users {
     }
     var before = new AtomicReference<List<User>>();
     return stored
-        .update(
-            users -> {
-              before.set(users);
-              return apply(users, name, groups, change);
-            })
-        .thenApply(
-            result -> {
-              if (result instanceof Result.Done<List<User>>(var users)) {
-                onStored.accept(Objects.requireNonNull(before.get()), users);
-              }
-              return result.map(_ -> name);
-            });
+        .update(users -> {
+          before.set(users);
+          return apply(users, name, groups, change);
+        })
+        .thenApply(result -> {
+          if (result instanceof Result.Done<List<User>>(var users)) {
+            onStored.accept(Objects.requireNonNull(before.get()), users);
+          }
+          return result.map(_ -> name);
+        });
   }
 
   private static List<ScramCredential> credentials(List<User> users, String name) {
@@ -464,15 +457,13 @@ public final class Users {
     User current = byName.remove(name);
     return change
         .apply(current == null ? List.of() : current.credentials())
-        .map(
-            credentials -> {
-              if (!credentials.isEmpty()) {
-                byName.put(
-                    name,
-                    new User(name, credentials, groups == null ? groupsIn(users, name) : groups));
-              }
-              return List.copyOf(byName.values());
-            });
+        .map(credentials -> {
+          if (!credentials.isEmpty()) {
+            byName.put(
+                name, new User(name, credentials, groups == null ? groupsIn(users, name) : groups));
+          }
+          return List.copyOf(byName.values());
+        });
   }
 
   /**

@@ -116,13 +116,12 @@ public final class BucketTopicHistory implements TopicHistory {
     List<SavedTopic> found = new ArrayList<>();
     Set<UUID> seen = new HashSet<>();
     try {
-      history.forEach(
-          one -> {
-            if (!Names.isInternal(one.name())
-                && (name.isEmpty() ? seen.add(one.id()) : one.name().equals(name))) {
-              found.add(one);
-            }
-          });
+      history.forEach(one -> {
+        if (!Names.isInternal(one.name())
+            && (name.isEmpty() ? seen.add(one.id()) : one.name().equals(name))) {
+          found.add(one);
+        }
+      });
     } catch (IOException e) {
       return Result.refused(RefusedException.refusal(e));
     }
@@ -135,10 +134,9 @@ public final class BucketTopicHistory implements TopicHistory {
     Optional<Refusal> invalid =
         Names.topicNameError(request.name())
             .map(error -> Refusal.invalid("name", error))
-            .or(
-                () ->
-                    Names.topicNameError(request.target())
-                        .map(error -> Refusal.invalid("new_name", error)));
+            .or(() ->
+                Names.topicNameError(request.target())
+                    .map(error -> Refusal.invalid("new_name", error)));
     if (invalid.isPresent()) {
       return Result.refused(invalid.get());
     }
@@ -154,20 +152,19 @@ public final class BucketTopicHistory implements TopicHistory {
     }
     var feed = new RestoreFeed();
     Runnable unregister = engine.stopping.whenStopping(feed::close);
-    executor.execute(
-        () -> {
-          Result<Outcome> result =
-              Result.refused(BrokerError.INTERNAL_ERROR, "internal error; see the broker's log");
-          try {
-            result = run(caller, request, feed);
-          } catch (RuntimeException e) {
-            LOG.log(Level.ERROR, "The restore of topic '%s' failed".formatted(request.name()), e);
-          } finally {
-            unregister.run();
-            restoring.set(false);
-            feed.finish(result);
-          }
-        });
+    executor.execute(() -> {
+      Result<Outcome> result =
+          Result.refused(BrokerError.INTERNAL_ERROR, "internal error; see the broker's log");
+      try {
+        result = run(caller, request, feed);
+      } catch (RuntimeException e) {
+        LOG.log(Level.ERROR, "The restore of topic '%s' failed".formatted(request.name()), e);
+      } finally {
+        unregister.run();
+        restoring.set(false);
+        feed.finish(result);
+      }
+    });
     return Result.done(feed);
   }
 
@@ -235,10 +232,8 @@ public final class BucketTopicHistory implements TopicHistory {
             outcome.suspended().stream()
                 .map(one -> "set %s=%s to keep its records".formatted(one.key(), one.value())))
         .flatMap(Function.identity())
-        .forEach(
-            what ->
-                LOG.log(
-                    Level.WARNING, "The restore of topic '%s' %s".formatted(topic.name(), what)));
+        .forEach(what ->
+            LOG.log(Level.WARNING, "The restore of topic '%s' %s".formatted(topic.name(), what)));
   }
 
   @Override

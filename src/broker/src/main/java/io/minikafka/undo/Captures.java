@@ -82,14 +82,13 @@ final class Captures {
     var _ =
         capture
             .get()
-            .whenComplete(
-                (_, failure) -> {
-                  timeout.cancel();
-                  overdue = false;
-                  result.complete(
-                      Optional.ofNullable(failure)
-                          .map(e -> String.valueOf(Futures.cause(e).getMessage())));
-                });
+            .whenComplete((_, failure) -> {
+              timeout.cancel();
+              overdue = false;
+              result.complete(
+                  Optional.ofNullable(failure)
+                      .map(e -> String.valueOf(Futures.cause(e).getMessage())));
+            });
     return result;
   }
 
@@ -97,20 +96,18 @@ final class Captures {
       Topic topic, Consumer<String> warnings, Supplier<CompletableFuture<T>> deletion) {
     return topic
         .pauseAppends()
-        .thenCompose(
-            _ -> {
-              // As in PointChoice, an empty topic does not hide an earlier one.
-              if (topic.endOffsets() > 0) {
-                deleted.add(topic.name(), topic.partitions().size());
-              }
-              return attempt();
-            })
-        .thenCompose(
-            failure -> {
-              failure.ifPresent(
-                  why -> warn("topic '%s' was deleted".formatted(topic.name()), why, warnings));
-              return deletions.submit(new Deletion(topic, failure.isEmpty()));
-            })
+        .thenCompose(_ -> {
+          // As in PointChoice, an empty topic does not hide an earlier one.
+          if (topic.endOffsets() > 0) {
+            deleted.add(topic.name(), topic.partitions().size());
+          }
+          return attempt();
+        })
+        .thenCompose(failure -> {
+          failure.ifPresent(
+              why -> warn("topic '%s' was deleted".formatted(topic.name()), why, warnings));
+          return deletions.submit(new Deletion(topic, failure.isEmpty()));
+        })
         .thenCompose(_ -> deletion.get())
         .whenComplete((_, _) -> topic.resumeAppends());
   }
@@ -137,24 +134,20 @@ final class Captures {
     List<String> affected =
         topics.stream()
             .filter(topic -> !topic.isInternal() && topic.endOffsets() > 0)
-            .filter(
-                topic ->
-                    Retention.of(changed.apply(topic).store())
-                        .isLowerThan(Retention.of(topic.settings().store())))
+            .filter(topic ->
+                Retention.of(changed.apply(topic).store())
+                    .isLowerThan(Retention.of(topic.settings().store())))
             .map(Topic::name)
             .toList();
     return affected.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : attempt()
-            .thenAccept(
-                failure ->
-                    failure.ifPresent(
-                        why ->
-                            warn(
-                                "the retention of %s was lowered"
-                                    .formatted(Listing.of(affected, 5)),
-                                why,
-                                warnings)));
+            .thenAccept(failure ->
+                failure.ifPresent(why ->
+                    warn(
+                        "the retention of %s was lowered".formatted(Listing.of(affected, 5)),
+                        why,
+                        warnings)));
   }
 
   CompletableFuture<Void> beforeRecordDeletion(Topic topic, Consumer<String> warnings) {
@@ -168,17 +161,15 @@ final class Captures {
       Optional<String> skipped =
           Optional.of("a topic gets one such point a minute")
               .filter(_ -> mine.endOffsets > earlier.endOffsets);
-      return earlier.failure.thenAccept(
-          failure ->
-              failure.or(() -> skipped).ifPresent(why -> warnings.accept(message(change, why))));
+      return earlier.failure.thenAccept(failure ->
+          failure.or(() -> skipped).ifPresent(why -> warnings.accept(message(change, why))));
     }
     var _ = timers.after(RECORD_DELETION_INTERVAL_NANOS, () -> recent.remove(topic.id()));
     return attempt()
-        .thenAccept(
-            failure -> {
-              mine.failure.complete(failure);
-              failure.ifPresent(why -> warn(change, why, warnings));
-            });
+        .thenAccept(failure -> {
+          mine.failure.complete(failure);
+          failure.ifPresent(why -> warn(change, why, warnings));
+        });
   }
 
   private static void warn(String change, String why, Consumer<String> warnings) {

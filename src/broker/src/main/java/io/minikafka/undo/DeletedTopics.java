@@ -73,13 +73,12 @@ final class DeletedTopics {
   /** Changes only memory, so that concurrent deletions share one {@link #store}. */
   void add(String name, int partitions) {
     var added = new Deleted(name, partitions, wallClock.millis());
-    entries.updateAndGet(
-        old ->
-            withinLimit(
-                Stream.concat(
-                        Stream.of(added),
-                        old.stream().filter(one -> !one.name.equals(name) && isRecent(one)))
-                    .toList()));
+    entries.updateAndGet(old ->
+        withinLimit(
+            Stream.concat(
+                    Stream.of(added),
+                    old.stream().filter(one -> !one.name.equals(name) && isRecent(one)))
+                .toList()));
   }
 
   /** Like the history, it forgets the oldest of the largest family. */

@@ -38,12 +38,11 @@ record PointChoice(Topics topics) {
       return points.stream()
           .filter(point -> point.timeMs() <= request.atMs().getAsLong())
           .max(Comparator.comparingLong(SavedTopic::timeMs))
-          .orElseThrow(
-              () ->
-                  new RefusedException(
-                      BrokerError.UNKNOWN_TOPIC,
-                      "the oldest recovery point of topic '%s' is from %s"
-                          .formatted(name, Instant.ofEpochMilli(points.getLast().timeMs()))));
+          .orElseThrow(() ->
+              new RefusedException(
+                  BrokerError.UNKNOWN_TOPIC,
+                  "the oldest recovery point of topic '%s' is from %s"
+                      .formatted(name, Instant.ofEpochMilli(points.getLast().timeMs()))));
     }
     List<SavedTopic> deleted = deleted(points);
     // An empty one was probably auto-created, and deleted again to make way for this restore.
@@ -51,12 +50,11 @@ record PointChoice(Topics topics) {
         .filter(point -> point.endOffsets() > 0)
         .findFirst()
         .or(() -> deleted.stream().findFirst())
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    BrokerError.TOPIC_EXISTS,
-                    "topic '%s' is not deleted; for an earlier state, give --at with a time from 'minikafka topic points %s'"
-                        .formatted(name, name)));
+        .orElseThrow(() ->
+            new RefusedException(
+                BrokerError.TOPIC_EXISTS,
+                "topic '%s' is not deleted; for an earlier state, give --at with a time from 'minikafka topic points %s'"
+                    .formatted(name, name)));
   }
 
   /**

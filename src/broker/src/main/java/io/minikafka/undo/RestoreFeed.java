@@ -23,20 +23,18 @@ final class RestoreFeed implements Feed<Progress> {
   private @Nullable CompletableFuture<Result<Optional<Progress>>> waiting;
 
   void expect(long bytes) {
-    update(
-        () -> {
-          totalBytes += bytes;
-          changed = true;
-        });
+    update(() -> {
+      totalBytes += bytes;
+      changed = true;
+    });
   }
 
   void advance(long bytes) throws RefusedException {
     requireOpen();
-    update(
-        () -> {
-          changed |= (doneBytes + bytes) / REPORT_BYTES > doneBytes / REPORT_BYTES;
-          doneBytes += bytes;
-        });
+    update(() -> {
+      changed |= (doneBytes + bytes) / REPORT_BYTES > doneBytes / REPORT_BYTES;
+      doneBytes += bytes;
+    });
   }
 
   void requireOpen() throws RefusedException {
@@ -47,12 +45,10 @@ final class RestoreFeed implements Feed<Progress> {
   }
 
   void finish(Result<Outcome> result) {
-    update(
-        () ->
-            last =
-                result.map(
-                    outcome ->
-                        Optional.of(new Progress(doneBytes, totalBytes, Optional.of(outcome)))));
+    update(() ->
+        last =
+            result.map(
+                outcome -> Optional.of(new Progress(doneBytes, totalBytes, Optional.of(outcome)))));
   }
 
   @Override

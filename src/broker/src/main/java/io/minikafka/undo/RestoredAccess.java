@@ -33,13 +33,8 @@ record RestoredAccess(Security security, StoredPoints points) {
       throws IOException {
     // A copy that is refreshed keeps following its original.
     boolean inUse =
-        live.map(
-                topic ->
-                    !security
-                        .origins()
-                        .of(topic.id(), target)
-                        .earlierNames()
-                        .contains(point.name()))
+        live.map(topic ->
+                !security.origins().of(topic.id(), target).earlierNames().contains(point.name()))
             .orElse(wasInUse);
     TopicOrigin original = saved(point);
     TopicOrigin copy = original.restoredAs(target, inUse);

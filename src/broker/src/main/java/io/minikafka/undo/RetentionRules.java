@@ -64,10 +64,9 @@ final class RetentionRules {
       overrides.put(SettingKey.RETENTION_BYTES, "-1");
     }
     return overrides.entrySet().stream()
-        .map(
-            one ->
-                new SuspendedSetting(
-                    one.getKey().key(), one.getValue(), own.own().getOrDefault(one.getKey(), "")))
+        .map(one ->
+            new SuspendedSetting(
+                one.getKey().key(), one.getValue(), own.own().getOrDefault(one.getKey(), "")))
         .toList();
   }
 

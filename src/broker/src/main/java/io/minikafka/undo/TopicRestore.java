@@ -113,20 +113,19 @@ final class TopicRestore {
   Outcome run(UncapturedDeletions uncaptured) throws IOException {
     List<SavedTopic> points = new ArrayList<>();
     List<HistoryEntry> unreadable =
-        history.forEach(
-            one -> {
-              if (TopicIds.isRestored(one.id())) {
-                usedIds.add(one.id());
-              } else if (one.name().equals(request.target()) && one.endOffsets() > 0) {
-                targetWasInUse = true;
-              }
-              if (one.name().equals(request.target())) {
-                usedOffsets.add(one);
-              }
-              if (one.name().equals(request.name())) {
-                points.add(one);
-              }
-            });
+        history.forEach(one -> {
+          if (TopicIds.isRestored(one.id())) {
+            usedIds.add(one.id());
+          } else if (one.name().equals(request.target()) && one.endOffsets() > 0) {
+            targetWasInUse = true;
+          }
+          if (one.name().equals(request.target())) {
+            usedOffsets.add(one);
+          }
+          if (one.name().equals(request.name())) {
+            points.add(one);
+          }
+        });
     SavedTopic point = choice.choose(request, points);
     Optional<Topic> live = choice.replaced(request, point);
     RestoredAccess.Decision decision = access.decide(point, request.target(), live, targetWasInUse);
@@ -147,11 +146,10 @@ final class TopicRestore {
         .map(HistoryEntry::timeMs)
         .filter(
             timeMs -> timeMs > point.timeMs() && timeMs <= request.atMs().orElse(Long.MAX_VALUE))
-        .forEach(
-            timeMs ->
-                losses.add(
-                    "the later recovery point of %s is unreadable"
-                        .formatted(Instant.ofEpochMilli(timeMs))));
+        .forEach(timeMs ->
+            losses.add(
+                "the later recovery point of %s is unreadable"
+                    .formatted(Instant.ofEpochMilli(timeMs))));
     addUncapturedLosses(uncaptured, point, points);
     List<String> notes = notes(point, points, live);
     decision.note().ifPresent(notes::addFirst);
@@ -333,13 +331,12 @@ final class TopicRestore {
     choice.deleted(points).stream()
         .filter(other -> request.atMs().isEmpty() && !other.equals(point) && other.offsets() > 0)
         .limit(MAX_NAMED)
-        .forEach(
-            other ->
-                notes.add(
-                    "another deleted topic of this name has %s; select it with --at %s"
-                        .formatted(
-                            Counted.grouped(other.offsets(), "offset"),
-                            Instant.ofEpochMilli(other.timeMs()))));
+        .forEach(other ->
+            notes.add(
+                "another deleted topic of this name has %s; select it with --at %s"
+                    .formatted(
+                        Counted.grouped(other.offsets(), "offset"),
+                        Instant.ofEpochMilli(other.timeMs()))));
     return notes;
   }
 
@@ -459,15 +456,14 @@ final class TopicRestore {
         .addRestored(newOrigins)
         .thenCompose(
             stored -> stored.compose(_ -> ask(ticket -> new RestoreOffsets(ticket, groups))))
-        .thenApply(
-            result ->
-                switch (result) {
-                  case Result.Refused<GroupResult>(Refusal why) -> Optional.of(why);
-                  case Result.Done<GroupResult>(GroupResult done) -> {
-                    losses.addAll(((RestoreOffsets.Restored) done).skipped());
-                    yield lossError();
-                  }
-                });
+        .thenApply(result ->
+            switch (result) {
+              case Result.Refused<GroupResult>(Refusal why) -> Optional.of(why);
+              case Result.Done<GroupResult>(GroupResult done) -> {
+                losses.addAll(((RestoreOffsets.Restored) done).skipped());
+                yield lossError();
+              }
+            });
   }
 
   private CompletableFuture<Result<GroupResult>> ask(LongFunction<GroupEvent> event) {

@@ -188,11 +188,10 @@ class BearerTokensTest {
   @Test
   void theAudienceCanComeFromAnotherClaimOrStayUnverified() {
     String withoutAud =
-        token(
-            claims -> {
-              claims.unsetClaim("aud");
-              claims.setClaim("client_id", "second");
-            });
+        token(claims -> {
+          claims.unsetClaim("aud");
+          claims.setClaim("client_id", "second");
+        });
     assertRefused("oauth-audience-claim", verify(withoutAud));
 
     audienceClaim = "client_id";

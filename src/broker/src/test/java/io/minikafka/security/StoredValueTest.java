@@ -41,11 +41,10 @@ class StoredValueTest {
     for (String line : added) {
       var _ =
           stored
-              .update(
-                  old -> {
-                    peak.accumulateAndGet(copies.incrementAndGet(), Math::max);
-                    return Result.done(Stream.concat(old.stream(), Stream.of(line)).toList());
-                  })
+              .update(old -> {
+                peak.accumulateAndGet(copies.incrementAndGet(), Math::max);
+                return Result.done(Stream.concat(old.stream(), Stream.of(line)).toList());
+              })
               .thenRun(copies::decrementAndGet);
     }
 

@@ -39,26 +39,25 @@ record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner co
     return connection
         .call(Metadata.V1, new Metadata.Request(List.of(name)), requestTimeoutMs)
         .answer()
-        .thenApply(
-            response -> {
-              if (response.topics().size() != 1) {
-                throw new ConnectionException(
-                    "expected 1 topic, received %d".formatted(response.topics().size()), null);
-              }
-              Metadata.Topic topic = response.topics().getFirst();
-              ErrorCode error = ErrorCode.of(topic.error());
-              if (error == ErrorCode.UNKNOWN_TOPIC) {
-                throw TopicInfo.unknown(name);
-              }
-              if (error == ErrorCode.FORBIDDEN) {
-                throw ServerException.forbidden("access", name);
-              }
-              if (error != ErrorCode.NONE) {
-                throw new ServerException(
-                    error, "%s: no metadata for topic '%s'".formatted(error, name));
-              }
-              return info(topic);
-            });
+        .thenApply(response -> {
+          if (response.topics().size() != 1) {
+            throw new ConnectionException(
+                "expected 1 topic, received %d".formatted(response.topics().size()), null);
+          }
+          Metadata.Topic topic = response.topics().getFirst();
+          ErrorCode error = ErrorCode.of(topic.error());
+          if (error == ErrorCode.UNKNOWN_TOPIC) {
+            throw TopicInfo.unknown(name);
+          }
+          if (error == ErrorCode.FORBIDDEN) {
+            throw ServerException.forbidden("access", name);
+          }
+          if (error != ErrorCode.NONE) {
+            throw new ServerException(
+                error, "%s: no metadata for topic '%s'".formatted(error, name));
+          }
+          return info(topic);
+        });
   }
 
   CompletableFuture<List<TopicInfo>> topics() {
@@ -72,10 +71,9 @@ record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner co
     return connection
         .call(InferKeyHash.V1, new InferKeyHash.Request(topic), requestTimeoutMs)
         .answer()
-        .thenApply(
-            keys ->
-                new TopicKeyHash(
-                    keys.hash(), keys.sampledKeys(), keys.misplacedKeys(), keys.fitting()));
+        .thenApply(keys ->
+            new TopicKeyHash(
+                keys.hash(), keys.sampledKeys(), keys.misplacedKeys(), keys.fitting()));
   }
 
   private static TopicInfo info(Metadata.Topic topic) {
@@ -135,16 +133,15 @@ record BrokerApi(Connection connection, int requestTimeoutMs, ProduceCombiner co
     return connection
         .call(Fetch.V2, new Fetch.RequestV2(sequence, request, forgotten), timeoutMs)
         .answer()
-        .thenApply(
-            response ->
-                new FetchSet.Response(
-                    response.session(),
-                    response.answers().stream()
-                        .map(one -> new PartitionId(one.topic(), one.partition()))
-                        .toList(),
-                    sequence == 0
-                        ? responses(request.partitions(), response.answers())
-                        : response.answers().stream().map(BrokerApi::response).toList()));
+        .thenApply(response ->
+            new FetchSet.Response(
+                response.session(),
+                response.answers().stream()
+                    .map(one -> new PartitionId(one.topic(), one.partition()))
+                    .toList(),
+                sequence == 0
+                    ? responses(request.partitions(), response.answers())
+                    : response.answers().stream().map(BrokerApi::response).toList()));
   }
 
   private static Fetch.Request request(FetchRequest fetch) {

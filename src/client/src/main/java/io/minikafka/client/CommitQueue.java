@@ -178,9 +178,8 @@ final class CommitQueue {
       sent = batch;
     }
     api.commit(group, id, offsets)
-        .whenComplete(
-            (done, thrown) ->
-                answered(batch, thrown == null ? null : Failures.of(thrown), connection));
+        .whenComplete((done, thrown) ->
+            answered(batch, thrown == null ? null : Failures.of(thrown), connection));
   }
 
   /** Returns the remaining retry delay; 0 or less if there is none. */

@@ -91,14 +91,13 @@ final class Commits {
     noteSettled();
     Map<TopicPartition, PartitionClaim> held = ownership.held();
     Map<PartitionClaim, CommittedOffset> claims = new LinkedHashMap<>();
-    offsets.forEach(
-        (partition, offset) -> {
-          PartitionClaim claim = held.get(partition);
-          if (claim == null) {
-            throw queue.notOwned(partition);
-          }
-          claims.put(claim, assignment.state(partition).withEpoch(offset));
-        });
+    offsets.forEach((partition, offset) -> {
+      PartitionClaim claim = held.get(partition);
+      if (claim == null) {
+        throw queue.notOwned(partition);
+      }
+      claims.put(claim, assignment.state(partition).withEpoch(offset));
+    });
     Map<AssignedPartition, CommittedOffset> states = new LinkedHashMap<>();
     offsets.forEach((partition, offset) -> states.put(assignment.state(partition), offset));
     Commit commit = queue.add(claims);
@@ -118,14 +117,13 @@ final class Commits {
       boolean stored = queue.failure(first.commit()).isEmpty();
       first
           .offsets()
-          .forEach(
-              (state, offset) -> {
-                if (stored) {
-                  state.committed(offset.offset());
-                } else {
-                  state.commitFailed();
-                }
-              });
+          .forEach((state, offset) -> {
+            if (stored) {
+              state.committed(offset.offset());
+            } else {
+              state.commitFailed();
+            }
+          });
     }
   }
 

@@ -100,15 +100,14 @@ public final class Consumer implements AutoCloseable {
    * @throws IllegalStateException if the consumer is subscribed; call {@link #unsubscribe} first
    */
   public void assign(Collection<TopicPartition> partitions) {
-    threadGuard.runOutside(
-        () -> {
-          if (subscription != null) {
-            throw new IllegalStateException(
-                "group %s assigns the partitions of this consumer; unsubscribe first"
-                    .formatted(subscription.group()));
-          }
-          assignment.replace(partitions);
-        });
+    threadGuard.runOutside(() -> {
+      if (subscription != null) {
+        throw new IllegalStateException(
+            "group %s assigns the partitions of this consumer; unsubscribe first"
+                .formatted(subscription.group()));
+      }
+      assignment.replace(partitions);
+    });
   }
 
   /**
@@ -156,25 +155,23 @@ public final class Consumer implements AutoCloseable {
 
   private void subscribe(
       SubscribedTopics.Wanted topics, GroupSettings group, RebalanceListener listener) {
-    threadGuard.runOutside(
-        () -> {
-          Subscription now = subscription;
-          if (now == null && !assignment.isEmpty()) {
-            throw new IllegalStateException(
-                "partitions are assigned manually; clear the assignment before subscribing");
-          }
-          if (now == null) {
-            subscription =
-                new Subscription(
-                    settings, group, topics, listener, runtime, assignment, pollSignal);
-          } else if (now.settings().equals(group)) {
-            now.resubscribe(topics, listener);
-          } else {
-            throw new IllegalStateException(
-                "already subscribed to group %s with different settings; unsubscribe first"
-                    .formatted(now.group()));
-          }
-        });
+    threadGuard.runOutside(() -> {
+      Subscription now = subscription;
+      if (now == null && !assignment.isEmpty()) {
+        throw new IllegalStateException(
+            "partitions are assigned manually; clear the assignment before subscribing");
+      }
+      if (now == null) {
+        subscription =
+            new Subscription(settings, group, topics, listener, runtime, assignment, pollSignal);
+      } else if (now.settings().equals(group)) {
+        now.resubscribe(topics, listener);
+      } else {
+        throw new IllegalStateException(
+            "already subscribed to group %s with different settings; unsubscribe first"
+                .formatted(now.group()));
+      }
+    });
   }
 
   /**
@@ -287,16 +284,15 @@ public final class Consumer implements AutoCloseable {
    * @throws IllegalStateException if the consumer is not subscribed
    */
   public Map<TopicPartition, CommittedOffset> committed(Collection<TopicPartition> partitions) {
-    return threadGuard.use(
-        () -> {
-          Subscription now = subscribed();
-          Map<String, UUID> topics = new HashMap<>();
-          Map<TopicPartition, UUID> ids = new LinkedHashMap<>();
-          for (TopicPartition partition : partitions) {
-            ids.put(partition, topics.computeIfAbsent(partition.topic(), this::topicId));
-          }
-          return pollSignal.await(now.committed(ids));
-        });
+    return threadGuard.use(() -> {
+      Subscription now = subscribed();
+      Map<String, UUID> topics = new HashMap<>();
+      Map<TopicPartition, UUID> ids = new LinkedHashMap<>();
+      for (TopicPartition partition : partitions) {
+        ids.put(partition, topics.computeIfAbsent(partition.topic(), this::topicId));
+      }
+      return pollSignal.await(now.committed(ids));
+    });
   }
 
   private UUID topicId(String topic) {
@@ -375,22 +371,21 @@ public final class Consumer implements AutoCloseable {
    * @throws FencedInstanceException if another process has replaced this static member
    */
   public List<ConsumerRecord> poll(Duration maxWait) {
-    return threadGuard.useOutside(
-        () -> {
-          List<ConsumerRecord> out = new ArrayList<>();
-          Subscription group = subscription;
-          if (group == null) {
-            fetcher.poll(Gate.OPEN, Bounds.nanos(maxWait), out);
-            return out;
-          }
-          try {
-            group.pollBegan();
-            fetcher.poll(group, Bounds.nanos(maxWait), out);
-          } finally {
-            group.pollEnded();
-          }
-          return out;
-        });
+    return threadGuard.useOutside(() -> {
+      List<ConsumerRecord> out = new ArrayList<>();
+      Subscription group = subscription;
+      if (group == null) {
+        fetcher.poll(Gate.OPEN, Bounds.nanos(maxWait), out);
+        return out;
+      }
+      try {
+        group.pollBegan();
+        fetcher.poll(group, Bounds.nanos(maxWait), out);
+      } finally {
+        group.pollEnded();
+      }
+      return out;
+    });
   }
 
   /**
@@ -400,14 +395,13 @@ public final class Consumer implements AutoCloseable {
    * @throws IllegalStateException if it has no position under {@link ResetPolicy#FAIL}
    */
   public long position(TopicPartition partition) {
-    return threadGuard.use(
-        () -> {
-          AssignedPartition state = assignment.state(partition);
-          if (!state.isResolved()) {
-            lookup.resolve(List.of(state), pollSignal.await(lookup.ask(List.of(state))));
-          }
-          return state.position();
-        });
+    return threadGuard.use(() -> {
+      AssignedPartition state = assignment.state(partition);
+      if (!state.isResolved()) {
+        lookup.resolve(List.of(state), pollSignal.await(lookup.ask(List.of(state))));
+      }
+      return state.position();
+    });
   }
 
   /**
@@ -490,15 +484,14 @@ public final class Consumer implements AutoCloseable {
     if (threadGuard.isClosed()) {
       return;
     }
-    threadGuard.runToItsEnd(
-        () -> {
-          try {
-            unsubscribe(true);
-          } finally {
-            threadGuard.close();
-            link.close();
-            runtime.close();
-          }
-        });
+    threadGuard.runToItsEnd(() -> {
+      try {
+        unsubscribe(true);
+      } finally {
+        threadGuard.close();
+        link.close();
+        runtime.close();
+      }
+    });
   }
 }

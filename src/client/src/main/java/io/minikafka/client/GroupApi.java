@@ -37,14 +37,13 @@ record GroupApi(Connection connection, int requestTimeoutMs) {
     return connection
         .call(JoinGroup.V1, request, requestTimeoutMs)
         .answer()
-        .thenApply(
-            answer ->
-                new MemberAssignment(
-                    answer.generation(),
-                    answer.assignment(),
-                    answer.pending(),
-                    answer.maxHeartbeatWaitMs(),
-                    answer.owned()));
+        .thenApply(answer ->
+            new MemberAssignment(
+                answer.generation(),
+                answer.assignment(),
+                answer.pending(),
+                answer.maxHeartbeatWaitMs(),
+                answer.owned()));
   }
 
   /** Sends a heartbeat and returns the current assignment. */
@@ -52,10 +51,9 @@ record GroupApi(Connection connection, int requestTimeoutMs) {
     return connection
         .call(Heartbeat.V1, request, timeoutMs)
         .answer()
-        .thenApply(
-            answer ->
-                new MemberAssignment(
-                    answer.generation(), answer.assignment(), answer.pending(), 0, answer.owned()));
+        .thenApply(answer ->
+            new MemberAssignment(
+                answer.generation(), answer.assignment(), answer.pending(), 0, answer.owned()));
   }
 
   /**
@@ -66,29 +64,27 @@ record GroupApi(Connection connection, int requestTimeoutMs) {
       String group, String member, Map<PartitionClaim, CommittedOffset> offsets) {
     List<PartitionClaim> claims = List.copyOf(offsets.keySet());
     List<OffsetCommit.Partition> parts = new ArrayList<>(claims.size());
-    offsets.forEach(
-        (claim, committed) ->
-            parts.add(
-                new OffsetCommit.Partition(
-                    claim.topicId(),
-                    claim.partition().partition(),
-                    claim.grant(),
-                    committed.offset(),
-                    committed.epoch(),
-                    committed.metadata())));
+    offsets.forEach((claim, committed) ->
+        parts.add(
+            new OffsetCommit.Partition(
+                claim.topicId(),
+                claim.partition().partition(),
+                claim.grant(),
+                committed.offset(),
+                committed.epoch(),
+                committed.metadata())));
     return connection
         .call(OffsetCommit.V1, new OffsetCommit.Request(group, member, parts), requestTimeoutMs)
         .answer()
-        .handle(
-            (answer, thrown) -> {
-              if (thrown != null) {
-                throw Failures.of(thrown) instanceof ServerException refusal
-                    ? refused(group, claims, refusal)
-                    : Failures.of(thrown);
-              }
-              check(group, claims, answer);
-              return null;
-            });
+        .handle((answer, thrown) -> {
+          if (thrown != null) {
+            throw Failures.of(thrown) instanceof ServerException refusal
+                ? refused(group, claims, refusal)
+                : Failures.of(thrown);
+          }
+          check(group, claims, answer);
+          return null;
+        });
   }
 
   private static void check(
@@ -119,23 +115,21 @@ record GroupApi(Connection connection, int requestTimeoutMs) {
     return connection
         .call(OffsetFetch.V1, new OffsetFetch.Request(group, ids), requestTimeoutMs)
         .answer()
-        .thenApply(
-            response -> {
-              if (response.answers().size() != names.size()) {
-                throw new ConnectionException(
-                    "the offsets response lists the wrong partitions", null);
-              }
-              Map<TopicPartition, CommittedOffset> found = new LinkedHashMap<>();
-              for (int i = 0; i < names.size(); i++) {
-                OffsetFetch.Answer answer = response.answers().get(i);
-                if (answer.found()) {
-                  found.put(
-                      names.get(i),
-                      new CommittedOffset(answer.offset(), answer.epoch(), answer.metadata()));
-                }
-              }
-              return found;
-            });
+        .thenApply(response -> {
+          if (response.answers().size() != names.size()) {
+            throw new ConnectionException("the offsets response lists the wrong partitions", null);
+          }
+          Map<TopicPartition, CommittedOffset> found = new LinkedHashMap<>();
+          for (int i = 0; i < names.size(); i++) {
+            OffsetFetch.Answer answer = response.answers().get(i);
+            if (answer.found()) {
+              found.put(
+                  names.get(i),
+                  new CommittedOffset(answer.offset(), answer.epoch(), answer.metadata()));
+            }
+          }
+          return found;
+        });
   }
 
   CompletableFuture<Void> leave(String group, String member, boolean keepSeat) {

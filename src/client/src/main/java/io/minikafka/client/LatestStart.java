@@ -50,11 +50,10 @@ final class LatestStart {
         .connection()
         .call(OffsetFetch.V1, all, timeoutMs)
         .answer()
-        .thenApply(
-            response -> {
-              learn(existing, response.answers(), pattern);
-              return existing;
-            });
+        .thenApply(response -> {
+          learn(existing, response.answers(), pattern);
+          return existing;
+        });
   }
 
   private void learn(List<TopicInfo> existing, List<OffsetFetch.Answer> commits, boolean pattern) {

@@ -106,14 +106,13 @@ final class Link implements AutoCloseable {
       lock.unlock();
     }
     session()
-        .whenComplete(
-            (session, why) -> {
-              if (why == null) {
-                asked.complete(session);
-              } else {
-                asked.completeExceptionally(why);
-              }
-            });
+        .whenComplete((session, why) -> {
+          if (why == null) {
+            asked.complete(session);
+          } else {
+            asked.completeExceptionally(why);
+          }
+        });
     return asked;
   }
 
@@ -128,29 +127,26 @@ final class Link implements AutoCloseable {
   private <T> CompletableFuture<T> retrying(
       Function<BrokerApi, CompletableFuture<T>> request, OptionalLong failingSinceNanos) {
     return session()
-        .thenCompose(
-            session ->
-                request
-                    .apply(session.api())
-                    .exceptionallyCompose(
-                        thrown -> {
-                          long nowNanos = runtime.timers().nanoTime();
-                          long sinceNanos = failingSinceNanos.orElse(nowNanos);
-                          boolean retriable =
-                              Failures.of(thrown) instanceof ServerException refusal
-                                  ? refusal.isTransient()
-                                  : !session.connection().isOpen();
-                          if (!retriable
-                              || nowNanos - sinceNanos >= settings.outageMs() * 1_000_000L) {
-                            return CompletableFuture.failedFuture(thrown);
-                          }
-                          // Avoid the client's timers: closing the client cancels them, and the
-                          // caller would wait forever.
-                          return new CompletableFuture<OptionalLong>()
-                              .completeOnTimeout(
-                                  OptionalLong.of(sinceNanos), RETRY_MS, TimeUnit.MILLISECONDS)
-                              .thenCompose(since -> retrying(request, since));
-                        }));
+        .thenCompose(session ->
+            request
+                .apply(session.api())
+                .exceptionallyCompose(thrown -> {
+                  long nowNanos = runtime.timers().nanoTime();
+                  long sinceNanos = failingSinceNanos.orElse(nowNanos);
+                  boolean retriable =
+                      Failures.of(thrown) instanceof ServerException refusal
+                          ? refusal.isTransient()
+                          : !session.connection().isOpen();
+                  if (!retriable || nowNanos - sinceNanos >= settings.outageMs() * 1_000_000L) {
+                    return CompletableFuture.failedFuture(thrown);
+                  }
+                  // Avoid the client's timers: closing the client cancels them, and the
+                  // caller would wait forever.
+                  return new CompletableFuture<OptionalLong>()
+                      .completeOnTimeout(
+                          OptionalLong.of(sinceNanos), RETRY_MS, TimeUnit.MILLISECONDS)
+                      .thenCompose(since -> retrying(request, since));
+                }));
   }
 
   private void failHurried(ConnectionException why) {

@@ -71,23 +71,19 @@ final class OffsetLookup {
       }
     }
     return committed(resuming)
-        .thenCompose(
-            committed -> {
-              addResets(resuming, committed, queries);
-              return infos(given, names)
-                  .thenCompose(
-                      infos ->
-                          offsets(infos, queries)
-                              .thenCompose(found -> endsInstead(infos, found))
-                              .thenApply(
-                                  found -> new Findings(infos, generations, committed, found)));
-            })
-        .whenComplete(
-            (found, thrown) -> {
-              if (thrown != null) {
-                forgetIfUnknown(names, thrown);
-              }
-            });
+        .thenCompose(committed -> {
+          addResets(resuming, committed, queries);
+          return infos(given, names)
+              .thenCompose(infos ->
+                  offsets(infos, queries)
+                      .thenCompose(found -> endsInstead(infos, found))
+                      .thenApply(found -> new Findings(infos, generations, committed, found)));
+        })
+        .whenComplete((found, thrown) -> {
+          if (thrown != null) {
+            forgetIfUnknown(names, thrown);
+          }
+        });
   }
 
   private static CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
@@ -189,13 +185,12 @@ final class OffsetLookup {
     // Cached metadata may be stale, so retry once with fresh metadata.
     return infos(Map.of(), names)
         .thenCompose(infos -> offsets(infos, queries))
-        .exceptionallyCompose(
-            thrown -> {
-              if (!forgetIfUnknown(names, thrown)) {
-                return CompletableFuture.failedFuture(thrown);
-              }
-              return infos(Map.of(), names).thenCompose(infos -> offsets(infos, queries));
-            });
+        .exceptionallyCompose(thrown -> {
+          if (!forgetIfUnknown(names, thrown)) {
+            return CompletableFuture.failedFuture(thrown);
+          }
+          return infos(Map.of(), names).thenCompose(infos -> offsets(infos, queries));
+        });
   }
 
   private boolean forgetIfUnknown(Set<String> names, Throwable thrown) {
@@ -260,34 +255,31 @@ final class OffsetLookup {
       requests.add(new OffsetRequest(partition, info.id(), query.getValue()));
     }
     return link.retrying(api -> api.offsets(requests))
-        .thenApply(
-            offsets -> {
-              Map<TopicPartition, Long> found = new LinkedHashMap<>();
-              for (int i = 0; i < requests.size(); i++) {
-                found.put(requests.get(i).partition(), offsets.get(i));
-              }
-              return found;
-            });
+        .thenApply(offsets -> {
+          Map<TopicPartition, Long> found = new LinkedHashMap<>();
+          for (int i = 0; i < requests.size(); i++) {
+            found.put(requests.get(i).partition(), offsets.get(i));
+          }
+          return found;
+        });
   }
 
   /** Substitutes the high watermark where a timestamp lookup found no record. */
   private CompletableFuture<Map<TopicPartition, Long>> endsInstead(
       Map<String, TopicInfo> infos, Map<TopicPartition, Long> found) {
     Map<TopicPartition, Long> ends = new LinkedHashMap<>();
-    found.forEach(
-        (partition, offset) -> {
-          if (offset < 0) {
-            ends.put(partition, ListOffsets.HIGH_WATERMARK);
-          }
-        });
+    found.forEach((partition, offset) -> {
+      if (offset < 0) {
+        ends.put(partition, ListOffsets.HIGH_WATERMARK);
+      }
+    });
     return ends.isEmpty()
         ? CompletableFuture.completedFuture(found)
         : offsets(infos, ends)
-            .thenApply(
-                more -> {
-                  Map<TopicPartition, Long> both = new LinkedHashMap<>(found);
-                  both.putAll(more);
-                  return both;
-                });
+            .thenApply(more -> {
+              Map<TopicPartition, Long> both = new LinkedHashMap<>(found);
+              both.putAll(more);
+              return both;
+            });
   }
 }

@@ -237,11 +237,10 @@ final class PartitionQueue {
         Sent<ProduceReceipt> question = sent;
         question
             .answer()
-            .whenComplete(
-                (receipt, thrown) -> {
-                  answered(batch, question, receipt, thrown);
-                  api.sendQueued();
-                });
+            .whenComplete((receipt, thrown) -> {
+              answered(batch, question, receipt, thrown);
+              api.sendQueued();
+            });
         api.sendQueued();
       }
     }

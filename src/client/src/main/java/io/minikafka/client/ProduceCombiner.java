@@ -119,14 +119,13 @@ final class ProduceCombiner {
       } finally {
         lock.unlock();
       }
-      response.whenComplete(
-          (results, thrown) -> {
-            complete(batches, results, thrown);
-            // Decrement only now. Completing may add these partitions' next batches, which should
-            // still find the window full so that they share a request too.
-            inFlight.decrementAndGet();
-            sendQueued();
-          });
+      response.whenComplete((results, thrown) -> {
+        complete(batches, results, thrown);
+        // Decrement only now. Completing may add these partitions' next batches, which should
+        // still find the window full so that they share a request too.
+        inFlight.decrementAndGet();
+        sendQueued();
+      });
     }
   }
 

@@ -216,14 +216,13 @@ public final class Producer implements AutoCloseable {
   private void askAgain(String topic, TopicQueues known) {
     topics
         .refresh(topic)
-        .whenComplete(
-            (info, failure) -> {
-              if (failure == null) {
-                known.learn(info);
-              } else {
-                known.askAgainSoon();
-              }
-            });
+        .whenComplete((info, failure) -> {
+          if (failure == null) {
+            known.learn(info);
+          } else {
+            known.askAgainSoon();
+          }
+        });
   }
 
   private TopicInfo await(String topic, CompletableFuture<TopicInfo> future) {
@@ -357,16 +356,15 @@ public final class Producer implements AutoCloseable {
   private void connect() {
     if (!ended && connecting.compareAndSet(false, true)) {
       link.retrying(this::requestId)
-          .whenComplete(
-              (ready, thrown) -> {
-                connecting.set(false);
-                if (thrown == null) {
-                  allQueues().forEach(PartitionQueue::pump);
-                } else {
-                  MinikafkaException why = Failures.of(thrown);
-                  allQueues().forEach(queue -> queue.failWaiting(why));
-                }
-              });
+          .whenComplete((ready, thrown) -> {
+            connecting.set(false);
+            if (thrown == null) {
+              allQueues().forEach(PartitionQueue::pump);
+            } else {
+              MinikafkaException why = Failures.of(thrown);
+              allQueues().forEach(queue -> queue.failWaiting(why));
+            }
+          });
     }
   }
 

@@ -35,30 +35,27 @@ final class SingleThreadGuard {
    * @throws IllegalStateException if called from a callback
    */
   <T> T useOutside(Supplier<T> work) {
-    return use(
-        () -> {
-          if (depth > 1) {
-            throw new IllegalStateException(
-                "a callback may not poll, subscribe, assign or close the consumer");
-          }
-          return work.get();
-        });
+    return use(() -> {
+      if (depth > 1) {
+        throw new IllegalStateException(
+            "a callback may not poll, subscribe, assign or close the consumer");
+      }
+      return work.get();
+    });
   }
 
   void run(Runnable work) {
-    use(
-        () -> {
-          work.run();
-          return true;
-        });
+    use(() -> {
+      work.run();
+      return true;
+    });
   }
 
   void runOutside(Runnable work) {
-    useOutside(
-        () -> {
-          work.run();
-          return true;
-        });
+    useOutside(() -> {
+      work.run();
+      return true;
+    });
   }
 
   /**

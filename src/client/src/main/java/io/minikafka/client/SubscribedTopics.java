@@ -117,12 +117,11 @@ final class SubscribedTopics {
           session
               .api()
               .topics()
-              .thenApply(
-                  all ->
-                      all.stream()
-                          .filter(topic -> !topic.internal())
-                          .filter(topic -> matching.pattern().matcher(topic.name()).matches())
-                          .toList());
+              .thenApply(all ->
+                  all.stream()
+                      .filter(topic -> !topic.internal())
+                      .filter(topic -> matching.pattern().matcher(topic.name()).matches())
+                      .toList());
     };
   }
 
@@ -146,11 +145,10 @@ final class SubscribedTopics {
               .api()
               .topic(name)
               .thenApply(Optional::of)
-              .exceptionallyCompose(
-                  thrown ->
-                      Failures.isUnknownTopic(thrown)
-                          ? CompletableFuture.completedFuture(Optional.empty())
-                          : CompletableFuture.failedFuture(thrown));
+              .exceptionallyCompose(thrown ->
+                  Failures.isUnknownTopic(thrown)
+                      ? CompletableFuture.completedFuture(Optional.empty())
+                      : CompletableFuture.failedFuture(thrown));
       all =
           all.thenCombine(
               one,

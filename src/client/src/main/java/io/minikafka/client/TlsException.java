@@ -30,10 +30,8 @@ public final class TlsException extends ConnectionException {
       reason = explained == null ? reason : explained;
     }
     return Optional.ofNullable(reason)
-        .map(
-            why ->
-                new TlsException(
-                    "TLS handshake with %s failed: %s".formatted(server, why), failure));
+        .map(why ->
+            new TlsException("TLS handshake with %s failed: %s".formatted(server, why), failure));
   }
 
   private static @Nullable String explain(Throwable cause) {

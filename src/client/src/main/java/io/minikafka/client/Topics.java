@@ -26,11 +26,10 @@ final class Topics {
   CompletableFuture<TopicInfo> refresh(String name) {
     known.remove(name);
     return link.retrying(api -> api.topic(name))
-        .thenApply(
-            info -> {
-              known.put(name, info);
-              return info;
-            });
+        .thenApply(info -> {
+          known.put(name, info);
+          return info;
+        });
   }
 
   void forget(String name) {

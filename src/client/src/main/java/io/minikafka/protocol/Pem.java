@@ -192,11 +192,10 @@ public final class Pem {
     checkCurve(chain.getFirst());
     PrivateKey secret =
         key.privateKey(chain.getFirst().getPublicKey())
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "the key in %s does not match the first certificate in %s"
-                            .formatted(key.file, file)));
+            .orElseThrow(() ->
+                new IOException(
+                    "the key in %s does not match the first certificate in %s"
+                        .formatted(key.file, file)));
     try {
       KeyStore store = emptyStore();
       store.setKeyEntry("key", secret, new char[0], chain.toArray(X509Certificate[]::new));

@@ -73,11 +73,10 @@ class ConsumerFaultTest {
 
   /** An answer with a bit flipped in the body of its record of this number. */
   private static FakeServer.Behaviour flippedAt(int record) {
-    return changed(
-        entries -> {
-          int at = recordAt(entries, record) + Entry.BODY;
-          entries.put(at, (byte) (entries.get(at) ^ 0x10));
-        });
+    return changed(entries -> {
+      int at = recordAt(entries, record) + Entry.BODY;
+      entries.put(at, (byte) (entries.get(at) ^ 0x10));
+    });
   }
 
   @Test
@@ -155,12 +154,11 @@ class ConsumerFaultTest {
       fill(server, T0, 0, 7);
       server.next(
           Api.FETCH,
-          changed(
-              entries -> {
-                for (int n = 4; n < 7; n++) {
-                  entries.putLong(recordAt(entries, n), n + 2);
-                }
-              }));
+          changed(entries -> {
+            for (int n = 4; n < 7; n++) {
+              entries.putLong(recordAt(entries, n), n + 2);
+            }
+          }));
       consumer.assign(List.of(T0));
 
       assertEquals(named(0, 4), read(consumer, 4));
@@ -216,17 +214,16 @@ class ConsumerFaultTest {
       fill(server, T0, 0, 7);
       server.next(
           Api.FETCH,
-          changed(
-              entries -> {
-                entries.putInt(
-                    Entry.KWORD, Entry.kwordOf(Entry.KIND_MARKER, BatchMarker.FLAG_COMPACTED));
-                entries.putInt(BatchMarker.SPAN, 60);
-                Entry.stampChecksum(entries, 0);
-                entries.limit(recordAt(entries, 6));
-                for (int n = 0; n < 6; n++) {
-                  entries.putLong(recordAt(entries, n), 10 * n + 1);
-                }
-              }));
+          changed(entries -> {
+            entries.putInt(
+                Entry.KWORD, Entry.kwordOf(Entry.KIND_MARKER, BatchMarker.FLAG_COMPACTED));
+            entries.putInt(BatchMarker.SPAN, 60);
+            Entry.stampChecksum(entries, 0);
+            entries.limit(recordAt(entries, 6));
+            for (int n = 0; n < 6; n++) {
+              entries.putLong(recordAt(entries, n), 10 * n + 1);
+            }
+          }));
       consumer.assign(List.of(T0));
 
       assertEquals(named(0, 6), read(consumer, 6));
@@ -242,11 +239,10 @@ class ConsumerFaultTest {
       fill(server, T0, 0, 7);
       server.next(
           Api.FETCH,
-          changed(
-              entries -> {
-                entries.putLong(BatchMarker.PARTITION_HASH, 4711);
-                Entry.stampChecksum(entries, 0);
-              }));
+          changed(entries -> {
+            entries.putLong(BatchMarker.PARTITION_HASH, 4711);
+            Entry.stampChecksum(entries, 0);
+          }));
       consumer.assign(List.of(T0));
 
       Exception e = assertThrows(CorruptDataException.class, () -> consumer.poll(LONG));

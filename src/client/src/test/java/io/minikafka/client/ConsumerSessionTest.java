@@ -39,9 +39,8 @@ class ConsumerSessionTest {
     List<FakeServer.Request> before = server.received(Api.FETCH);
     var answers =
         before.getLast().as(Fetch.RequestV2.class).request().partitions().stream()
-            .map(
-                one ->
-                    new Fetch.Answer(one.topic(), one.partition(), 0, 0, 0, 1, 0, 0, Bytes.EMPTY))
+            .map(one ->
+                new Fetch.Answer(one.topic(), one.partition(), 0, 0, 0, 1, 0, 0, Bytes.EMPTY))
             .toList();
     before.getLast().reply(new Fetch.ResponseV2(session, answers));
     server.pollUntilFetched(consumer, before.size() + 1);

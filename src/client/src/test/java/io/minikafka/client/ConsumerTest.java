@@ -158,9 +158,8 @@ class ConsumerTest {
         Consumer consumer = consumer(server)) {
       consumer.assign(List.of(T0));
       CompletableFuture<Void> polled =
-          CompletableFuture.runAsync(
-              () ->
-                  assertThrows(WakeupException.class, () -> consumer.poll(Duration.ofMinutes(5))));
+          CompletableFuture.runAsync(() ->
+              assertThrows(WakeupException.class, () -> consumer.poll(Duration.ofMinutes(5))));
       server.awaitReceived(Api.FETCH, 1);
 
       consumer.wakeup();
@@ -191,9 +190,8 @@ class ConsumerTest {
         Consumer consumer = consumer(server)) {
       consumer.assign(List.of(T0));
       CompletableFuture<Void> polled =
-          CompletableFuture.runAsync(
-              () ->
-                  assertThrows(WakeupException.class, () -> consumer.poll(Duration.ofMinutes(5))));
+          CompletableFuture.runAsync(() ->
+              assertThrows(WakeupException.class, () -> consumer.poll(Duration.ofMinutes(5))));
       server.awaitReceived(Api.FETCH, 1);
 
       assertThrows(ConcurrentModificationException.class, () -> consumer.position(T0));

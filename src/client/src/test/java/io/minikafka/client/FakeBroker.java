@@ -29,10 +29,9 @@ final class FakeBroker {
           .collect(groupingBy(Call::api, summarizingInt(Call::version)))
           .entrySet()
           .stream()
-          .map(
-              api ->
-                  new Hello.ApiVersions(
-                      api.getKey().code(), api.getValue().getMin(), api.getValue().getMax()))
+          .map(api ->
+              new Hello.ApiVersions(
+                  api.getKey().code(), api.getValue().getMin(), api.getValue().getMax()))
           .toList();
 
   private final FakeServer server;

@@ -78,11 +78,10 @@ final class FakeCoordinator {
 
   private List<JoinGroup.Granted> granted(Member member) {
     List<JoinGroup.Granted> all = new ArrayList<>();
-    member.list.forEach(
-        (partition, grant) -> {
-          PartitionId id = server.key(partition.topic(), partition.partition());
-          all.add(new JoinGroup.Granted(id.topicId(), id.partition(), grant));
-        });
+    member.list.forEach((partition, grant) -> {
+      PartitionId id = server.key(partition.topic(), partition.partition());
+      all.add(new JoinGroup.Granted(id.topicId(), id.partition(), grant));
+    });
     return all;
   }
 
@@ -195,9 +194,8 @@ final class FakeCoordinator {
       boolean all = written.size() == answers.size();
       if (all) {
         group.committed.putAll(written);
-        written.forEach(
-            (partition, offset) ->
-                group.happened("commit %s=%d".formatted(partition, offset.offset())));
+        written.forEach((partition, offset) ->
+            group.happened("commit %s=%d".formatted(partition, offset.offset())));
       } else {
         group.happened("refused commit");
       }

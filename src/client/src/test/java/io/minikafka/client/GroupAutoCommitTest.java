@@ -174,11 +174,10 @@ class GroupAutoCommitTest {
         Thread user =
             Thread.ofPlatform()
                 .daemon()
-                .start(
-                    () -> {
-                      member.consumer.unsubscribe();
-                      interrupted.set(Thread.interrupted());
-                    });
+                .start(() -> {
+                  member.consumer.unsubscribe();
+                  interrupted.set(Thread.interrupted());
+                });
         committing.await();
         user.interrupt();
         member.consumer.wakeup();

@@ -155,11 +155,10 @@ class GroupLeaseTest {
         server.group.fallSilent();
         timers.advanceMs(SESSION_MS);
         server.group.speak();
-        server.group.await(
-            () -> {
-              server.group.release(only(server));
-              return member.consumer.groupMember().orElseThrow().joined();
-            });
+        server.group.await(() -> {
+          server.group.release(only(server));
+          return member.consumer.groupMember().orElseThrow().joined();
+        });
 
         member.lookUntil(() -> member.read.size() == 20);
 

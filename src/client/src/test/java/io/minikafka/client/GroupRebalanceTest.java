@@ -165,16 +165,15 @@ class GroupRebalanceTest {
     try (FakeServer server = new FakeServer().topic("t", 1)) {
       try (GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
         CompletableFuture<Void> letGo =
-            CompletableFuture.runAsync(
-                () -> {
-                  server.group.take(server.group.members().getFirst(), T0);
-                  try {
-                    server.group.awaitEvent("let go t-0");
-                  } catch (InterruptedException e) {
-                    throw new AssertionError(e);
-                  }
-                  member.consumer.wakeup();
-                });
+            CompletableFuture.runAsync(() -> {
+              server.group.take(server.group.members().getFirst(), T0);
+              try {
+                server.group.awaitEvent("let go t-0");
+              } catch (InterruptedException e) {
+                throw new AssertionError(e);
+              }
+              member.consumer.wakeup();
+            });
 
         assertThrows(WakeupException.class, () -> member.consumer.poll(Duration.ofMinutes(10)));
 

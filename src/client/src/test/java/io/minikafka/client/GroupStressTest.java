@@ -58,11 +58,10 @@ class GroupStressTest {
       }
       long end = written;
       // Quiet: what nobody has is given to somebody, and all is read and committed.
-      server.group.await(
-          () -> {
-            giveFree(server);
-            return isThrough(server, end);
-          });
+      server.group.await(() -> {
+        giveFree(server);
+        return isThrough(server, end);
+      });
       over = true;
       for (Thread member : members) {
         member.join();

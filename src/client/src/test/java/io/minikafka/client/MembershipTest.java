@@ -12,10 +12,9 @@ class MembershipTest {
   /** The names of the threads that run it; virtual ones are not among those the JVM lists. */
   private static List<String> threads() {
     return Thread.getAllStackTraces().entrySet().stream()
-        .filter(
-            entry ->
-                Arrays.stream(entry.getValue())
-                    .anyMatch(frame -> frame.getClassName().equals(Membership.class.getName())))
+        .filter(entry ->
+            Arrays.stream(entry.getValue())
+                .anyMatch(frame -> frame.getClassName().equals(Membership.class.getName())))
         .map(entry -> entry.getKey().getName().replaceAll("[0-9]+$", ""))
         .toList();
   }

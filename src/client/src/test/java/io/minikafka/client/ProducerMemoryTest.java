@@ -220,11 +220,10 @@ class ProducerMemoryTest {
       Thread sender =
           Thread.ofPlatform()
               .daemon()
-              .start(
-                  () ->
-                      producer
-                          .send(record("x".repeat(4 * RECORD_BYTES - Entry.PLAIN_OVERHEAD_BYTES)))
-                          .thenAccept(large::complete));
+              .start(() ->
+                  producer
+                      .send(record("x".repeat(4 * RECORD_BYTES - Entry.PLAIN_OVERHEAD_BYTES)))
+                      .thenAccept(large::complete));
       while (sender.getState() != Thread.State.TIMED_WAITING) {
         Thread.onSpinWait();
       }

@@ -60,12 +60,10 @@ class ProducerOutcomeTest {
 
   private static boolean isOfARequest() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(
-                    frame ->
-                        frame.getClassName().equals(Connection.class.getName())
-                            && frame.getMethodName().equals("call")));
+        .walk(frames ->
+            frames.anyMatch(frame ->
+                frame.getClassName().equals(Connection.class.getName())
+                    && frame.getMethodName().equals("call")));
   }
 
   @Test

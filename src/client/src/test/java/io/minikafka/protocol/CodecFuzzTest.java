@@ -34,37 +34,35 @@ class CodecFuzzTest {
 
   @Test
   void randomBytesDecodeOrAreMalformed() {
-    forEachSeed(
-        (seed, random) -> {
-          byte[] bytes = new byte[random.nextInt(200)];
-          random.nextBytes(bytes);
-          // Mostly small numbers: they get further than counts of billions.
-          for (int i = 0; i < bytes.length; i++) {
-            if (random.nextInt(3) > 0) {
-              bytes[i] = (byte) random.nextInt(3);
-            }
-          }
-          for (Codec<?> codec : codecs()) {
-            read(codec, bytes, seed);
-          }
-        });
+    forEachSeed((seed, random) -> {
+      byte[] bytes = new byte[random.nextInt(200)];
+      random.nextBytes(bytes);
+      // Mostly small numbers: they get further than counts of billions.
+      for (int i = 0; i < bytes.length; i++) {
+        if (random.nextInt(3) > 0) {
+          bytes[i] = (byte) random.nextInt(3);
+        }
+      }
+      for (Codec<?> codec : codecs()) {
+        read(codec, bytes, seed);
+      }
+    });
   }
 
   @Test
   void corruptMessagesDecodeOrAreMalformed() {
-    forEachSeed(
-        (seed, random) -> {
-          for (Example<?> example : FrameExamples.ALL) {
-            byte[] bytes = body(example);
-            if (bytes.length == 0) {
-              continue;
-            }
-            for (int flips = random.nextInt(1, 4); flips > 0; flips--) {
-              bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-            }
-            read(example.codec(), bytes, seed);
-          }
-        });
+    forEachSeed((seed, random) -> {
+      for (Example<?> example : FrameExamples.ALL) {
+        byte[] bytes = body(example);
+        if (bytes.length == 0) {
+          continue;
+        }
+        for (int flips = random.nextInt(1, 4); flips > 0; flips--) {
+          bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+        }
+        read(example.codec(), bytes, seed);
+      }
+    });
   }
 
   @Test

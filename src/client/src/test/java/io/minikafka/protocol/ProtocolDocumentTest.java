@@ -31,9 +31,8 @@ class ProtocolDocumentTest {
   void theTableOfApisMatchesTheCode() {
     assertEquals(
         Arrays.stream(Api.values())
-            .map(
-                api ->
-                    "%d %s %d to %d".formatted(api.code(), api, api.minVersion(), api.maxVersion()))
+            .map(api ->
+                "%d %s %d to %d".formatted(api.code(), api, api.minVersion(), api.maxVersion()))
             .collect(Collectors.joining("\n")),
         Tables.behind(document, "## APIs").stream()
             .map(row -> String.join(" ", row))

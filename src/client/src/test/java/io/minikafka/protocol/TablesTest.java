@@ -29,12 +29,11 @@ class TablesTest {
         Optional<Call<?, ?>> call = Calls.of(api, version);
         assertEquals(served, call.isPresent(), api + " v" + version);
         int wanted = version;
-        call.ifPresent(
-            found -> {
-              assertEquals(api, found.api());
-              assertEquals(wanted, found.version());
-              assertEquals(api + " v" + wanted, found.toString());
-            });
+        call.ifPresent(found -> {
+          assertEquals(api, found.api());
+          assertEquals(wanted, found.version());
+          assertEquals(api + " v" + wanted, found.toString());
+        });
       }
     }
   }

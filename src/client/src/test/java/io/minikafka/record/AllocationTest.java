@@ -29,12 +29,11 @@ class AllocationTest {
   @Test
   void buildingABatchAllocatesNothingForARecord() {
     BatchBuilder builder = new BatchBuilder(1 << 18);
-    assertFew(
-        () -> {
-          builder.clear();
-          append(builder);
-          return builder.count();
-        });
+    assertFew(() -> {
+      builder.clear();
+      append(builder);
+      return builder.count();
+    });
   }
 
   private Bytes batch(BatchBuilder builder) {

@@ -22,20 +22,19 @@ class BatchFuzzTest {
   @Test
   void corruptBatchesOfVersion1AreRefusedOrReadable() {
     int[] accepted = {0};
-    forEachSeed(
-        random -> {
-          List<byte[]> records = records(random, BatchCheckTest.someRecords());
-          byte[] batch = BatchCheckTest.version1(records.toArray(byte[][]::new));
-          byte[] damaged = damaged(batch, random, 96);
-          byte[] before = damaged.clone();
-          switch (BatchCheck.version1(Bytes.of(damaged))) {
-            case CheckedBatch checked -> {
-              accepted[0]++;
-              readable(checked);
-            }
-            case BatchCheck.Refused refused -> assertArrayEquals(before, damaged);
-          }
-        });
+    forEachSeed(random -> {
+      List<byte[]> records = records(random, BatchCheckTest.someRecords());
+      byte[] batch = BatchCheckTest.version1(records.toArray(byte[][]::new));
+      byte[] damaged = damaged(batch, random, 96);
+      byte[] before = damaged.clone();
+      switch (BatchCheck.version1(Bytes.of(damaged))) {
+        case CheckedBatch checked -> {
+          accepted[0]++;
+          readable(checked);
+        }
+        case BatchCheck.Refused refused -> assertArrayEquals(before, damaged);
+      }
+    });
     // Damage that was no damage happens; if it never did, the test would not test acceptance.
     assertEquals(true, accepted[0] > 0 || System.getProperty("seed") != null);
   }
@@ -43,32 +42,30 @@ class BatchFuzzTest {
   @Test
   void corruptBatchesOfVersion0AreRefusedOrReadable() {
     int[] accepted = {0};
-    forEachSeed(
-        random -> {
-          List<byte[]> records = records(random, BatchCheckTest.someRecords().subList(0, 2));
-          byte[] batch = Raw.join(records.toArray(byte[][]::new));
-          int count = random.nextInt(8) == 0 ? random.nextInt() : records.size();
-          if (BatchCheckTest.version0(damaged(batch, random, 0), count)
-              instanceof CheckedBatch checked) {
-            accepted[0]++;
-            assertEquals(count, checked.span());
-            readable(checked);
-          }
-        });
+    forEachSeed(random -> {
+      List<byte[]> records = records(random, BatchCheckTest.someRecords().subList(0, 2));
+      byte[] batch = Raw.join(records.toArray(byte[][]::new));
+      int count = random.nextInt(8) == 0 ? random.nextInt() : records.size();
+      if (BatchCheckTest.version0(damaged(batch, random, 0), count)
+          instanceof CheckedBatch checked) {
+        accepted[0]++;
+        assertEquals(count, checked.span());
+        readable(checked);
+      }
+    });
     assertEquals(true, accepted[0] > 0 || System.getProperty("seed") != null);
   }
 
   @Test
   void garbageIsRefused() {
-    forEachSeed(
-        random -> {
-          byte[] bytes = new byte[random.nextInt(300)];
-          random.nextBytes(bytes);
-          assertEquals(BatchCheck.Refused.class, BatchCheck.version1(Bytes.of(bytes)).getClass());
-          assertEquals(
-              BatchCheck.Refused.class,
-              BatchCheckTest.version0(bytes, random.nextInt(1, 4)).getClass());
-        });
+    forEachSeed(random -> {
+      byte[] bytes = new byte[random.nextInt(300)];
+      random.nextBytes(bytes);
+      assertEquals(BatchCheck.Refused.class, BatchCheck.version1(Bytes.of(bytes)).getClass());
+      assertEquals(
+          BatchCheck.Refused.class,
+          BatchCheckTest.version0(bytes, random.nextInt(1, 4)).getClass());
+    });
   }
 
   /** Stamps what was accepted, as an append does, and reads it back. */

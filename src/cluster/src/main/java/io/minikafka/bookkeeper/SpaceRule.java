@@ -42,17 +42,16 @@ record SpaceRule(
   Space space() {
     Map<BookieId, Long> limits = new HashMap<>();
     Map<BookieId, Long> spare = new HashMap<>();
-    writable.forEach(
-        (node, volume) -> {
-          long totalBytes = volume.getTotalDiskSpace();
-          long limit =
-              FreeSpacePlacement.bytesBelow(LIMIT_PERCENT, new BookieInfo(totalBytes, totalBytes));
-          limits.put(node, limit);
-          // A refilling node's volume does not show its data yet.
-          long left =
-              Math.min(FreeSpacePlacement.bytesBelow(LIMIT_PERCENT, volume), limit - heldBy(node));
-          spare.put(node, Math.max(0, left));
-        });
+    writable.forEach((node, volume) -> {
+      long totalBytes = volume.getTotalDiskSpace();
+      long limit =
+          FreeSpacePlacement.bytesBelow(LIMIT_PERCENT, new BookieInfo(totalBytes, totalBytes));
+      limits.put(node, limit);
+      // A refilling node's volume does not show its data yet.
+      long left =
+          Math.min(FreeSpacePlacement.bytesBelow(LIMIT_PERCENT, volume), limit - heldBy(node));
+      spare.put(node, Math.max(0, left));
+    });
     long freeBytes = fittingAfterRepair(spare, stored) - recentBytes;
     return new Space(Math.max(0, freeBytes), fittingAfterRepair(limits, Map.of()), reserveBytes());
   }

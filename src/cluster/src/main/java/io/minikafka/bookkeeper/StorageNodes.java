@@ -88,11 +88,10 @@ public final class StorageNodes {
       Map<String, Capacity> volumes = volumes(states);
       // Read last: a wiped node marks itself before it registers.
       List<String> refilling = znodes.children(Peer.REFILLING_PATH);
-      states.replaceAll(
-          (id, state) ->
-              !volumes.containsKey(id)
-                  ? State.MISSING
-                  : refilling.contains(id) ? State.REFILLING : state);
+      states.replaceAll((id, state) ->
+          !volumes.containsKey(id)
+              ? State.MISSING
+              : refilling.contains(id) ? State.REFILLING : state);
       List<String> notices = markUnready(states, nowMs);
       notices.addAll(notices(refilling));
       return status(states, volumes, znodes.text(Peer.VOTERS_PATH).map(Peer::parseAll), notices);
@@ -159,19 +158,18 @@ public final class StorageNodes {
     MissingCopies copies = missingCopies(states);
     List<StorageNodeStatus> nodes = new ArrayList<>();
     bookieIds.clear();
-    states.forEach(
-        (id, state) -> {
-          Optional<Peer> peer = voters.flatMap(_ -> Peer.ofBookie(id));
-          String address = peer.map(Peer::toString).orElse(id);
-          bookieIds.put(address, id);
-          nodes.add(
-              new StorageNodeStatus(
-                  address,
-                  state,
-                  peer.filter(voters.orElse(List.of())::contains).isPresent(),
-                  Optional.ofNullable(volumes.get(id)),
-                  copies.byBookie.getOrDefault(id, LedgerTotal.NONE)));
-        });
+    states.forEach((id, state) -> {
+      Optional<Peer> peer = voters.flatMap(_ -> Peer.ofBookie(id));
+      String address = peer.map(Peer::toString).orElse(id);
+      bookieIds.put(address, id);
+      nodes.add(
+          new StorageNodeStatus(
+              address,
+              state,
+              peer.filter(voters.orElse(List.of())::contains).isPresent(),
+              Optional.ofNullable(volumes.get(id)),
+              copies.byBookie.getOrDefault(id, LedgerTotal.NONE)));
+    });
     return new StorageStatus(
         nodes,
         copies.underReplicated,
@@ -192,12 +190,11 @@ public final class StorageNodes {
   /** Asks each registered node, because a registration outlasts its process by a few seconds. */
   private Map<String, Capacity> volumes(Map<String, State> states) throws IOException {
     Map<String, CompletableFuture<Optional<BookieInfo>>> requests = new HashMap<>();
-    states.forEach(
-        (id, state) -> {
-          if (state != State.MISSING) {
-            requests.put(id, BookieSpace.request(client, BookieId.parse(id)));
-          }
-        });
+    states.forEach((id, state) -> {
+      if (state != State.MISSING) {
+        requests.put(id, BookieSpace.request(client, BookieId.parse(id)));
+      }
+    });
     Map<String, Capacity> volumes = new HashMap<>();
     for (var request : requests.entrySet()) {
       Calls.await(request.getValue(), options.callTimeoutMs())

@@ -98,20 +98,18 @@ public final class ClusterClock implements InstantSource {
   public SortedMap<String, Long> followServer(ClockSample own, Map<String, NodeReport> brokers) {
     originMs = own.serverMs() - own.monotonicMs();
     SortedMap<String, Long> offsets = new TreeMap<>();
-    brokers.forEach(
-        (name, report) ->
-            report.clock().ifPresent(one -> offsets.put(name, one.wallMs() - one.serverMs())));
+    brokers.forEach((name, report) ->
+        report.clock().ifPresent(one -> offsets.put(name, one.wallMs() - one.serverMs())));
     return offsets;
   }
 
   private static SortedMap<String, Long> readings(ClockSample own, Map<String, NodeReport> nodes) {
     SortedMap<String, Long> readings = new TreeMap<>();
-    nodes.forEach(
-        (name, report) ->
-            report
-                .clock()
-                .filter(own::isComparableTo)
-                .ifPresent(sample -> readings.put(name, sample.wallMsAt(own))));
+    nodes.forEach((name, report) ->
+        report
+            .clock()
+            .filter(own::isComparableTo)
+            .ifPresent(sample -> readings.put(name, sample.wallMsAt(own))));
     return readings;
   }
 

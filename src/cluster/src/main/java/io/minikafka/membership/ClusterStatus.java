@@ -175,9 +175,8 @@ public record ClusterStatus(
           .forEach(one -> problems.add("standby %s: %s".formatted(one.address(), one.reason())));
     }
     impairedLeader()
-        .ifPresent(
-            leader ->
-                problems.addFirst("leader %s: %s".formatted(leader.address(), leader.reason())));
+        .ifPresent(leader ->
+            problems.addFirst("leader %s: %s".formatted(leader.address(), leader.reason())));
     return problems;
   }
 

@@ -47,11 +47,9 @@ public record SettingsRules(SharedSettings own, String address) {
       return Optional.empty();
     }
     return awaitedBroker(stored, others)
-        .map(
-            broker ->
-                "its settings differ from the cluster's in %s; use the cluster's values, or start %s with these too. To force the change, even if it deletes data or weakens security, restart this broker with minikafka.cluster.settings-version=%d (Helm: cluster.settingsVersion)"
-                    .formatted(
-                        String.join(", ", different), broker, stored.settings().version() + 1));
+        .map(broker ->
+            "its settings differ from the cluster's in %s; use the cluster's values, or start %s with these too. To force the change, even if it deletes data or weakens security, restart this broker with minikafka.cluster.settings-version=%d (Helm: cluster.settingsVersion)"
+                .formatted(String.join(", ", different), broker, stored.settings().version() + 1));
   }
 
   public boolean overrides(StoredSettings stored) {

@@ -58,10 +58,8 @@ public record SharedSettings(long version, Map<String, String> values) {
   /** Both values of each difference, for the log. Empty if there is none. */
   public String describeDifferences(SharedSettings stored) {
     return differentFrom(stored).stream()
-        .map(
-            name ->
-                "%s is %s here and %s in the cluster"
-                    .formatted(name, show(name), stored.show(name)))
+        .map(name ->
+            "%s is %s here and %s in the cluster".formatted(name, show(name), stored.show(name)))
         .collect(joining("; "));
   }
 
@@ -72,11 +70,10 @@ public record SharedSettings(long version, Map<String, String> values) {
   /** Whether every difference keeps more records, offsets, recovery points or audit events. */
   boolean keepsMoreThan(SharedSettings stored) {
     return differentFrom(stored).stream()
-        .allMatch(
-            name ->
-                name.equals(AUDIT)
-                    ? "true".equals(values.get(name))
-                    : RETENTION_DEFAULTS.containsKey(name) && limit(name) >= stored.limit(name));
+        .allMatch(name ->
+            name.equals(AUDIT)
+                ? "true".equals(values.get(name))
+                : RETENTION_DEFAULTS.containsKey(name) && limit(name) >= stored.limit(name));
   }
 
   private long limit(String name) {

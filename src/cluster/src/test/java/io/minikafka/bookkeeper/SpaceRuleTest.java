@@ -150,9 +150,8 @@ class SpaceRuleTest {
     fill();
     long total = stored.values().stream().mapToLong(Long::longValue).sum();
     assertTrue(total > space().totalBytes() * 3 / 4, total + " of " + space());
-    writable.forEach(
-        (node, volume) ->
-            assertTrue(FreeSpacePlacement.bytesBelow(85, volume) >= 0, node + ": " + volume));
+    writable.forEach((node, volume) ->
+        assertTrue(FreeSpacePlacement.bytesBelow(85, volume) >= 0, node + ": " + volume));
   }
 
   private void fill() throws Exception {

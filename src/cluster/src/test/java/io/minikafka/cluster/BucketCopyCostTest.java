@@ -87,13 +87,12 @@ class BucketCopyCostTest {
   void aCrashBeforeAnyWriteOfAMergeLosesNothing() throws IOException {
     write(760);
     List<MemoryBucket> crashes = new ArrayList<>();
-    bucket.hook(
-        (operation, _) -> {
-          if (operation == Operation.PUT) {
-            crashes.add(bucket.copy());
-          }
-          return MemoryBucket.Fault.NONE;
-        });
+    bucket.hook((operation, _) -> {
+      if (operation == Operation.PUT) {
+        crashes.add(bucket.copy());
+      }
+      return MemoryBucket.Fault.NONE;
+    });
     leader.advance(300_000);
     assertEquals(4, crashes.size());
     for (MemoryBucket crashed : crashes) {
@@ -186,11 +185,10 @@ class BucketCopyCostTest {
 
   private static AtomicInteger countDownloads(MemoryBucket client) {
     AtomicInteger count = new AtomicInteger();
-    client.hook(
-        (operation, key) -> {
-          count.addAndGet(operation == Operation.GET && key.startsWith("entries/") ? 1 : 0);
-          return MemoryBucket.Fault.NONE;
-        });
+    client.hook((operation, key) -> {
+      count.addAndGet(operation == Operation.GET && key.startsWith("entries/") ? 1 : 0);
+      return MemoryBucket.Fault.NONE;
+    });
     return count;
   }
 }

@@ -110,11 +110,10 @@ class DiskModelTest {
       case 7 -> act(s -> s.disk.rename(s.root.resolve(path), s.root.resolve(other)));
       case 8 -> act(s -> s.disk.link(s.root.resolve(path), s.root.resolve(other)));
       case 9 ->
-          act(
-              s ->
-                  s.disk.delete(
-                      s.root.resolve(
-                          s.disk.isDirectory(s.root.resolve(path).getParent()) ? path : "none")));
+          act(s ->
+              s.disk.delete(
+                  s.root.resolve(
+                      s.disk.isDirectory(s.root.resolve(path).getParent()) ? path : "none")));
       case 10 -> s -> s.disk.list(s.root.resolve(path).getParent());
       case 11 -> s -> s.disk.isRegularFile(s.root.resolve(path)) + " " + size(s, path);
       default -> anyCallOnHandle(random, random.nextInt(handles), handles);

@@ -265,12 +265,11 @@ class FailoverSimulationTest {
     SimBroker old = new SimBroker(storage);
     put(old.replica.takeOver(), DATA.resolve("before"), bytes(1, 10));
     SimBroker next = new SimBroker(storage);
-    next.client.observe(
-        step -> {
-          if (step.equals("after create")) {
-            old.advance(0);
-          }
-        });
+    next.client.observe(step -> {
+      if (step.equals("after create")) {
+        old.advance(0);
+      }
+    });
     assertThrows(IOException.class, next.replica::takeOver);
     next.client.observe(_ -> {});
     assertEquals(bytes(1, 10), contents(next.replica.takeOver(), DATA).get("before"));
@@ -285,13 +284,12 @@ class FailoverSimulationTest {
       LeaderScript leader = new LeaderScript(new SimBroker(storage), seed, SMALL_WRITES);
       AtomicInteger left = new AtomicInteger(step);
       AtomicReference<String> failed = new AtomicReference<>();
-      leader.run(
-          name -> {
-            if (left.getAndDecrement() == 0) {
-              failed.set(name);
-              throw new IOException("connection loss");
-            }
-          });
+      leader.run(name -> {
+        if (left.getAndDecrement() == 0) {
+          failed.set(name);
+          throw new IOException("connection loss");
+        }
+      });
       if (failed.get() == null) {
         break;
       }
@@ -395,16 +393,15 @@ class FailoverSimulationTest {
     List<String> acknowledged = new ArrayList<>(List.of("before"));
     SimBroker paused = cluster.standby();
     AtomicInteger left = new AtomicInteger(step);
-    paused.observe.accept(
-        _ -> {
-          if (left.getAndDecrement() == 0) {
-            SimBroker leader = third ? cluster.standby() : first;
-            Disk disk = third ? leader.replica.takeOver() : firstDisk;
-            tryPut(disk, "during", acknowledged);
-            leader.snapshot();
-            tryPut(disk, "late", acknowledged);
-          }
-        });
+    paused.observe.accept(_ -> {
+      if (left.getAndDecrement() == 0) {
+        SimBroker leader = third ? cluster.standby() : first;
+        Disk disk = third ? leader.replica.takeOver() : firstDisk;
+        tryPut(disk, "during", acknowledged);
+        leader.snapshot();
+        tryPut(disk, "late", acknowledged);
+      }
+    });
     try {
       tryPut(paused.replica.takeOver(), "after", acknowledged);
     } catch (IOException e) {
@@ -542,13 +539,12 @@ class FailoverSimulationTest {
     SimBroker standby = cluster.standby();
     List<String> steps = new ArrayList<>();
     AtomicReference<AssertionError> first = new AtomicReference<>();
-    leader.run(
-        step -> {
-          steps.add(step);
-          // Kept for later, because a future would swallow it.
-          check(first, () -> leader.assertRecoverable(cluster.afterCrash()));
-          check(first, standby::catchUp);
-        });
+    leader.run(step -> {
+      steps.add(step);
+      // Kept for later, because a future would swallow it.
+      check(first, () -> leader.assertRecoverable(cluster.afterCrash()));
+      check(first, standby::catchUp);
+    });
     check(first, () -> leader.assertRecoverable(contents(standby.replica.takeOver(), DATA)));
     if (first.get() != null) {
       throw first.get();
@@ -581,22 +577,20 @@ class FailoverSimulationTest {
           };
       old.broker.hideFencingFromHeartbeats(true);
       Work crash = () -> old.assertRecoverable(withoutNew(cluster.afterCrash()));
-      next.observe.accept(
-          name -> {
-            if (name.matches("after (compareAndSet|delete)")) {
-              check(first, crash);
-            }
-          });
-      old.run(
-          name -> {
-            if (left.get() < 0 && name.equals("after delete")) {
-              lateDeletions.incrementAndGet();
-              check(first, crash);
-            }
-            if (left.getAndDecrement() == 0) {
-              check(first, takeOver);
-            }
-          });
+      next.observe.accept(name -> {
+        if (name.matches("after (compareAndSet|delete)")) {
+          check(first, crash);
+        }
+      });
+      old.run(name -> {
+        if (left.get() < 0 && name.equals("after delete")) {
+          lateDeletions.incrementAndGet();
+          check(first, crash);
+        }
+        if (left.getAndDecrement() == 0) {
+          check(first, takeOver);
+        }
+      });
       if (first.get() != null) {
         throw first.get();
       }

@@ -158,13 +158,12 @@ class LateSnapshotTest {
     put(disk, segment("offsets/0", 0), ByteBuffer.allocate(0));
     put(disk, SEGMENT, bytes(1, COPY_BYTES));
     var _ = replication.maxUnflushedBytes();
-    client.observe(
-        step -> {
-          if (step.equals("after list") && !isCopying) {
-            // Maintenance checks the schedule once a second.
-            leader.clock.advance(10_000);
-          }
-        });
+    client.observe(step -> {
+      if (step.equals("after list") && !isCopying) {
+        // Maintenance checks the schedule once a second.
+        leader.clock.advance(10_000);
+      }
+    });
     leader.advance(1_000);
     assertTrue(isCopying);
     assertEquals(List.of(), leader.fatal);

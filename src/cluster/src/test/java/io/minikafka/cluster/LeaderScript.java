@@ -46,11 +46,10 @@ final class LeaderScript {
 
   /** Runs to the end, or until the leader fails. The observer sees its calls to storage. */
   void run(MemoryStorage.Observer observer) {
-    broker.observe.accept(
-        step -> {
-          observer.on(step);
-          changeIfInBackground();
-        });
+    broker.observe.accept(step -> {
+      observer.on(step);
+      changeIfInBackground();
+    });
     try {
       for (int round = 0; round < SNAPSHOTS; round++) {
         for (int i = 0; i < CHANGES_PER_SNAPSHOT; i++) {

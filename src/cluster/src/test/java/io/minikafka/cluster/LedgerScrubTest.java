@@ -344,10 +344,9 @@ class LedgerScrubTest {
     PartitionStore other = logs.open(new PartitionId(ID.topicId(), 1), LogBench.storeSettings());
     try (LogBench batches = new LogBench(unused)) {
       batches.append(log, "first");
-      leader.client.observe(
-          _ -> {
-            throw new IOException("no node responds");
-          });
+      leader.client.observe(_ -> {
+        throw new IOException("no node responds");
+      });
       batches.append(log, "second");
     }
     log.flush(1);

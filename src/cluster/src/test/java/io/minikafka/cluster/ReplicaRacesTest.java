@@ -60,13 +60,12 @@ class ReplicaRacesTest {
       Future<?> confirmations = repeat(client::releaseOne);
       // The standby must see every root record, however fast this clock runs.
       Future<?> clock =
-          repeat(
-              () -> {
-                while (!standby.catchUp()) {
-                  Thread.onSpinWait();
-                }
-                timers.advanceMs(250);
-              });
+          repeat(() -> {
+            while (!standby.catchUp()) {
+              Thread.onSpinWait();
+            }
+            timers.advanceMs(250);
+          });
       List<Future<Map<String, ByteBuffer>>> writers = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
         int seed = i;
@@ -101,14 +100,13 @@ class ReplicaRacesTest {
   }
 
   private Future<?> repeat(Step step) {
-    return threads.submit(
-        () -> {
-          while (!done.get()) {
-            step.run();
-            LockSupport.parkNanos(100_000);
-          }
-          return null;
-        });
+    return threads.submit(() -> {
+      while (!done.get()) {
+        step.run();
+        LockSupport.parkNanos(100_000);
+      }
+      return null;
+    });
   }
 
   private Map<String, ByteBuffer> write(Disk disk, Path directory, long seed) throws IOException {

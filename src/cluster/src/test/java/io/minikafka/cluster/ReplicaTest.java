@@ -132,12 +132,11 @@ class ReplicaTest {
     for (int step = 0; step < 40; step++) {
       SimBroker standby = new SimBroker(storage.copy());
       AtomicInteger left = new AtomicInteger(step);
-      standby.client.observe(
-          _ -> {
-            if (left.getAndDecrement() == 0) {
-              throw new IOException("connection loss");
-            }
-          });
+      standby.client.observe(_ -> {
+        if (left.getAndDecrement() == 0) {
+          throw new IOException("connection loss");
+        }
+      });
       Disk taken;
       try {
         standby.catchUp();
@@ -279,10 +278,9 @@ class ReplicaTest {
   void aFailedRemoteReadThrowsAndIsFatalOnlyDuringRecovery() throws IOException {
     leadWithSegments(2);
     leader.snapshot();
-    leader.client.observe(
-        _ -> {
-          throw new IOException("no storage node responds");
-        });
+    leader.client.observe(_ -> {
+      throw new IOException("no storage node responds");
+    });
     DiskFile file = disk.open(segment("t/0", 0), Disk.Mode.READ);
     assertThrows(IOException.class, () -> read(file));
     assertEquals(List.of(), leader.fatal);
@@ -354,12 +352,11 @@ class ReplicaTest {
   @Test
   void aSnapshotThatKeepsFailingLeavesNoCopiesBehind() throws IOException {
     leadWithSegments(1);
-    leader.client.observe(
-        step -> {
-          if (step.equals("before list")) {
-            throw new IOException("connection loss");
-          }
-        });
+    leader.client.observe(step -> {
+      if (step.equals("before list")) {
+        throw new IOException("connection loss");
+      }
+    });
     for (int i = 0; i < 10; i++) {
       leader.snapshot();
     }

@@ -56,11 +56,10 @@ class SnapshotCostTest {
                 hasBucket,
                 SMALLEST));
     disk = leader.replica.takeOver();
-    leader.client.observe(
-        _ -> {
-          writtenBytes += Math.max(0, storage.usedBytes() - usedBytes);
-          usedBytes = storage.usedBytes();
-        });
+    leader.client.observe(_ -> {
+      writtenBytes += Math.max(0, storage.usedBytes() - usedBytes);
+      usedBytes = storage.usedBytes();
+    });
   }
 
   @AfterEach

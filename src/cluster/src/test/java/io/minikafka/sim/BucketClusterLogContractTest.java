@@ -15,9 +15,8 @@ class BucketClusterLogContractTest extends PartitionStoreContract {
   /** A failure of the bucket itself would be retried. */
   @Override
   void failNextFsync() {
-    bucket.hook(
-        (_, _) -> {
-          throw new IOException("fenced");
-        });
+    bucket.hook((_, _) -> {
+      throw new IOException("fenced");
+    });
   }
 }

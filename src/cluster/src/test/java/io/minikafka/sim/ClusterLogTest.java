@@ -269,11 +269,10 @@ class ClusterLogTest {
     byte[] replicated = backup();
 
     bench =
-        new StoreBench(
-            process -> {
-              restore(process.disk, replicated);
-              return Stack.local().open(process);
-            });
+        new StoreBench(process -> {
+          restore(process.disk, replicated);
+          return Stack.local().open(process);
+        });
     assertEquals(offsets(200), all(bench.open()));
   }
 

@@ -89,10 +89,9 @@ class ClusterPointCostTest {
             baseline ->
                 CompletableFuture.completedFuture(
                     Result.done(
-                        assertDoesNotThrow(
-                            () ->
-                                directory.recoverySnapshot(
-                                    Map.of(StoreBench.ID.topicId(), "t"), baseline)))),
+                        assertDoesNotThrow(() ->
+                            directory.recoverySnapshot(
+                                Map.of(StoreBench.ID.topicId(), "t"), baseline)))),
             new ListedSegments(Set::of),
             new BucketBackup.Settings(MINUTE, 60 * MINUTE, 0, false),
             new BucketBackup.Dependencies(bench.clock, clock, Runnable::run));

@@ -93,18 +93,17 @@ final class ClusterStack implements Stack {
             return profile;
           }
         };
-    client.observe(
-        step -> {
-          steps.merge(step, 1, Integer::sum);
-          SimDisk local = (SimDisk) process.disk;
-          if (step.matches("before (append|create|close|fence|compareAndSet|delete)")) {
-            changes.add(local.operations());
-          }
-          local.countOperation(step);
-          if (step.equals(failing)) {
-            throw new IOException("no storage node responds");
-          }
-        });
+    client.observe(step -> {
+      steps.merge(step, 1, Integer::sum);
+      SimDisk local = (SimDisk) process.disk;
+      if (step.matches("before (append|create|close|fence|compareAndSet|delete)")) {
+        changes.add(local.operations());
+      }
+      local.countOperation(step);
+      if (step.equals(failing)) {
+        throw new IOException("no storage node responds");
+      }
+    });
     return takeOver(process, client, client);
   }
 

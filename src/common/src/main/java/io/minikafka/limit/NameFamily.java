@@ -96,12 +96,11 @@ public final class NameFamily {
   private static Optional<Map.Entry<String, Tally>> heaviestWord(
       Map<List<String>, Tally> byWords, int position) {
     Map<String, Tally> byWord = new HashMap<>();
-    byWords.forEach(
-        (words, tally) -> {
-          if (position < words.size()) {
-            byWord.merge(words.get(position), tally, Tally::plus);
-          }
-        });
+    byWords.forEach((words, tally) -> {
+      if (position < words.size()) {
+        byWord.merge(words.get(position), tally, Tally::plus);
+      }
+    });
     return byWord.entrySet().stream().max(Comparator.comparingLong(one -> one.getValue().weight));
   }
 

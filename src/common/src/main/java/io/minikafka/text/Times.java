@@ -71,11 +71,10 @@ public final class Times {
   public static long dueTimestamp(String text, Instant now) {
     return readDue(text, now)
         .filter(timestamp -> timestamp >= 0)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a time; use now, a duration after now (+90s, +30d) or a time with a zone (2027-01-31T12:00:00Z, 2027-01-31 09:00 [Europe/Berlin])"
-                        .formatted(text)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is not a time; use now, a duration after now (+90s, +30d) or a time with a zone (2027-01-31T12:00:00Z, 2027-01-31 09:00 [Europe/Berlin])"
+                    .formatted(text)));
   }
 
   private static Optional<Long> readDue(String text, Instant now) {

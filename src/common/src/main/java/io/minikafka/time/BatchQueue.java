@@ -47,10 +47,9 @@ public final class BatchQueue<T, R> {
     try {
       worker.execute(() -> run(process));
     } catch (RejectedExecutionException stopped) {
-      run(
-          _ -> {
-            throw stopped;
-          });
+      run(_ -> {
+        throw stopped;
+      });
     }
   }
 

@@ -77,13 +77,12 @@ public interface Audit {
         validateOnly,
         change ->
             call.get()
-                .thenApply(
-                    result -> {
-                      if (result instanceof Result.Done<T>(T value)) {
-                        change.applied(event -> describe.accept(event, value));
-                      }
-                      return result;
-                    }));
+                .thenApply(result -> {
+                  if (result instanceof Result.Done<T>(T value)) {
+                    change.applied(event -> describe.accept(event, value));
+                  }
+                  return result;
+                }));
   }
 
   /**

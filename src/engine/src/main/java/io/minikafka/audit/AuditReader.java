@@ -73,17 +73,16 @@ public record AuditReader(Topics topics, Audit audit, Executor executor) {
     for (Category category : Category.values()) {
       long end = category.partition < from.size() ? from.get(category.partition) : Long.MAX_VALUE;
       AuditTopic.partition(topics, category)
-          .map(
-              partition ->
-                  new ReverseScan(
-                      partition,
-                      end,
-                      filter.sinceMs,
-                      problem -> {
-                        if (problems.size() < MAX_PROBLEMS) {
-                          problems.add(problem);
-                        }
-                      }))
+          .map(partition ->
+              new ReverseScan(
+                  partition,
+                  end,
+                  filter.sinceMs,
+                  problem -> {
+                    if (problems.size() < MAX_PROBLEMS) {
+                      problems.add(problem);
+                    }
+                  }))
           .ifPresent(scans::add);
     }
     List<AuditEvent> events = new ArrayList<>();
@@ -119,10 +118,9 @@ public record AuditReader(Topics topics, Audit audit, Executor executor) {
         .flatMap(full -> new ReverseScan(full, full.snapshot().start() + 1, 0, _ -> {}).peek())
         .map(AuditEvent::time)
         .filter(oldest -> oldest.toEpochMilli() >= sinceMs)
-        .map(
-            oldest ->
-                "partition %d of the audit trail has reached its size limit (minikafka.audit.retention-bytes), and has no events before %s"
-                    .formatted(category.partition, oldest));
+        .map(oldest ->
+            "partition %d of the audit trail has reached its size limit (minikafka.audit.retention-bytes), and has no events before %s"
+                .formatted(category.partition, oldest));
   }
 
   /** Retention by size deletes a segment only if the rest still fills the limit. */

@@ -62,24 +62,22 @@ public final class AuditStartup {
   public void recordStart(String version, boolean restored) {
     Optional<AuditEvent> last = lastEvent(topics);
     gapReason(last, restored)
-        .ifPresent(
-            reason -> {
-              var gap =
-                  new EventDraft(Caller.BROKER, AuditAction.AUDIT_GAP, "").detail("reason", reason);
-              last.ifPresent(event -> gap.detail("from", event.time()));
-              var _ = trail.add(gap);
-            });
+        .ifPresent(reason -> {
+          var gap =
+              new EventDraft(Caller.BROKER, AuditAction.AUDIT_GAP, "").detail("reason", reason);
+          last.ifPresent(event -> gap.detail("from", event.time()));
+          var _ = trail.add(gap);
+        });
     var start = new EventDraft(Caller.BROKER, AuditAction.AUDIT_START, "");
     topics
         .topic(Topic.AUDIT)
         .map(topic -> topic.entry().own().own())
-        .ifPresent(
-            stored ->
-                start.difference(
-                    limits(
-                        stored.getOrDefault(SettingKey.RETENTION_MS, ""),
-                        stored.getOrDefault(SettingKey.RETENTION_BYTES, "")),
-                    limits(Long.toString(retentionMs), Long.toString(retentionBytes))));
+        .ifPresent(stored ->
+            start.difference(
+                limits(
+                    stored.getOrDefault(SettingKey.RETENTION_MS, ""),
+                    stored.getOrDefault(SettingKey.RETENTION_BYTES, "")),
+                limits(Long.toString(retentionMs), Long.toString(retentionBytes))));
     recordOrMarkRun(trail, start.detail("version", version), topics, meta);
   }
 

@@ -96,18 +96,16 @@ public final class AuditTrail implements Audit {
     var change = new RecordedChange(caller, action, resource);
     changesInFlight.incrementAndGet();
     return CompletableFuture.completedFuture(checkWritable(action))
-        .thenCompose(
-            refusal ->
-                refusal.isPresent() ? Result.<T>refusedFuture(refusal.get()) : body.apply(change))
-        .whenComplete(
-            (result, failure) -> {
-              changesInFlight.decrementAndGet();
-              if (failure != null) {
-                count(caller, action, resource, "", BrokerError.INTERNAL_ERROR);
-              } else if (result instanceof Result.Refused<T>(Refusal why)) {
-                count(caller, action, resource, "", why.error());
-              }
-            })
+        .thenCompose(refusal ->
+            refusal.isPresent() ? Result.<T>refusedFuture(refusal.get()) : body.apply(change))
+        .whenComplete((result, failure) -> {
+          changesInFlight.decrementAndGet();
+          if (failure != null) {
+            count(caller, action, resource, "", BrokerError.INTERNAL_ERROR);
+          } else if (result instanceof Result.Refused<T>(Refusal why)) {
+            count(caller, action, resource, "", why.error());
+          }
+        })
         .thenCompose(result -> change.written().thenApply(error -> acknowledge(result, error)))
         .copy();
   }
@@ -130,14 +128,13 @@ public final class AuditTrail implements Audit {
   }
 
   private static <T> Result<T> acknowledge(Result<T> result, Optional<Refusal> error) {
-    return result.flatMap(
-        _ ->
-            error.isEmpty()
-                ? result
-                : Result.refused(
-                    BrokerError.STORAGE_FAILED,
-                    "the change was applied, but its audit event could not be written: "
-                        + error.get().message()));
+    return result.flatMap(_ ->
+        error.isEmpty()
+            ? result
+            : Result.refused(
+                BrokerError.STORAGE_FAILED,
+                "the change was applied, but its audit event could not be written: "
+                    + error.get().message()));
   }
 
   private final class RecordedChange implements Change {
@@ -223,11 +220,10 @@ public final class AuditTrail implements Audit {
     Timers.Timer timeout =
         dependencies.timers.after(MAX_ACCESS_WAIT_NANOS, () -> done.complete(null));
     var _ =
-        written.thenRun(
-            () -> {
-              timeout.cancel();
-              done.complete(null);
-            });
+        written.thenRun(() -> {
+          timeout.cancel();
+          done.complete(null);
+        });
     return done;
   }
 
@@ -267,12 +263,10 @@ public final class AuditTrail implements Audit {
   public CompletableFuture<Void> stop() {
     stopped = true;
     return writeSummaries()
-        .thenCompose(
-            _ ->
-                isEnabled() && changesInFlight.get() == 0 && writeError().isEmpty()
-                    ? add(new EventDraft(Caller.BROKER, AuditAction.AUDIT_STOP, ""))
-                        .thenAccept(_ -> {})
-                    : CompletableFuture.completedFuture(null));
+        .thenCompose(_ ->
+            isEnabled() && changesInFlight.get() == 0 && writeError().isEmpty()
+                ? add(new EventDraft(Caller.BROKER, AuditAction.AUDIT_STOP, "")).thenAccept(_ -> {})
+                : CompletableFuture.completedFuture(null));
   }
 
   private EventQueue queue(Category category) {

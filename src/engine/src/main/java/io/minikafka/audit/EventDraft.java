@@ -79,12 +79,11 @@ public final class EventDraft {
 
   private static void addDiffering(Map<String, ?> values, Map<String, ?> others, Entries field) {
     new TreeMap<String, Object>(values)
-        .forEach(
-            (name, value) -> {
-              if (!value.equals(others.get(name))) {
-                var _ = field.put(name, value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (!value.equals(others.get(name))) {
+            var _ = field.put(name, value);
+          }
+        });
   }
 
   public EventDraft detail(String name, Object value) {

@@ -54,12 +54,11 @@ final class EventQueue {
   /** Why a change should not begin now. */
   Optional<Refusal> checkWritable() {
     return log.whyOffline(category)
-        .map(
-            reason ->
-                Refusal.of(
-                    BrokerError.STORAGE_FAILED,
-                    "nothing was changed, because the audit trail is offline: %s; see docs/operate/audit.md"
-                        .formatted(reason)))
+        .map(reason ->
+            Refusal.of(
+                BrokerError.STORAGE_FAILED,
+                "nothing was changed, because the audit trail is offline: %s; see docs/operate/audit.md"
+                    .formatted(reason)))
         .or(() -> isFull() ? Optional.of(backlog()) : Optional.empty());
   }
 

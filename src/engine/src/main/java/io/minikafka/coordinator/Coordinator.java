@@ -298,10 +298,9 @@ public final class Coordinator {
    */
   public CompletableFuture<Long> heldOffsets() {
     var sweep = new GroupEvent.Sweep(dependencies::logStart, dependencies::highWatermark);
-    return query(
-        groups ->
-            groups.expiredOffsets(sweep, dependencies.wallClock().millis())
-                - groups.expiredOffsets(sweep, dependencies.expiryClock().millis()));
+    return query(groups ->
+        groups.expiredOffsets(sweep, dependencies.wallClock().millis())
+            - groups.expiredOffsets(sweep, dependencies.expiryClock().millis()));
   }
 
   /** Returns a live view of the log start offsets. */

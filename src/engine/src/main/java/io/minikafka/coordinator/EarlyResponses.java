@@ -69,22 +69,16 @@ final class EarlyResponses {
           when commit.generation() >= 0
               && groups.config(group).acknowledgesWrittenCommits()
               && commit.offsets().stream()
-                  .allMatch(
-                      one ->
-                          advances(groups, group, one.partition(), one.offset(), one.metadata())) ->
+                  .allMatch(one ->
+                      advances(groups, group, one.partition(), one.offset(), one.metadata())) ->
           Optional.of(group);
       case NativeRequest.Commit commit
           when !commit.member().isEmpty()
               && groups.config(commit.group()).acknowledgesWrittenCommits()
               && commit.parts().stream()
-                  .allMatch(
-                      one ->
-                          advances(
-                              groups,
-                              commit.group(),
-                              one.partition(),
-                              one.offset(),
-                              one.metadata())) ->
+                  .allMatch(one ->
+                      advances(
+                          groups, commit.group(), one.partition(), one.offset(), one.metadata())) ->
           Optional.of(commit.group());
       default -> Optional.empty();
     };
@@ -158,11 +152,10 @@ final class EarlyResponses {
         fetched.partition(),
         fetched
             .commit()
-            .map(
-                old ->
-                    old.isPosition() && old.offset() < start
-                        ? new CommittedOffset(start, 0, old.committedAtMs(), old.metadata())
-                        : old));
+            .map(old ->
+                old.isPosition() && old.offset() < start
+                    ? new CommittedOffset(start, 0, old.committedAtMs(), old.metadata())
+                    : old));
   }
 
   /**

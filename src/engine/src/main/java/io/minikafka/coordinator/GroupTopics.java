@@ -37,10 +37,9 @@ public final class GroupTopics implements Dependencies.Topics {
   public TopicsView view() {
     return TopicsView.of(
         topics.topics().stream()
-            .map(
-                topic ->
-                    new TopicsView.TopicView(
-                        topic.name(), topic.id(), topic.partitions().size(), !topic.isConsumable()))
+            .map(topic ->
+                new TopicsView.TopicView(
+                    topic.name(), topic.id(), topic.partitions().size(), !topic.isConsumable()))
             .toList());
   }
 
@@ -74,21 +73,18 @@ public final class GroupTopics implements Dependencies.Topics {
     return entry
         .own()
         .with(settings)
-        .compose(
-            wanted ->
-                wanted.equals(entry.own())
-                    ? CompletableFuture.completedFuture(Result.done(entry))
-                    : topics.alter(entry.name(), settings, false));
+        .compose(wanted ->
+            wanted.equals(entry.own())
+                ? CompletableFuture.completedFuture(Result.done(entry))
+                : topics.alter(entry.name(), settings, false));
   }
 
   private CompletableFuture<Partition> found() {
     return topics
         .partition(OFFSETS_LOG)
         .map(CompletableFuture::completedFuture)
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new IOException("The offsets topic does not exist")));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(new IOException("The offsets topic does not exist")));
   }
 
   private static CompletableFuture<Partition> failed(Refusal error) {

@@ -295,10 +295,9 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
       boolean isEarly =
           waiting
               .request(answer.ticket())
-              .filter(
-                  request ->
-                      (isEarlyRequest && request.equals(groupEvent))
-                          || early.isIndependentHeartbeat(request))
+              .filter(request ->
+                  (isEarlyRequest && request.equals(groupEvent))
+                      || early.isIndependentHeartbeat(request))
               .isPresent();
       (isEarly ? round.early : round.answers).add(early.withinLog(answer, groupEvent, groups));
       if (answer.result() instanceof GroupResult.Offsets fetched) {
@@ -381,17 +380,16 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     var _ =
         pending
             .allFlushed()
-            .thenRun(
-                () -> {
-                  try {
-                    releaseFlushed();
-                    then.run();
-                  } catch (RuntimeException | Error bug) {
-                    onBug(bug);
-                  } finally {
-                    ended.run();
-                  }
-                });
+            .thenRun(() -> {
+              try {
+                releaseFlushed();
+                then.run();
+              } catch (RuntimeException | Error bug) {
+                onBug(bug);
+              } finally {
+                ended.run();
+              }
+            });
   }
 
   private void releaseFlushed() {
@@ -506,12 +504,11 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     dependencies
         .topics()
         .offsetsLog()
-        .whenComplete(
-            (partition, failure) ->
-                outbox.post(
-                    failure == null
-                        ? new CoordinatorEvent.Opened(partition)
-                        : new CoordinatorEvent.NotOpened(Futures.cause(failure))));
+        .whenComplete((partition, failure) ->
+            outbox.post(
+                failure == null
+                    ? new CoordinatorEvent.Opened(partition)
+                    : new CoordinatorEvent.NotOpened(Futures.cause(failure))));
   }
 
   private void load(Partition partition, Round round) {

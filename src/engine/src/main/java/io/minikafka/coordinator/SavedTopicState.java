@@ -79,27 +79,24 @@ public final class SavedTopicState {
   /** Returns the committed offsets, under the restored topic's ID. */
   public List<RestoreOffsets.Saved> offsetsFor(UUID restored) {
     Map<String, RestoreOffsets.Saved> groups = new TreeMap<>();
-    commits.forEach(
-        (key, offset) ->
-            groups
-                .computeIfAbsent(key.group(), this::empty)
-                .offsets()
-                .put(new PartitionId(restored, key.partition().partition()), offset));
-    redriven.forEach(
-        (key, marks) ->
-            groups
-                .computeIfAbsent(key.group(), this::empty)
-                .redriven()
-                .put(new PartitionId(restored, key.partition().partition()), marks));
-    failed.forEach(
-        (key, page) -> {
-          var partition = new PartitionId(restored, key.partition().partition());
-          var moved = new GroupRecord.FailedKey(key.group(), partition, key.page());
-          groups
-              .computeIfAbsent(key.group(), this::empty)
-              .failed()
-              .add(new GroupRecord.FailedPage(moved, page.ranges(), page.forgotten()));
-        });
+    commits.forEach((key, offset) ->
+        groups
+            .computeIfAbsent(key.group(), this::empty)
+            .offsets()
+            .put(new PartitionId(restored, key.partition().partition()), offset));
+    redriven.forEach((key, marks) ->
+        groups
+            .computeIfAbsent(key.group(), this::empty)
+            .redriven()
+            .put(new PartitionId(restored, key.partition().partition()), marks));
+    failed.forEach((key, page) -> {
+      var partition = new PartitionId(restored, key.partition().partition());
+      var moved = new GroupRecord.FailedKey(key.group(), partition, key.page());
+      groups
+          .computeIfAbsent(key.group(), this::empty)
+          .failed()
+          .add(new GroupRecord.FailedPage(moved, page.ranges(), page.forgotten()));
+    });
     return List.copyOf(groups.values());
   }
 

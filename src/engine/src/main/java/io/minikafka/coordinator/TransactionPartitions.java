@@ -26,29 +26,26 @@ record TransactionPartitions(Dependencies.Topics topics) {
       topics
           .partition(partition)
           .map(Partition::transactions)
-          .ifPresent(
-              log -> {
-                switch (task.action) {
-                  case ADMIT -> log.admit(id, epoch);
-                  case FLUSH ->
-                      results.add(
-                          log.prepare(id)
-                              .thenApply(ok -> ok || topics.partition(partition).isEmpty()));
-                  case COMMIT -> results.add(log.complete(id, epoch, true));
-                  case ABORT -> results.add(log.complete(id, epoch, false));
-                }
-              });
+          .ifPresent(log -> {
+            switch (task.action) {
+              case ADMIT -> log.admit(id, epoch);
+              case FLUSH ->
+                  results.add(
+                      log.prepare(id).thenApply(ok -> ok || topics.partition(partition).isEmpty()));
+              case COMMIT -> results.add(log.complete(id, epoch, true));
+              case ABORT -> results.add(log.complete(id, epoch, false));
+            }
+          });
     }
     if (task.action != PartitionTask.Action.ADMIT) {
       var _ =
           CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-              .whenComplete(
-                  (_, failure) ->
-                      finished.accept(
-                          new GroupEvent.TaskFinished(
-                              task,
-                              failure == null
-                                  && results.stream().allMatch(CompletableFuture::resultNow))));
+              .whenComplete((_, failure) ->
+                  finished.accept(
+                      new GroupEvent.TaskFinished(
+                          task,
+                          failure == null
+                              && results.stream().allMatch(CompletableFuture::resultNow))));
     }
   }
 

@@ -92,14 +92,14 @@ public record OwnerRecord(
 
   byte[] encode() {
     return """
-        name=%s
-        fingerprint=%s
-        storage-nodes=%s
-        point-interval-ms=%s
-        taken-over=%s
-        barred=%s
-        token=%s
-        """
+    name=%s
+    fingerprint=%s
+    storage-nodes=%s
+    point-interval-ms=%s
+    taken-over=%s
+    barred=%s
+    token=%s
+    """
         .formatted(
             name,
             join(fingerprint.hashes()),

@@ -136,12 +136,11 @@ public final class LeaderEpochs {
     List<Integer> all = new ArrayList<>(epochs);
     abandoned.epochs.stream().filter(epoch -> epoch > current).forEach(all::add);
     Map<PartitionId, long[]> merged = new HashMap<>();
-    forks.forEach(
-        (id, fork) -> {
-          long[] offsets = new long[all.size()];
-          Arrays.setAll(offsets, i -> i < epochs.size() ? Math.min(start(id, i), fork) : fork);
-          merged.put(id, offsets);
-        });
+    forks.forEach((id, fork) -> {
+      long[] offsets = new long[all.size()];
+      Arrays.setAll(offsets, i -> i < epochs.size() ? Math.min(start(id, i), fork) : fork);
+      merged.put(id, offsets);
+    });
     return new LeaderEpochs(Math.max(current, abandoned.current), all, merged);
   }
 
@@ -152,16 +151,15 @@ public final class LeaderEpochs {
     List<Integer> kept = new ArrayList<>(epochs.subList(first, epochs.size()));
     kept.add(epoch);
     List<Starts> partitions = new ArrayList<>();
-    ends.forEach(
-        (id, end) -> {
-          List<Long> offsets = new ArrayList<>();
-          for (int i = first; i < epochs.size(); i++) {
-            // A repair may have truncated the log since then.
-            offsets.add(Math.min(start(id, i), end));
-          }
-          offsets.add(end);
-          partitions.add(new Starts(id, offsets));
-        });
+    ends.forEach((id, end) -> {
+      List<Long> offsets = new ArrayList<>();
+      for (int i = first; i < epochs.size(); i++) {
+        // A repair may have truncated the log since then.
+        offsets.add(Math.min(start(id, i), end));
+      }
+      offsets.add(end);
+      partitions.add(new Starts(id, offsets));
+    });
     BufferSink out = new BufferSink(256);
     FORMAT.write(new Stored(kept, partitions), out);
     meta.replace(

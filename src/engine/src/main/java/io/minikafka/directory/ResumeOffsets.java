@@ -145,13 +145,12 @@ public final class ResumeOffsets {
 
   private List<Map.Entry<PartitionId, Long>> after(Map<PartitionId, Long> ends, int added) {
     List<Map.Entry<PartitionId, Long>> rows = new ArrayList<>();
-    ends.forEach(
-        (id, end) -> {
-          long offset = Math.max(end, of(id)) + added;
-          if (offset > end && hasGaps(id)) {
-            rows.add(Map.entry(id, offset));
-          }
-        });
+    ends.forEach((id, end) -> {
+      long offset = Math.max(end, of(id)) + added;
+      if (offset > end && hasGaps(id)) {
+        rows.add(Map.entry(id, offset));
+      }
+    });
     return rows;
   }
 

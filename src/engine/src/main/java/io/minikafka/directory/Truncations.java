@@ -74,20 +74,19 @@ record Truncations(int highestEpoch, Map<PartitionId, List<Truncations.Start>> p
 
   Truncations with(int epoch, Map<PartitionId, EpochStore.Loss> losses) {
     Map<PartitionId, List<Start>> all = new HashMap<>(partitions);
-    losses.forEach(
-        (id, loss) -> {
-          List<Start> starts = new ArrayList<>(of(id));
-          int logEpoch = loss.logEpoch();
-          // Epochs without records go first, so that a crash loop displaces no other.
-          while (!starts.isEmpty() && starts.getLast().offset >= loss.from()) {
-            logEpoch = Math.max(logEpoch, starts.removeLast().logEpoch);
-          }
-          if (starts.size() >= MAX_STARTS) {
-            starts.removeFirst();
-          }
-          starts.add(new Start(epoch, logEpoch, loss.from()));
-          all.put(id, List.copyOf(starts));
-        });
+    losses.forEach((id, loss) -> {
+      List<Start> starts = new ArrayList<>(of(id));
+      int logEpoch = loss.logEpoch();
+      // Epochs without records go first, so that a crash loop displaces no other.
+      while (!starts.isEmpty() && starts.getLast().offset >= loss.from()) {
+        logEpoch = Math.max(logEpoch, starts.removeLast().logEpoch);
+      }
+      if (starts.size() >= MAX_STARTS) {
+        starts.removeFirst();
+      }
+      starts.add(new Start(epoch, logEpoch, loss.from()));
+      all.put(id, List.copyOf(starts));
+    });
     return new Truncations(epoch, all);
   }
 

@@ -34,18 +34,17 @@ final class SyncFileRange {
       Linker linker = Linker.nativeLinker();
       var libc = linker.defaultLookup();
       return libc.find("sync_file_range")
-          .map(
-              function ->
-                  new Calls(
-                      linker.downcallHandle(
-                          libc.findOrThrow("open"),
-                          FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-                          Linker.Option.firstVariadicArg(2)),
-                      linker.downcallHandle(
-                          function,
-                          FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT)),
-                      linker.downcallHandle(
-                          libc.findOrThrow("close"), FunctionDescriptor.ofVoid(JAVA_INT))));
+          .map(function ->
+              new Calls(
+                  linker.downcallHandle(
+                      libc.findOrThrow("open"),
+                      FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+                      Linker.Option.firstVariadicArg(2)),
+                  linker.downcallHandle(
+                      function,
+                      FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT)),
+                  linker.downcallHandle(
+                      libc.findOrThrow("close"), FunctionDescriptor.ofVoid(JAVA_INT))));
     } catch (UnsupportedOperationException | IllegalCallerException e) {
       // This runtime has no linker, or denies native access.
       return Optional.empty();

@@ -182,10 +182,8 @@ public final class Capacity {
   private Stream<Group> evictable() {
     return table.groups.values().stream()
         .filter(group -> !group.isInUse())
-        .filter(
-            group ->
-                group.offsets.isEmpty()
-                    || wallMs - group.lastUsedMs() >= limits.offsetsRetentionMs())
+        .filter(group ->
+            group.offsets.isEmpty() || wallMs - group.lastUsedMs() >= limits.offsetsRetentionMs())
         .filter(group -> table.transactions.ofGroup(group.name).isEmpty());
   }
 

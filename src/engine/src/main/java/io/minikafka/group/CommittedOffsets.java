@@ -191,9 +191,8 @@ public final class CommittedOffsets {
     commits.forEach(
         (id, value) -> out.add(new GroupRecord.Commit(new CommitKey(group, id), value)));
     resets.forEach((id, value) -> out.add(new GroupRecord.Reset(new ResetKey(group, id), value)));
-    redriven.forEach(
-        (id, value) ->
-            out.add(new GroupRecord.Redriven(new GroupRecord.RedrivenKey(group, id), value)));
+    redriven.forEach((id, value) ->
+        out.add(new GroupRecord.Redriven(new GroupRecord.RedrivenKey(group, id), value)));
     out.addAll(failed.pages());
   }
 }

@@ -92,11 +92,10 @@ final class DeletionRules {
   long countExpired(GroupEvent.Sweep sweep) {
     return context.table.groups.values().stream()
         .filter(this::mayExpire)
-        .mapToLong(
-            group ->
-                group.offsets.commits.keySet().stream()
-                    .filter(partition -> hasExpired(group, partition, sweep))
-                    .count())
+        .mapToLong(group ->
+            group.offsets.commits.keySet().stream()
+                .filter(partition -> hasExpired(group, partition, sweep))
+                .count())
         .sum();
   }
 
@@ -126,12 +125,10 @@ final class DeletionRules {
   /** The group, if nobody uses it; else the request has been answered. */
   private Optional<Group> unused(long ticket, String name) {
     Optional<Group> group = Checks.known(context, ticket, name);
-    return group.filter(
-        found ->
-            !Checks.refused(
-                context,
-                ticket,
-                Checks.unused(found)
-                    .or(() -> new TransactionRules(context).checkNonePending(name))));
+    return group.filter(found ->
+        !Checks.refused(
+            context,
+            ticket,
+            Checks.unused(found).or(() -> new TransactionRules(context).checkNonePending(name))));
   }
 }

@@ -38,10 +38,9 @@ final class GroupPartitions {
         .flatMap(member -> topicsOf(member, topics))
         .forEach(id -> committedByTopic.putIfAbsent(id, List.of()));
     return committedByTopic.entrySet().stream()
-        .flatMap(
-            entry ->
-                topics.withId(entry.getKey()).stream()
-                    .flatMap(topic -> partitionsOf(topic, entry.getValue(), members.isEmpty())))
+        .flatMap(entry ->
+            topics.withId(entry.getKey()).stream()
+                .flatMap(topic -> partitionsOf(topic, entry.getValue(), members.isEmpty())))
         .toList();
   }
 

@@ -228,11 +228,10 @@ public final class GroupTable {
   Collection<Group> groupsOf(GroupChoice choice) {
     return choice
         .names()
-        .<Collection<Group>>map(
-            names ->
-                names.tailSet(choice.after(), false).stream()
-                    .flatMap(name -> group(name).stream())
-                    .toList())
+        .<Collection<Group>>map(names ->
+            names.tailSet(choice.after(), false).stream()
+                .flatMap(name -> group(name).stream())
+                .toList())
         .orElseGet(() -> groups.tailMap(choice.after(), false).values());
   }
 
@@ -298,10 +297,8 @@ public final class GroupTable {
       records.addAll(group.memberRecords());
       group.offsets.snapshot(records);
     }
-    configs.forEach(
-        (name, config) ->
-            records.add(
-                new GroupRecord.Config(new GroupRecord.ConfigKey(name), config.overrides())));
+    configs.forEach((name, config) ->
+        records.add(new GroupRecord.Config(new GroupRecord.ConfigKey(name), config.overrides())));
     transactions.after("").map(GroupRecord.Transactional::new).forEach(records::add);
     return records;
   }

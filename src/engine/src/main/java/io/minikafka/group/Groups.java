@@ -343,11 +343,10 @@ public final class Groups {
     Map<String, String> instances = new HashMap<>();
     table
         .group(group)
-        .ifPresent(
-            found ->
-                found
-                    .describeMembers(0)
-                    .forEach(member -> instances.put(member.member(), member.instance())));
+        .ifPresent(found ->
+            found
+                .describeMembers(0)
+                .forEach(member -> instances.put(member.member(), member.instance())));
     return instances;
   }
 

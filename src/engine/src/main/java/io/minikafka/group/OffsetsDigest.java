@@ -14,18 +14,16 @@ public final class OffsetsDigest {
   public static String of(List<FetchedOffset> offsets) {
     String text =
         offsets.stream()
-            .flatMap(
-                one ->
-                    one
-                        .commit()
-                        .map(
-                            commit ->
-                                one.partition().topicId()
-                                    + ":"
-                                    + one.partition().partition()
-                                    + ":"
-                                    + commit.offset())
-                        .stream())
+            .flatMap(one ->
+                one
+                    .commit()
+                    .map(commit ->
+                        one.partition().topicId()
+                            + ":"
+                            + one.partition().partition()
+                            + ":"
+                            + commit.offset())
+                    .stream())
             .sorted()
             .collect(joining(","));
     return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString();

@@ -98,9 +98,8 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
     CommittedOffsets offsets = context.table.offsets(saved.group);
     saved.redriven.forEach((partition, marks) -> offsets.saveRedriven(context, partition, marks));
     saved.failed.forEach(context::write);
-    saved.offsets.forEach(
-        (partition, offset) ->
-            offsets.commit(context, partition, offset.recommitted(context.wallMs)));
+    saved.offsets.forEach((partition, offset) ->
+        offsets.commit(context, partition, offset.recommitted(context.wallMs)));
   }
 
   @Override

@@ -40,12 +40,10 @@ record TransactionRules(EventContext context) implements TransactionContext {
   Optional<GroupResult.Refused> checkNonePending(String group) {
     return context.table.transactions.ofGroup(group).stream()
         .findFirst()
-        .flatMap(
-            open ->
-                Checks.refuse(
-                    BrokerError.GROUP_IN_USE,
-                    "group %s has pending offsets in transaction '%s'"
-                        .formatted(group, open.id())));
+        .flatMap(open ->
+            Checks.refuse(
+                BrokerError.GROUP_IN_USE,
+                "group %s has pending offsets in transaction '%s'".formatted(group, open.id())));
   }
 
   void abortPending(String group) {

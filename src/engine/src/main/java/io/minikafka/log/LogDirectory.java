@@ -351,12 +351,11 @@ public final class LogDirectory implements PartitionStores {
     this.fileChecks = new FileChecks(context, lock, logs.values());
     this.retention = new RetentionMonitor(context, meta, logs.values(), housekeeper::soon);
     this.unreplayed = replayJournal();
-    unreplayed.forEach(
-        (id, cause) ->
-            offline.putIfAbsent(
-                id,
-                "journal replay failed (%s); fix the cause and restart the broker, which runs without the journal until then"
-                    .formatted(cause)));
+    unreplayed.forEach((id, cause) ->
+        offline.putIfAbsent(
+            id,
+            "journal replay failed (%s); fix the cause and restart the broker, which runs without the journal until then"
+                .formatted(cause)));
     this.flushing =
         Flushing.of(context, dependencies.forcers(), checkpointer, unreplayed.isEmpty());
     this.activeLimit = ActiveSegmentLimit.ifNeeded(context, logs::values);

@@ -257,11 +257,10 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
     if (trimmer.isDue() && retaining.compareAndSet(false, true)) {
       log.context()
           .worker()
-          .execute(
-              () -> {
-                retaining.set(false);
-                retain();
-              });
+          .execute(() -> {
+            retaining.set(false);
+            retain();
+          });
     }
   }
 
@@ -270,13 +269,12 @@ public final class PartitionLog implements PartitionStore, LogMaintenance, Retai
     if (!sealed.isEmpty()) {
       log.context()
           .worker()
-          .execute(
-              () -> {
-                for (SealedSegment segment : sealed) {
-                  segment.saveIndexes();
-                  log.segments().used(segment);
-                }
-              });
+          .execute(() -> {
+            for (SealedSegment segment : sealed) {
+              segment.saveIndexes();
+              log.segments().used(segment);
+            }
+          });
     }
   }
 

@@ -357,14 +357,13 @@ public final class Partition {
   public CompletableFuture<Void> appendAt(
       long expectedEnd, List<CheckedBatch> batches, Consumer<Optional<Refused>> durable) {
     CompletableFuture<Void> written = new CompletableFuture<>();
-    queue.blockingBarrier(
-        () -> {
-          try {
-            queue.writeAt(expectedEnd, batches, durable);
-          } finally {
-            written.complete(null);
-          }
-        });
+    queue.blockingBarrier(() -> {
+      try {
+        queue.writeAt(expectedEnd, batches, durable);
+      } finally {
+        written.complete(null);
+      }
+    });
     return written;
   }
 
@@ -384,14 +383,13 @@ public final class Partition {
         () -> result.complete(Optional.of(new Refused(storageFailure("the log is not durable"))));
     CompletableFuture<Runnable> write =
         flushed
-            .thenCompose(
-                _ ->
-                    highWatermark() < store.snapshot().end()
-                        ? completedFuture(refuse)
-                        : prepare
-                            .get()
-                            .<Runnable>thenApply(
-                                batches -> () -> queue.writeNow(batches, result::complete)))
+            .thenCompose(_ ->
+                highWatermark() < store.snapshot().end()
+                    ? completedFuture(refuse)
+                    : prepare
+                        .get()
+                        .<Runnable>thenApply(
+                            batches -> () -> queue.writeNow(batches, result::complete)))
             .exceptionally(failure -> () -> result.completeExceptionally(failure));
     queue.hold(
         () -> {
@@ -561,11 +559,10 @@ public final class Partition {
    */
   public CompletableFuture<Void> flush() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    queue.barrier(
-        () -> {
-          acknowledgements.whenDurable(store.snapshot().end(), () -> done.complete(null));
-          store.flush(1);
-        });
+    queue.barrier(() -> {
+      acknowledgements.whenDurable(store.snapshot().end(), () -> done.complete(null));
+      store.flush(1);
+    });
     return done;
   }
 
@@ -613,15 +610,14 @@ public final class Partition {
    */
   public CompletableFuture<Void> configure(PartitionSettings changed) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    queue.barrier(
-        () -> {
-          try {
-            apply(changed, done);
-          } catch (RuntimeException | Error e) {
-            done.completeExceptionally(e);
-            throw e;
-          }
-        });
+    queue.barrier(() -> {
+      try {
+        apply(changed, done);
+      } catch (RuntimeException | Error e) {
+        done.completeExceptionally(e);
+        throw e;
+      }
+    });
     return done;
   }
 

@@ -46,21 +46,19 @@ public final class PartitionTransactions {
    */
   public CompletableFuture<Boolean> prepare(long producerId) {
     CompletableFuture<Long> end = new CompletableFuture<>();
-    queue.barrier(
-        () -> {
-          admissions.prepare(producerId);
-          end.complete(
-              partition
-                  .transactionIndex()
-                  .open(producerId)
-                  .map(OpenTransaction::nextOffset)
-                  .orElse(0L));
-        });
-    return end.thenCompose(
-        offset ->
-            isDurable(producerId, offset)
-                ? CompletableFuture.completedFuture(true)
-                : partition.flush().thenApply(_ -> isDurable(producerId, offset)));
+    queue.barrier(() -> {
+      admissions.prepare(producerId);
+      end.complete(
+          partition
+              .transactionIndex()
+              .open(producerId)
+              .map(OpenTransaction::nextOffset)
+              .orElse(0L));
+    });
+    return end.thenCompose(offset ->
+        isDurable(producerId, offset)
+            ? CompletableFuture.completedFuture(true)
+            : partition.flush().thenApply(_ -> isDurable(producerId, offset)));
   }
 
   private boolean isDurable(long producerId, long end) {

@@ -21,12 +21,11 @@ public final class Futures {
    */
   public static void propagateCancellation(CompletableFuture<?> dependent, Future<?> source) {
     var _ =
-        dependent.whenComplete(
-            (_, _) -> {
-              if (dependent.isCancelled()) {
-                source.cancel(false);
-              }
-            });
+        dependent.whenComplete((_, _) -> {
+          if (dependent.isCancelled()) {
+            source.cancel(false);
+          }
+        });
   }
 
   /** Converts an operation's value. Cancelling the returned future cancels the operation. */

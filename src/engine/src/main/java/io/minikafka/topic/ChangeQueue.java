@@ -134,11 +134,10 @@ final class ChangeQueue {
                   batch.stream().map(Change::ended).toArray(CompletableFuture<?>[]::new));
             });
     var _ =
-        shared.promise.exceptionally(
-            failure -> {
-              batch.forEach(change -> change.promise.completeExceptionally(failure));
-              return null;
-            });
+        shared.promise.exceptionally(failure -> {
+          batch.forEach(change -> change.promise.completeExceptionally(failure));
+          return null;
+        });
     return shared;
   }
 
@@ -172,15 +171,14 @@ final class ChangeQueue {
     } catch (RuntimeException | Error e) {
       done = CompletableFuture.failedFuture(e);
     }
-    done.whenComplete(
-        (value, failure) -> {
-          if (failure != null) {
-            change.promise.completeExceptionally(failure);
-          } else {
-            change.promise.complete(value);
-          }
-          change.ended.complete(null);
-          endTurn(change);
-        });
+    done.whenComplete((value, failure) -> {
+      if (failure != null) {
+        change.promise.completeExceptionally(failure);
+      } else {
+        change.promise.complete(value);
+      }
+      change.ended.complete(null);
+      endTurn(change);
+    });
   }
 }

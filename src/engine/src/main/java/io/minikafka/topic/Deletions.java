@@ -57,11 +57,10 @@ final class Deletions {
     inFlight.add(bytes);
     return bytes
         .whenComplete((done, failure) -> inFlight.remove(bytes))
-        .thenCompose(
-            gone ->
-                gone
-                    ? forget.apply(id).<Void>handle((done, failure) -> null)
-                    : CompletableFuture.completedFuture(null));
+        .thenCompose(gone ->
+            gone
+                ? forget.apply(id).<Void>handle((done, failure) -> null)
+                : CompletableFuture.completedFuture(null));
   }
 
   /** Returns the deletions that may still access the stores. */

@@ -111,10 +111,9 @@ final class PartitionOpener {
 
     CompletableFuture<List<Partition>> failed(Throwable cause) {
       return close(all().toList())
-          .handle(
-              (closed, ignored) -> {
-                throw new CompletionException(cause);
-              });
+          .handle((closed, ignored) -> {
+            throw new CompletionException(cause);
+          });
     }
 
     private Stream<Partition> all() {
@@ -128,9 +127,8 @@ final class PartitionOpener {
   static CompletableFuture<Void> close(List<Partition> partitions) {
     return CompletableFuture.allOf(
         partitions.stream()
-            .map(
-                partition ->
-                    partition.close(BrokerError.SHUTTING_DOWN, "the partition was not opened"))
+            .map(partition ->
+                partition.close(BrokerError.SHUTTING_DOWN, "the partition was not opened"))
             .toArray(CompletableFuture<?>[]::new));
   }
 }

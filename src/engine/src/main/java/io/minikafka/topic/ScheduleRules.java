@@ -43,19 +43,18 @@ public final class ScheduleRules {
   /** The configs of a schedule that conflict with the implied ones. */
   static List<FieldError> conflicts(Map<SettingKey, String> own) {
     List<FieldError> errors = new ArrayList<>();
-    own.forEach(
-        (key, value) -> {
-          String implied = IMPLIED.getOrDefault(key, value);
-          boolean isLimit =
-              key == MESSAGE_TIMESTAMP_BEFORE_MAX_MS || key == MESSAGE_TIMESTAMP_AFTER_MAX_MS;
-          if (isLimit ? Long.parseLong(value) > MAX_DISTANCE_MS : !value.equals(implied)) {
-            errors.add(
-                new FieldError(
-                    "settings." + key.key(),
-                    "%s is '%s', must be %s%s in a topic with %s"
-                        .formatted(key.key(), value, isLimit ? "at most " : "", implied, TARGET)));
-          }
-        });
+    own.forEach((key, value) -> {
+      String implied = IMPLIED.getOrDefault(key, value);
+      boolean isLimit =
+          key == MESSAGE_TIMESTAMP_BEFORE_MAX_MS || key == MESSAGE_TIMESTAMP_AFTER_MAX_MS;
+      if (isLimit ? Long.parseLong(value) > MAX_DISTANCE_MS : !value.equals(implied)) {
+        errors.add(
+            new FieldError(
+                "settings." + key.key(),
+                "%s is '%s', must be %s%s in a topic with %s"
+                    .formatted(key.key(), value, isLimit ? "at most " : "", implied, TARGET)));
+      }
+    });
     return errors;
   }
 

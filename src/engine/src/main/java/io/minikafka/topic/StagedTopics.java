@@ -60,13 +60,12 @@ public final class StagedTopics {
 
   /** Checks the limit of schedules before anything is staged. {@link #publish} checks it again. */
   public CompletableFuture<Result<TopicEntry>> checkSchedule(TopicEntry draft) {
-    return topics.change(
-        running ->
-            CompletableFuture.completedFuture(
-                running
-                    .restoredScheduleError(draft)
-                    .<Result<TopicEntry>>map(Result::refused)
-                    .orElse(Result.done(draft))));
+    return topics.change(running ->
+        CompletableFuture.completedFuture(
+            running
+                .restoredScheduleError(draft)
+                .<Result<TopicEntry>>map(Result::refused)
+                .orElse(Result.done(draft))));
   }
 
   /**
@@ -74,10 +73,9 @@ public final class StagedTopics {
    * entry of the topic to restore, with the new ID.
    */
   public CompletableFuture<Result<TopicEntry>> reserve(TopicEntry saved, Set<UUID> avoided) {
-    return topics.change(
-        running ->
-            CompletableFuture.completedFuture(
-                running.reserve(saved, id -> !usedIds.contains(id) && !avoided.contains(id))));
+    return topics.change(running ->
+        CompletableFuture.completedFuture(
+            running.reserve(saved, id -> !usedIds.contains(id) && !avoided.contains(id))));
   }
 
   public CompletableFuture<Result<List<Partition>>> open(TopicEntry reserved) {
@@ -87,17 +85,14 @@ public final class StagedTopics {
         new PartitionSettings(
             wanted.store().withCleanup(keepAll).withTiering(new Tiering(false, -1, -1)),
             wanted.maxMessageBytes());
-    return topics.change(
-        running ->
-            running
-                .openPartitions(reserved, 0, settings)
-                .thenApply(
-                    result ->
-                        result.map(
-                            partitions -> {
-                              open.put(reserved.id(), partitions);
-                              return partitions;
-                            })));
+    return topics.change(running ->
+        running
+            .openPartitions(reserved, 0, settings)
+            .thenApply(result ->
+                result.map(partitions -> {
+                  open.put(reserved.id(), partitions);
+                  return partitions;
+                })));
   }
 
   /**
@@ -110,51 +105,43 @@ public final class StagedTopics {
       List<TopicEntry> entries,
       Optional<TopicEntry> replaced,
       Supplier<CompletableFuture<Optional<Refusal>>> beforeCommit) {
-    return topics.change(
-        running -> {
-          Optional<Refusal> error = running.checkRestore(entries, replaced);
-          return error.isPresent()
-              ? Result.refusedFuture(error.get())
-              : beforeCommit
-                  .get()
-                  .thenComposeAsync(
-                      refused ->
-                          refused.isPresent()
-                              ? Result.refusedFuture(refused.get())
-                              : commit(running, entries, replaced),
-                      worker);
-        });
+    return topics.change(running -> {
+      Optional<Refusal> error = running.checkRestore(entries, replaced);
+      return error.isPresent()
+          ? Result.refusedFuture(error.get())
+          : beforeCommit
+              .get()
+              .thenComposeAsync(
+                  refused ->
+                      refused.isPresent()
+                          ? Result.refusedFuture(refused.get())
+                          : commit(running, entries, replaced),
+                  worker);
+    });
   }
 
   private CompletableFuture<Result<List<Topic>>> commit(
       TopicChanges running, List<TopicEntry> entries, Optional<TopicEntry> replaced) {
     List<Topic> restored =
         entries.stream()
-            .map(
-                entry ->
-                    new Topic(
-                        entry,
-                        topics.settings(entry),
-                        Objects.requireNonNull(open.get(entry.id()))))
+            .map(entry ->
+                new Topic(
+                    entry, topics.settings(entry), Objects.requireNonNull(open.get(entry.id()))))
             .toList();
     return running
         .restore(restored, replaced)
-        .compose(
-            closed -> {
-              entries.forEach(entry -> open.remove(entry.id()));
-              replaced.ifPresent(
-                  old -> {
-                    var _ = deletions.delete(old.id(), closed);
-                  });
-              return CompletableFuture.allOf(
-                      restored.stream()
-                          .flatMap(
-                              topic ->
-                                  topic.partitions().stream()
-                                      .map(one -> one.configure(topic.settings())))
-                          .toArray(CompletableFuture<?>[]::new))
-                  .thenApply(_ -> Result.done(restored));
-            });
+        .compose(closed -> {
+          entries.forEach(entry -> open.remove(entry.id()));
+          replaced.ifPresent(old -> {
+            var _ = deletions.delete(old.id(), closed);
+          });
+          return CompletableFuture.allOf(
+                  restored.stream()
+                      .flatMap(topic ->
+                          topic.partitions().stream().map(one -> one.configure(topic.settings())))
+                      .toArray(CompletableFuture<?>[]::new))
+              .thenApply(_ -> Result.done(restored));
+        });
   }
 
   /**
@@ -171,14 +158,13 @@ public final class StagedTopics {
   public CompletableFuture<Void> discard(UUID id) {
     var deleted = new AtomicReference<>(CompletableFuture.<Void>completedFuture(null));
     return topics
-        .change(
-            running -> {
-              if (running.isReserved(id)) {
-                List<Partition> partitions = Objects.requireNonNullElse(open.remove(id), List.of());
-                deleted.set(deletions.delete(id, PartitionOpener.close(partitions)));
-              }
-              return CompletableFuture.completedFuture(Result.done(id));
-            })
+        .change(running -> {
+          if (running.isReserved(id)) {
+            List<Partition> partitions = Objects.requireNonNullElse(open.remove(id), List.of());
+            deleted.set(deletions.delete(id, PartitionOpener.close(partitions)));
+          }
+          return CompletableFuture.completedFuture(Result.done(id));
+        })
         .thenCompose(_ -> deleted.get());
   }
 

@@ -127,13 +127,8 @@ final class TopicChanges {
                 .entry()
                 .own()
                 .with(changes)
-                .compose(
-                    own ->
-                        alter(
-                            topic,
-                            own,
-                            convertible.equals(Optional.of(topic.id())),
-                            validateOnly)));
+                .compose(own ->
+                    alter(topic, own, convertible.equals(Optional.of(topic.id())), validateOnly)));
   }
 
   CompletableFuture<Result<TopicEntry>> setPaused(
@@ -152,11 +147,10 @@ final class TopicChanges {
     Optional<Refusal> invalid =
         bucketError(entry.own(), own)
             .or(() -> registryError(entry.own(), changed))
-            .or(
-                () ->
-                    own.isSchedule() && !entry.own().isSchedule()
-                        ? ScheduleRules.conversionError(before, batch.pendingTopics(), mayConvert)
-                        : Optional.empty())
+            .or(() ->
+                own.isSchedule() && !entry.own().isSchedule()
+                    ? ScheduleRules.conversionError(before, batch.pendingTopics(), mayConvert)
+                    : Optional.empty())
             .or(() -> scheduleError(changed));
     if (invalid.isPresent() || validateOnly) {
       return now(answer(invalid, changed));
@@ -204,12 +198,11 @@ final class TopicChanges {
             role -> policy.registry().get().isEmpty() && !before.validatedRoles().contains(role))
         .findFirst()
         .map(role -> "confluent.%s.schema.validation".formatted(role))
-        .map(
-            key ->
-                Refusal.invalid(
-                    "settings." + key,
-                    key
-                        + " needs the built-in schema registry, which is off because minikafka.schema-registry.url is set"));
+        .map(key ->
+            Refusal.invalid(
+                "settings." + key,
+                key
+                    + " needs the built-in schema registry, which is off because minikafka.schema-registry.url is set"));
   }
 
   CompletableFuture<Result<TopicEntry>> addPartitions(
@@ -377,28 +370,25 @@ final class TopicChanges {
       int from,
       Function<List<Partition>, CompletableFuture<Result<TopicEntry>>> whenDurable) {
     return openPartitions(entry, from, published.settings(entry))
-        .thenCompose(
-            outcome ->
-                outcome.compose(
-                    partitions ->
-                        batch.store(
-                            content -> content.with(entry),
-                            from == 0 ? 1 : 0,
-                            partitions.size(),
-                            error ->
-                                error.isEmpty()
-                                    ? whenDurable.apply(partitions)
-                                    : PartitionOpener.close(partitions)
-                                        .handle((_, _) -> Result.refused(error.get())))));
+        .thenCompose(outcome ->
+            outcome.compose(partitions ->
+                batch.store(
+                    content -> content.with(entry),
+                    from == 0 ? 1 : 0,
+                    partitions.size(),
+                    error ->
+                        error.isEmpty()
+                            ? whenDurable.apply(partitions)
+                            : PartitionOpener.close(partitions)
+                                .handle((_, _) -> Result.refused(error.get())))));
   }
 
   CompletableFuture<Result<List<Partition>>> openPartitions(
       TopicEntry entry, int from, PartitionSettings settings) {
     List<PartitionOpener.OpenRequest> requests =
         IntStream.range(from, entry.partitions())
-            .mapToObj(
-                number ->
-                    new PartitionOpener.OpenRequest(new PartitionId(entry.id(), number), settings))
+            .mapToObj(number ->
+                new PartitionOpener.OpenRequest(new PartitionId(entry.id(), number), settings))
             .toList();
     return opener
         .open(requests, new AtomicInteger(), () -> false)

@@ -41,9 +41,8 @@ public record TopicPrecondition(String id, Map<String, String> settings) {
     return current.stream()
         .filter(one -> !settings.getOrDefault(one.key().key(), one.value()).equals(one.value()))
         .findFirst()
-        .map(
-            one ->
-                Refusal.sincePreview(
-                    "the config %s was set to '%s'".formatted(one.key().key(), one.value())));
+        .map(one ->
+            Refusal.sincePreview(
+                "the config %s was set to '%s'".formatted(one.key().key(), one.value())));
   }
 }

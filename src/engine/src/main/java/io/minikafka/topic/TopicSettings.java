@@ -128,12 +128,11 @@ public final class TopicSettings {
     return Arrays.stream(SettingKey.values())
         .filter(key -> key.hasEffect() || values.containsKey(key))
         .filter(key -> key != SettingKey.SCHEDULE_TARGET_TOPIC || isSchedule())
-        .map(
-            key ->
-                new EffectiveSetting(
-                    key,
-                    effectiveValue(key, effective, hasBucket),
-                    values.containsKey(key) ? Source.TOPIC : Source.BROKER_DEFAULT))
+        .map(key ->
+            new EffectiveSetting(
+                key,
+                effectiveValue(key, effective, hasBucket),
+                values.containsKey(key) ? Source.TOPIC : Source.BROKER_DEFAULT))
         .toList();
   }
 

@@ -167,14 +167,13 @@ public final class Topics {
    * IOException} whose message is for the operator.
    */
   public CompletableFuture<Void> start() {
-    return queue.submit(
-        () -> {
-          try {
-            return open(TopicCatalog.open(stores.meta()));
-          } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-          }
-        });
+    return queue.submit(() -> {
+      try {
+        return open(TopicCatalog.open(stores.meta()));
+      } catch (IOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    });
   }
 
   private CompletableFuture<Void> open(TopicCatalog catalog) throws IOException {
@@ -204,38 +203,36 @@ public final class Topics {
     stores.setAsideUnknown(catalog.content().ids());
     return opener
         .open(requests, opened, () -> stopping)
-        .thenAccept(
-            partitions -> {
-              int from = 0;
-              Stream.Builder<Topic> topics = Stream.builder();
-              for (TopicEntry entry : entries) {
-                int to = from + entry.partitions();
-                topics.add(new Topic(entry, settings(entry), partitions.subList(from, to)));
-                from = to;
-              }
-              registry = Registry.of(topics.build().toList());
-              recovering = Map.of();
-              changes =
-                  Optional.of(
-                      new TopicChanges(
-                          stores,
-                          opener,
-                          catalog,
-                          queue,
-                          new Publisher(),
-                          ids,
-                          memory,
-                          deletedSchedules));
-              deletions.resume(catalog.content().deleting());
-            });
+        .thenAccept(partitions -> {
+          int from = 0;
+          Stream.Builder<Topic> topics = Stream.builder();
+          for (TopicEntry entry : entries) {
+            int to = from + entry.partitions();
+            topics.add(new Topic(entry, settings(entry), partitions.subList(from, to)));
+            from = to;
+          }
+          registry = Registry.of(topics.build().toList());
+          recovering = Map.of();
+          changes =
+              Optional.of(
+                  new TopicChanges(
+                      stores,
+                      opener,
+                      catalog,
+                      queue,
+                      new Publisher(),
+                      ids,
+                      memory,
+                      deletedSchedules));
+          deletions.resume(catalog.content().deleting());
+        });
   }
 
   private Stream<PartitionOpener.OpenRequest> partitionsOf(TopicEntry entry) {
     PartitionSettings settings = settings(entry);
     return IntStream.range(0, entry.partitions())
-        .mapToObj(
-            number ->
-                new PartitionOpener.OpenRequest(new PartitionId(entry.id(), number), settings));
+        .mapToObj(number ->
+            new PartitionOpener.OpenRequest(new PartitionId(entry.id(), number), settings));
   }
 
   public Optional<Topic> topic(String name) {
@@ -357,13 +354,12 @@ public final class Topics {
       List<SettingChange> settings,
       boolean validateOnly,
       Consumer<DynamicDefaults> before) {
-    return change(
-        running -> {
-          before.accept(dynamicDefaults);
-          return dynamicDefaults
-              .with(scope, settings)
-              .compose(changed -> running.replaceDefaults(changed, validateOnly));
-        });
+    return change(running -> {
+      before.accept(dynamicDefaults);
+      return dynamicDefaults
+          .with(scope, settings)
+          .compose(changed -> running.replaceDefaults(changed, validateOnly));
+    });
   }
 
   public StagedTopics staged() {
@@ -442,16 +438,13 @@ public final class Topics {
   public CompletableFuture<Result<TopicEntry>> ensureInternal(
       String name, int partitions, List<SettingChange> settings) {
     return TopicDraft.internal(name, partitions, settings)
-        .compose(
-            draft ->
-                change(
-                    name,
-                    running ->
-                        topic(name)
-                            .map(
-                                there ->
-                                    CompletableFuture.completedFuture(Result.done(there.entry())))
-                            .orElseGet(() -> running.create(draft, false))));
+        .compose(draft ->
+            change(
+                name,
+                running ->
+                    topic(name)
+                        .map(there -> CompletableFuture.completedFuture(Result.done(there.entry())))
+                        .orElseGet(() -> running.create(draft, false))));
   }
 
   /** Changes a topic's settings atomically. */
@@ -485,9 +478,8 @@ public final class Topics {
   private Result<String> check(String name, TopicPrecondition expected) {
     return topic(name)
         .map(Topic::entry)
-        .flatMap(
-            entry ->
-                expected.checkId(entry).or(() -> expected.checkSettings(effectiveSettings(entry))))
+        .flatMap(entry ->
+            expected.checkId(entry).or(() -> expected.checkSettings(effectiveSettings(entry))))
         .map(Result::<String>refused)
         .orElse(Result.done(name));
   }
@@ -531,20 +523,17 @@ public final class Topics {
       boolean validateOnly,
       Consumer<TopicEntry> before) {
     return Names.partitionCountError(partitions)
-        .map(
-            error ->
-                CompletableFuture.completedFuture(
-                    Result.<TopicEntry>refused(Refusal.invalid("partitions", error))))
-        .orElseGet(
-            () ->
-                change(
-                    name,
-                    running -> {
-                      topic(name).map(Topic::entry).ifPresent(before);
-                      return check(name, expected)
-                          .compose(
-                              _ -> running.addPartitions(name, (int) partitions, validateOnly));
-                    }));
+        .map(error ->
+            CompletableFuture.completedFuture(
+                Result.<TopicEntry>refused(Refusal.invalid("partitions", error))))
+        .orElseGet(() ->
+            change(
+                name,
+                running -> {
+                  topic(name).map(Topic::entry).ifPresent(before);
+                  return check(name, expected)
+                      .compose(_ -> running.addPartitions(name, (int) partitions, validateOnly));
+                }));
   }
 
   /**
@@ -574,10 +563,8 @@ public final class Topics {
                 topic(name)
                     .filter(topic -> topic.id().equals(id) && !topic.isInternal())
                     .map(topic -> running.delete(topic.name(), false))
-                    .orElseGet(
-                        () ->
-                            Result.refusedFuture(
-                                BrokerError.UNKNOWN_TOPIC, "no topic has this id"))),
+                    .orElseGet(() ->
+                        Result.refusedFuture(BrokerError.UNKNOWN_TOPIC, "no topic has this id"))),
         false);
   }
 
@@ -585,22 +572,19 @@ public final class Topics {
       CompletableFuture<Result<TopicChanges.Deleted>> gone, boolean validateOnly) {
     CompletableFuture<Result<TopicEntry>> answer = new CompletableFuture<>();
     Futures.propagateCancellation(answer, gone);
-    gone.thenCompose(
-            outcome ->
-                outcome.compose(
-                    deleted ->
-                        (validateOnly
-                                ? deleted.closed()
-                                : deletions.delete(deleted.entry().id(), deleted.closed()))
-                            .thenApply(done -> Result.done(deleted.entry()))))
-        .whenComplete(
-            (outcome, failure) -> {
-              if (failure == null) {
-                answer.complete(outcome);
-              } else {
-                answer.completeExceptionally(Futures.cause(failure));
-              }
-            });
+    gone.thenCompose(outcome ->
+            outcome.compose(deleted ->
+                (validateOnly
+                        ? deleted.closed()
+                        : deletions.delete(deleted.entry().id(), deleted.closed()))
+                    .thenApply(done -> Result.done(deleted.entry()))))
+        .whenComplete((outcome, failure) -> {
+          if (failure == null) {
+            answer.complete(outcome);
+          } else {
+            answer.completeExceptionally(Futures.cause(failure));
+          }
+        });
     return answer;
   }
 
@@ -647,10 +631,9 @@ public final class Topics {
         () ->
             changes
                 .map(work)
-                .orElseGet(
-                    () ->
-                        Result.refusedFuture(
-                            BrokerError.SHUTTING_DOWN, "the broker is starting or stopping")));
+                .orElseGet(() ->
+                    Result.refusedFuture(
+                        BrokerError.SHUTTING_DOWN, "the broker is starting or stopping")));
   }
 
   /**
@@ -661,20 +644,17 @@ public final class Topics {
    */
   public CompletableFuture<Void> close() {
     stopping = true;
-    return queue.submit(
-        () -> {
-          changes = Optional.empty();
-          Stream<CompletableFuture<?>> closing =
-              Stream.concat(
-                      registry.topics().stream().flatMap(topic -> topic.partitions().stream()),
-                      staged.partitions())
-                  .map(
-                      partition ->
-                          partition.close(
-                              BrokerError.SHUTTING_DOWN, "the broker is shutting down"));
-          return CompletableFuture.allOf(
-              Stream.concat(closing, deletions.inFlight()).toArray(CompletableFuture<?>[]::new));
-        });
+    return queue.submit(() -> {
+      changes = Optional.empty();
+      Stream<CompletableFuture<?>> closing =
+          Stream.concat(
+                  registry.topics().stream().flatMap(topic -> topic.partitions().stream()),
+                  staged.partitions())
+              .map(partition ->
+                  partition.close(BrokerError.SHUTTING_DOWN, "the broker is shutting down"));
+      return CompletableFuture.allOf(
+          Stream.concat(closing, deletions.inFlight()).toArray(CompletableFuture<?>[]::new));
+    });
   }
 
   /** Publishes changes to lookups, partitions and the listener. */

@@ -262,15 +262,14 @@ public final class Lifecycle {
   public void abortOrphans(Map<ProducerEpoch, List<PartitionId>> openInPartitions) {
     Map<Long, List<PartitionId>> known = new HashMap<>();
     table.open().forEach(open -> known.put(open.writer().id(), open.partitions()));
-    openInPartitions.forEach(
-        (producer, partitions) -> {
-          Set<PartitionId> owned = Set.copyOf(known.getOrDefault(producer.id(), List.of()));
-          var orphans = partitions.stream().filter(one -> !owned.contains(one)).toList();
-          if (!orphans.isEmpty()) {
-            context.start(new PartitionTask("", Action.ABORT, producer, orphans));
-            fenceOwner(producer);
-          }
-        });
+    openInPartitions.forEach((producer, partitions) -> {
+      Set<PartitionId> owned = Set.copyOf(known.getOrDefault(producer.id(), List.of()));
+      var orphans = partitions.stream().filter(one -> !owned.contains(one)).toList();
+      if (!orphans.isEmpty()) {
+        context.start(new PartitionTask("", Action.ABORT, producer, orphans));
+        fenceOwner(producer);
+      }
+    });
   }
 
   /** Fences the producer of an orphan, so that it cannot commit the rest of its transaction. */

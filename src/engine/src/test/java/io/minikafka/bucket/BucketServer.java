@@ -87,17 +87,16 @@ public abstract class BucketServer implements AutoCloseable {
 
   void awaitWritable() throws IOException, InterruptedException {
     try (Bucket probe = open("probe")) {
-      await(
-          () -> {
-            try {
-              probe.put("probe", new byte[1]);
-              probe.delete("probe");
-              return true;
-            } catch (BucketException e) {
-              Files.writeString(directory.resolve("commands.out"), e.getMessage());
-              return false;
-            }
-          });
+      await(() -> {
+        try {
+          probe.put("probe", new byte[1]);
+          probe.delete("probe");
+          return true;
+        } catch (BucketException e) {
+          Files.writeString(directory.resolve("commands.out"), e.getMessage());
+          return false;
+        }
+      });
     }
   }
 

@@ -52,11 +52,10 @@ class ConditionalWritesTest {
     ClusterMarker old =
         new ClusterMarker(ClusterMarker.State.STOPPED, 1, "", 0, 1, null).write(bucket);
     AtomicInteger requests = new AtomicInteger();
-    bucket.hook(
-        (_, _) -> {
-          bucket.deliverLate();
-          return requests.incrementAndGet() == 1 ? fault : Fault.NONE;
-        });
+    bucket.hook((_, _) -> {
+      bucket.deliverLate();
+      return requests.incrementAndGet() == 1 ? fault : Fault.NONE;
+    });
     ClusterMarker next = old.with(ClusterMarker.State.RESTORING);
     assertEquals(next.write(bucket), ClusterMarker.read(bucket).orElseThrow());
 
@@ -71,13 +70,12 @@ class ConditionalWritesTest {
       ConditionalWriteProbe.check(bucket);
       assertEquals(List.of(), log.lines());
 
-      bucket.hook(
-          (_, key) -> {
-            if (key.endsWith("-missing")) {
-              bucket.ignoreConditions();
-            }
-            return Fault.NONE;
-          });
+      bucket.hook((_, key) -> {
+        if (key.endsWith("-missing")) {
+          bucket.ignoreConditions();
+        }
+        return Fault.NONE;
+      });
       ConditionalWriteProbe.check(bucket);
       assertTrue(log.lines().getFirst().contains("accepts If-Match"));
       assertEquals(Map.of(), bucket.objects());

@@ -44,11 +44,10 @@ class PacedBucketTest {
 
   @Test
   void theSecondCountsFromAResponseOrElseFromTheRequest() throws IOException {
-    server.hook(
-        (_, key) -> {
-          nanos.addAndGet(MILLISECONDS.toNanos(700));
-          return key.equals("lost") ? Fault.LATE : Fault.NONE;
-        });
+    server.hook((_, key) -> {
+      nanos.addAndGet(MILLISECONDS.toNanos(700));
+      return key.equals("lost") ? Fault.LATE : Fault.NONE;
+    });
     bucket.put("slow", new byte[1]);
     assertTrue(bucket.awaitTurn("slow"));
     assertEquals(1_700, nowMs());

@@ -125,10 +125,9 @@ class CoordinatorTest {
     Reply parked = rig.heartbeat(1, "g", "a", joined);
     assertFalse(parked.isThere());
     rig.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new IOException("no luck");
-            });
+        Optional.of(() -> {
+          throw new IOException("no luck");
+        });
     rig.commit("h", 0, 6);
     assertEquals(BrokerError.COORDINATOR_UNAVAILABLE, parked.failed().error());
   }

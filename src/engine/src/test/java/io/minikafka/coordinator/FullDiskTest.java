@@ -19,10 +19,9 @@ import org.junit.jupiter.api.Test;
 class FullDiskTest {
   private static void fill(Rig rig) {
     rig.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new StorageExhaustedException("full", new IOException("full"));
-            });
+        Optional.of(() -> {
+          throw new StorageExhaustedException("full", new IOException("full"));
+        });
   }
 
   private static void makeRoom(Rig rig) {

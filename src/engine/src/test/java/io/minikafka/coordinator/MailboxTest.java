@@ -120,12 +120,11 @@ class MailboxTest {
               });
       for (int poster = 0; poster < posters; poster++) {
         int number = poster;
-        threads.execute(
-            () -> {
-              for (int i = 0; i < each; i++) {
-                shared.post(number * each + i);
-              }
-            });
+        threads.execute(() -> {
+          for (int i = 0; i < each; i++) {
+            shared.post(number * each + i);
+          }
+        });
       }
       assertTrue(all.await(30, TimeUnit.SECONDS));
     }

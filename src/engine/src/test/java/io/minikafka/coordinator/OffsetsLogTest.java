@@ -129,10 +129,9 @@ class OffsetsLogTest {
     TestLog log = new TestLog();
     log.store.forceOnFlush = true;
     log.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new StorageExhaustedException("full", new IOException("full"));
-            });
+        Optional.of(() -> {
+          throw new StorageExhaustedException("full", new IOException("full"));
+        });
     append(log, "a=1");
     log.store.appendFault = Optional.empty();
     append(log, "b=2");

@@ -40,11 +40,10 @@ final class Resets {
     asked = Optional.of(offset);
     PartitionId partition = life.partition(0);
     life.coordinator
-        .query(
-            groups ->
-                groups
-                    .positions(GROUP)
-                    .flatMap(found -> Optional.ofNullable(found.commits().get(partition))))
+        .query(groups ->
+            groups
+                .positions(GROUP)
+                .flatMap(found -> Optional.ofNullable(found.commits().get(partition))))
         .thenAccept(committed -> set(life, partition, committed, offset));
   }
 

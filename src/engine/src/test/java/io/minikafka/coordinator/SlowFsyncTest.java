@@ -182,10 +182,9 @@ class SlowFsyncTest {
     assertAcknowledged(commit(11));
     Reply earlier = rig.commit("other", 0, 7);
     rig.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new StorageExhaustedException("full", new IOException("full"));
-            });
+        Optional.of(() -> {
+          throw new StorageExhaustedException("full", new IOException("full"));
+        });
     Reply refused = commit(12);
     rig.store.appendFault = Optional.empty();
     Reply later = commit(13);

@@ -47,10 +47,9 @@ class WrittenCommitCrashTest {
         life.coordinator.ask(
             ticket -> new AdminEvent.AlterConfig(ticket, "g", written, Set.of(), false));
     var join =
-        life.coordinator.ask(
-            ticket ->
-                new NativeRequest.Join(
-                    ticket, 0, 1, "g", "m", "", 60_000, 60_000, "", List.of(Life.TOPIC)));
+        life.coordinator.ask(ticket ->
+            new NativeRequest.Join(
+                ticket, 0, 1, "g", "m", "", 60_000, 60_000, "", List.of(Life.TOPIC)));
     life.run();
     var owned = ((NativeResult.Joined) Fixtures.done(join)).partitions().getFirst();
 

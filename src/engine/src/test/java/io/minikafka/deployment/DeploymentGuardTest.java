@@ -39,14 +39,13 @@ class DeploymentGuardTest {
   @Test
   void storesTheseBytesAlsoWithoutConditionalWrites() throws IOException {
     var puts = new AtomicInteger();
-    bucket.hook(
-        (operation, _) -> {
-          if (operation == RequestCounters.Operation.PUT && puts.incrementAndGet() == 1) {
-            throw new BucketException(
-                BucketException.Kind.REFUSED, "501", null, BucketException.Detail.NO_CONDITIONS);
-          }
-          return MemoryBucket.Fault.NONE;
-        });
+    bucket.hook((operation, _) -> {
+      if (operation == RequestCounters.Operation.PUT && puts.incrementAndGet() == 1) {
+        throw new BucketException(
+            BucketException.Kind.REFUSED, "501", null, BucketException.Detail.NO_CONDITIONS);
+      }
+      return MemoryBucket.Fault.NONE;
+    });
     running("prod", "east\n", "").record(false);
 
     assertEquals(STORED, stored());

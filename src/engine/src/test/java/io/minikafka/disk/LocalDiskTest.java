@@ -189,14 +189,13 @@ class LocalDiskTest {
         Path path = topic.resolve(Integer.toString(partition));
         threads.add(
             Thread.ofPlatform()
-                .start(
-                    () -> {
-                      try {
-                        disk.createDirectories(path);
-                      } catch (Throwable e) {
-                        failures.add(e);
-                      }
-                    }));
+                .start(() -> {
+                  try {
+                    disk.createDirectories(path);
+                  } catch (Throwable e) {
+                    failures.add(e);
+                  }
+                }));
       }
       for (Thread thread : threads) {
         thread.join();

@@ -186,9 +186,8 @@ final class ClassicDriver {
       Map<String, Bytes> assignments = new HashMap<>();
       joined
           .members()
-          .forEach(
-              member ->
-                  assignments.put(member.id(), bytes(member.id() + "@" + generation + padding)));
+          .forEach(member ->
+              assignments.put(member.id(), bytes(member.id() + "@" + generation + padding)));
       return send(
           new ClassicRequest.Sync(
               identity(), generation, Optional.empty(), Optional.empty(), assignments));

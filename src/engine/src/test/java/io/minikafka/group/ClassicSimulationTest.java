@@ -93,17 +93,16 @@ class ClassicSimulationTest {
         driver.groups.positions("g").map(group -> group.commits().get(ClassicDriver.PARTITION));
     var change = new AdminEvent.OffsetChange(ClassicDriver.PARTITION, current, 0, 0, "");
     var result =
-        driver.ask(
-            ticket ->
-                new AdminEvent.SetOffsets(
-                    ticket,
-                    "g",
-                    List.of(change),
-                    true,
-                    false,
-                    OptionalLong.empty(),
-                    _ -> OptionalLong.empty(),
-                    _ -> OptionalLong.empty()));
+        driver.ask(ticket ->
+            new AdminEvent.SetOffsets(
+                ticket,
+                "g",
+                List.of(change),
+                true,
+                false,
+                OptionalLong.empty(),
+                _ -> OptionalLong.empty(),
+                _ -> OptionalLong.empty()));
     assertInstanceOf(GroupResult.OffsetsSet.class, result.resultNow());
     for (Application application : applications) {
       if (application.client.generation >= 0) {

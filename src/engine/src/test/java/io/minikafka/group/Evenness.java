@@ -84,12 +84,11 @@ final class Evenness {
   private static int spread(List<MemberView> wanting, TopicView topic) {
     IntSummaryStatistics sizes =
         wanting.stream()
-            .mapToInt(
-                view ->
-                    (int)
-                        view.owned().stream()
-                            .filter(owned -> owned.partition().topicId().equals(topic.id()))
-                            .count())
+            .mapToInt(view ->
+                (int)
+                    view.owned().stream()
+                        .filter(owned -> owned.partition().topicId().equals(topic.id()))
+                        .count())
             .summaryStatistics();
     return wanting.isEmpty() ? 0 : sizes.getMax() - sizes.getMin();
   }

@@ -212,15 +212,12 @@ class FailedRecordsTest {
   private long groupsThatFit() {
     Map<GroupConfigKey, String> config = Map.of(GroupConfigKey.SHARE_DELIVERY_COUNT_LIMIT, "3");
     return LongStream.range(0, 1_000)
-        .takeWhile(
-            i ->
-                driver
-                        .ask(
-                            ticket ->
-                                new AdminEvent.AlterConfig(
-                                    ticket, "c" + i, config, Set.of(), false))
-                        .resultNow()
-                    instanceof GroupResult.Configured)
+        .takeWhile(i ->
+            driver
+                    .ask(ticket ->
+                        new AdminEvent.AlterConfig(ticket, "c" + i, config, Set.of(), false))
+                    .resultNow()
+                instanceof GroupResult.Configured)
         .count();
   }
 
@@ -248,17 +245,16 @@ class FailedRecordsTest {
     assertInstanceOf(
         GroupResult.OffsetsSet.class,
         driver
-            .ask(
-                ticket ->
-                    new AdminEvent.SetOffsets(
-                        ticket,
-                        "g",
-                        List.of(change),
-                        true,
-                        false,
-                        OptionalLong.empty(),
-                        _ -> OptionalLong.empty(),
-                        UNKNOWN_ENDS))
+            .ask(ticket ->
+                new AdminEvent.SetOffsets(
+                    ticket,
+                    "g",
+                    List.of(change),
+                    true,
+                    false,
+                    OptionalLong.empty(),
+                    _ -> OptionalLong.empty(),
+                    UNKNOWN_ENDS))
             .resultNow());
   }
 

@@ -38,11 +38,10 @@ final class Faults {
       NativeRequest.Heartbeat bend(NativeRequest.Heartbeat beat, Groups groups, long nowMs) {
         List<PartitionId> owned = new ArrayList<>(beat.owned());
         member(groups, beat.member(), nowMs)
-            .ifPresent(
-                view ->
-                    view.owned().stream()
-                        .filter(one -> one.letGoInMs().isPresent())
-                        .forEach(one -> owned.remove(one.partition())));
+            .ifPresent(view ->
+                view.owned().stream()
+                    .filter(one -> one.letGoInMs().isPresent())
+                    .forEach(one -> owned.remove(one.partition())));
         return numbered(beat, owned);
       }
     };
@@ -64,14 +63,13 @@ final class Faults {
             commit,
             commit.member(),
             commit.parts().stream()
-                .map(
-                    part ->
-                        new CommitPart(
-                            part.partition(),
-                            grants.getOrDefault(part.partition(), part.grant()),
-                            part.offset(),
-                            part.epoch(),
-                            part.metadata()))
+                .map(part ->
+                    new CommitPart(
+                        part.partition(),
+                        grants.getOrDefault(part.partition(), part.grant()),
+                        part.offset(),
+                        part.epoch(),
+                        part.metadata()))
                 .toList());
       }
     };

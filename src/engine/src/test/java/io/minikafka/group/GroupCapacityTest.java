@@ -189,17 +189,16 @@ class GroupCapacityTest {
     driver.advance(RETENTION_MS);
     var change = new AdminEvent.OffsetChange(PARTITION, Optional.empty(), 0, 0, "");
     var result =
-        driver.ask(
-            ticket ->
-                new AdminEvent.SetOffsets(
-                    ticket,
-                    "new",
-                    List.of(change),
-                    false,
-                    true,
-                    OptionalLong.empty(),
-                    _ -> OptionalLong.empty(),
-                    _ -> OptionalLong.empty()));
+        driver.ask(ticket ->
+            new AdminEvent.SetOffsets(
+                ticket,
+                "new",
+                List.of(change),
+                false,
+                true,
+                OptionalLong.empty(),
+                _ -> OptionalLong.empty(),
+                _ -> OptionalLong.empty()));
     assertInstanceOf(GroupResult.OffsetsSet.class, result.resultNow());
     assertEquals(admitted, names().size());
   }
@@ -379,10 +378,9 @@ class GroupCapacityTest {
     switch (kind) {
       case NATIVE -> {
         var joined =
-            driver.ask(
-                ticket ->
-                    new NativeRequest.Join(
-                        ticket, 1, 1, "g", "m" + ticket, instance, 1000, 1000, "", List.of("t")));
+            driver.ask(ticket ->
+                new NativeRequest.Join(
+                    ticket, 1, 1, "g", "m" + ticket, instance, 1000, 1000, "", List.of("t")));
         assertInstanceOf(NativeResult.Joined.class, joined.resultNow());
       }
       case CLASSIC -> {
@@ -394,12 +392,11 @@ class GroupCapacityTest {
       }
       case SHARE -> {
         var result =
-            driver.ask(
-                ticket ->
-                    new GroupEvent.Kafka(
-                        ticket,
-                        "g",
-                        new ShareRequest.Heartbeat("m" + ticket, 0, null, "c", "h", List.of("t"))));
+            driver.ask(ticket ->
+                new GroupEvent.Kafka(
+                    ticket,
+                    "g",
+                    new ShareRequest.Heartbeat("m" + ticket, 0, null, "c", "h", List.of("t"))));
         assertInstanceOf(ShareResponse.Accepted.class, (ShareResponse) result.resultNow());
       }
       case CONSUMER -> {

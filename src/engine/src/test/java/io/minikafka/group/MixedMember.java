@@ -200,16 +200,15 @@ final class MixedMember {
   }
 
   private CompletableFuture<Object> renewing(CompletableFuture<Object> pending) {
-    return pending.thenApply(
-        result -> {
-          if (result instanceof Joined
-              || result instanceof Synced
-              || result instanceof ConsumerResponse.Accepted
-              || result == CoordinatorError.NONE) {
-            sessionEndMs = driver.nowMs() + SESSION_MS;
-          }
-          return result;
-        });
+    return pending.thenApply(result -> {
+      if (result instanceof Joined
+          || result instanceof Synced
+          || result instanceof ConsumerResponse.Accepted
+          || result == CoordinatorError.NONE) {
+        sessionEndMs = driver.nowMs() + SESSION_MS;
+      }
+      return result;
+    });
   }
 
   private ClassicRequest join() {

@@ -53,10 +53,9 @@ class NegativeCommitTest {
   void undoingAResetBringsItBack() {
     commit(-2);
     var changes = List.of(new AdminEvent.OffsetChange(PARTITION, Optional.empty(), 7, 0, ""));
-    ask(
-        ticket ->
-            new AdminEvent.SetOffsets(
-                ticket, "g", changes, false, false, OptionalLong.empty(), STARTS, ENDS));
+    ask(ticket ->
+        new AdminEvent.SetOffsets(
+            ticket, "g", changes, false, false, OptionalLong.empty(), STARTS, ENDS));
     assertEquals(List.of(7L), stored());
     driver.restart();
 

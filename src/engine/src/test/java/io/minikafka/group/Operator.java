@@ -77,12 +77,10 @@ final class Operator {
   private void set() {
     Map<PartitionId, CommittedOffset> committed = new HashMap<>();
     group()
-        .ifPresent(
-            found ->
-                found
-                    .commits()
-                    .forEach(
-                        one -> one.commit().ifPresent(at -> committed.put(one.partition(), at))));
+        .ifPresent(found ->
+            found
+                .commits()
+                .forEach(one -> one.commit().ifPresent(at -> committed.put(one.partition(), at))));
     Map<PartitionId, OffsetChange> changes = new HashMap<>();
     for (int i = 0; i <= world.random.nextInt(3); i++) {
       PartitionId partition = topics.somePartition();
@@ -96,35 +94,32 @@ final class Operator {
     boolean trial = world.chance(5);
     boolean members = hasMembers();
     GroupResult result =
-        ask(
-            ticket ->
-                new AdminEvent.SetOffsets(
-                    ticket,
-                    GroupWorld.GROUP,
-                    List.copyOf(changes.values()),
-                    force,
-                    trial,
-                    OptionalLong.empty(),
-                    partition -> OptionalLong.of(0),
-                    world.ends));
+        ask(ticket ->
+            new AdminEvent.SetOffsets(
+                ticket,
+                GroupWorld.GROUP,
+                List.copyOf(changes.values()),
+                force,
+                trial,
+                OptionalLong.empty(),
+                partition -> OptionalLong.of(0),
+                world.ends));
     forced(result, force, members);
     if (result instanceof GroupResult.OffsetsSet && !trial) {
       Set<PartitionId> named = Set.copyOf(changes.keySet());
       changes
           .entrySet()
-          .removeIf(
-              one ->
-                  Optional.ofNullable(broker.commits.get(one.getKey()))
-                      .equals(Optional.of(one.getValue().offset())));
+          .removeIf(one ->
+              Optional.ofNullable(broker.commits.get(one.getKey()))
+                  .equals(Optional.of(one.getValue().offset())));
       if (!changes.isEmpty()) {
         broker.resets.clear();
       }
-      changes.forEach(
-          (partition, change) -> {
-            Optional<Long> before = Optional.ofNullable(broker.commits.get(partition));
-            broker.resets.put(partition, new SimBroker.Before(change.offset(), before));
-            broker.commits.put(partition, change.offset());
-          });
+      changes.forEach((partition, change) -> {
+        Optional<Long> before = Optional.ofNullable(broker.commits.get(partition));
+        broker.resets.put(partition, new SimBroker.Before(change.offset(), before));
+        broker.commits.put(partition, change.offset());
+      });
       changed(named);
     }
   }
@@ -149,11 +144,10 @@ final class Operator {
     boolean untouched =
         !resets.isEmpty()
             && resets.entrySet().stream()
-                .allMatch(
-                    one -> {
-                      Long now = broker.commits.get(one.getKey());
-                      return now != null && now == one.getValue().set();
-                    });
+                .allMatch(one -> {
+                  Long now = broker.commits.get(one.getKey());
+                  return now != null && now == one.getValue().set();
+                });
     if (!(result instanceof GroupResult.Undone undone)) {
       Promises.require(!force || !untouched, "not undone: %s", result);
       return;
@@ -162,19 +156,17 @@ final class Operator {
     Map<PartitionId, SimBroker.Before> told = new HashMap<>();
     undone
         .offsets()
-        .forEach(
-            one ->
-                told.put(
-                    one.partition(),
-                    new SimBroker.Before(one.reset(), one.now().map(CommittedOffset::offset))));
+        .forEach(one ->
+            told.put(
+                one.partition(),
+                new SimBroker.Before(one.reset(), one.now().map(CommittedOffset::offset))));
     Promises.require(told.equals(resets), "undone %s, reset was %s", told, resets);
     if (!trial) {
-      resets.forEach(
-          (partition, was) ->
-              was.before()
-                  .ifPresentOrElse(
-                      offset -> broker.commits.put(partition, offset),
-                      () -> broker.commits.remove(partition)));
+      resets.forEach((partition, was) ->
+          was.before()
+              .ifPresentOrElse(
+                  offset -> broker.commits.put(partition, offset),
+                  () -> broker.commits.remove(partition)));
       broker.resets.clear();
       changed(resets.keySet());
     }

@@ -276,12 +276,10 @@ final class Script {
     Map<PartitionId, CommittedOffset> committed = new HashMap<>();
     groups
         .describe(group(words), nowMs)
-        .ifPresent(
-            group ->
-                group
-                    .commits()
-                    .forEach(
-                        one -> one.commit().ifPresent(at -> committed.put(one.partition(), at))));
+        .ifPresent(group ->
+            group
+                .commits()
+                .forEach(one -> one.commit().ifPresent(at -> committed.put(one.partition(), at))));
     List<AdminEvent.OffsetChange> changes = new ArrayList<>();
     for (String word : words.rest()) {
       if (word.contains(":")) {

@@ -57,17 +57,16 @@ class ShareGroupTest {
     var current = driver.groups.positions("g").map(at -> at.commits().get(PARTITION));
     var change = new AdminEvent.OffsetChange(PARTITION, current, offset, 0, "");
     return driver
-        .ask(
-            ticket ->
-                new AdminEvent.SetOffsets(
-                    ticket,
-                    "g",
-                    List.of(change),
-                    force,
-                    false,
-                    OptionalLong.empty(),
-                    _ -> OptionalLong.empty(),
-                    UNKNOWN_ENDS))
+        .ask(ticket ->
+            new AdminEvent.SetOffsets(
+                ticket,
+                "g",
+                List.of(change),
+                force,
+                false,
+                OptionalLong.empty(),
+                _ -> OptionalLong.empty(),
+                UNKNOWN_ENDS))
         .resultNow();
   }
 
@@ -232,9 +231,8 @@ class ShareGroupTest {
     assertEquals(List.of(), fetch(a, 10));
 
     var joined =
-        driver.ask(
-            ticket ->
-                new NativeRequest.Join(ticket, 1, 1, "g", "n", "", 1000, 1000, "", List.of("t")));
+        driver.ask(ticket ->
+            new NativeRequest.Join(ticket, 1, 1, "g", "n", "", 1000, 1000, "", List.of("t")));
     assertTrue(((GroupResult.Refused) joined.resultNow()).message().contains("share group"));
     var commit = new KafkaCommit(new MemberIdentity("", ""), -1, List.of());
     assertEquals(

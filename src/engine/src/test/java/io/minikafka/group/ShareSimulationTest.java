@@ -211,11 +211,10 @@ class ShareSimulationTest {
               .toList();
       Runnable append =
           () ->
-              due.forEach(
-                  range ->
-                      items
-                          .subList((int) range.first(), (int) range.end())
-                          .forEach(item -> item.hasDeadLetter = true));
+              due.forEach(range ->
+                  items
+                      .subList((int) range.first(), (int) range.end())
+                      .forEach(item -> item.hasDeadLetter = true));
       Runnable confirm =
           () -> driver.send(new ShareRequest.DeadLettersWritten(PARTITION, due)).resultNow();
       (confirmsFirst ? confirm : append).run();

@@ -163,11 +163,10 @@ final class Transcript {
                   .formatted(
                       list(
                           committed.parts().stream()
-                              .map(
-                                  part ->
-                                      name(part.partition())
-                                          + " "
-                                          + part.error().map(Enum::name).orElse("NONE"))
+                              .map(part ->
+                                  name(part.partition())
+                                      + " "
+                                      + part.error().map(Enum::name).orElse("NONE"))
                               .toList()),
                       named(committed.message()));
       case GroupResult.Offsets offsets -> fetched(offsets.offsets());
@@ -194,11 +193,10 @@ final class Transcript {
   private String fetched(List<GroupResult.FetchedOffset> offsets) {
     return list(
         offsets.stream()
-            .map(
-                one ->
-                    name(one.partition())
-                        + " "
-                        + one.commit().map(Transcript::offset).orElse("not found"))
+            .map(one ->
+                name(one.partition())
+                    + " "
+                    + one.commit().map(Transcript::offset).orElse("not found"))
             .toList());
   }
 
@@ -236,14 +234,13 @@ final class Transcript {
           view.sessionLeftMs(),
           list(
               view.owned().stream()
-                  .map(
-                      one ->
-                          name(one.partition())
-                              + "@"
-                              + one.grant()
-                              + (one.letGoInMs().isEmpty()
-                                  ? ""
-                                  : " (to let go in " + one.letGoInMs().getAsLong() + " ms)"))
+                  .map(one ->
+                      name(one.partition())
+                          + "@"
+                          + one.grant()
+                          + (one.letGoInMs().isEmpty()
+                              ? ""
+                              : " (to let go in " + one.letGoInMs().getAsLong() + " ms)"))
                   .toList()),
           view.pending().isEmpty() ? "" : ", awaits " + view.pending().size());
     }

@@ -10,14 +10,13 @@ public final class TakenScratchMemory implements AutoCloseable {
   public TakenScratchMemory() throws InterruptedException {
     var taken = new CountDownLatch(ScratchMemory.PERMITS);
     for (int i = 0; i < ScratchMemory.PERMITS; i++) {
-      Thread.startVirtualThread(
-          () -> {
-            try (ScratchMemory scope = ScratchMemory.open()) {
-              scope.acquire();
-              taken.countDown();
-              closed.join();
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        try (ScratchMemory scope = ScratchMemory.open()) {
+          scope.acquire();
+          taken.countDown();
+          closed.join();
+        }
+      });
     }
     taken.await();
   }

@@ -240,11 +240,10 @@ class DeletedSegmentsTest {
   @Test
   void deletingTheTopicDuringTheCheckReportsNothing() throws IOException {
     fillSegments(1);
-    checkDuring(
-        (_, _) -> {
-          store.close();
-          bench.directory.deleteTopic(LogBench.ID.topicId());
-        });
+    checkDuring((_, _) -> {
+      store.close();
+      bench.directory.deleteTopic(LogBench.ID.topicId());
+    });
     assertFalse(Files.exists(bench.partition()));
   }
 

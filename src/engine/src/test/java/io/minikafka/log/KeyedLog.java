@@ -191,10 +191,9 @@ public final class KeyedLog {
     NavigableMap<Long, String> left = new TreeMap<>(written);
     left.headMap(offset)
         .entrySet()
-        .removeIf(
-            entry ->
-                !key(entry.getValue()).isEmpty()
-                    && newest.getOrDefault(key(entry.getValue()), -1L) > entry.getKey());
+        .removeIf(entry ->
+            !key(entry.getValue()).isEmpty()
+                && newest.getOrDefault(key(entry.getValue()), -1L) > entry.getKey());
     return left;
   }
 

@@ -92,14 +92,13 @@ class LogRacesTest {
     for (int i = 0; i < 3; i++) {
       readers.add(
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      follow(store, stop);
-                    } catch (Throwable e) {
-                      failed.compareAndSet(null, e);
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  follow(store, stop);
+                } catch (Throwable e) {
+                  failed.compareAndSet(null, e);
+                }
+              }));
     }
 
     for (int i = 0; i < BATCHES; i++) {

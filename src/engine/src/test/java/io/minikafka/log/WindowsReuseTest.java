@@ -41,23 +41,21 @@ class WindowsReuseTest {
 
   @Test
   void checks() throws IOException {
-    assertTakesNoMore(
-        () -> {
-          try (LogCheck check = log.store.maintenance().check()) {
-            while (!check.isDone()) {
-              check.step(1 << 20);
-            }
-          }
-        });
+    assertTakesNoMore(() -> {
+      try (LogCheck check = log.store.maintenance().check()) {
+        while (!check.isDone()) {
+          check.step(1 << 20);
+        }
+      }
+    });
   }
 
   @Test
   void starts() throws IOException {
-    assertTakesNoMore(
-        () -> {
-          log.bench.disk.delete(LogFiles.checkpoint(data));
-          log.restart();
-        });
+    assertTakesNoMore(() -> {
+      log.bench.disk.delete(LogFiles.checkpoint(data));
+      log.restart();
+    });
   }
 
   @Test

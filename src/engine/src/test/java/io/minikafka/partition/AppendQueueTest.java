@@ -255,10 +255,9 @@ class AppendQueueTest {
   @Test
   void aCallbackThatThrowsOnARefusalDoesNotAffectOtherBatches() {
     bench.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new StorageExhaustedException("full", new java.io.IOException("full"));
-            });
+        Optional.of(() -> {
+          throw new StorageExhaustedException("full", new java.io.IOException("full"));
+        });
     assertTrue(
         bench.partition.offer(
             Bench.batch(1),

@@ -254,10 +254,9 @@ public class FakeStore implements PartitionStore {
       snapshot = snapshot.withOffline(reason);
     }
     appendFault =
-        Optional.of(
-            () -> {
-              throw new StoreOfflineException(reason);
-            });
+        Optional.of(() -> {
+          throw new StoreOfflineException(reason);
+        });
     if (listener != null) {
       listener.onOffline(reason);
     }

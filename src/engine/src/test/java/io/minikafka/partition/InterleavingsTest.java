@@ -135,10 +135,9 @@ class InterleavingsTest {
         bench.store.appendFault =
             random.nextInt(3) > 0
                 ? Optional.empty()
-                : Optional.of(
-                    () -> {
-                      throw new StorageExhaustedException("full", new IOException("full"));
-                    });
+                : Optional.of(() -> {
+                  throw new StorageExhaustedException("full", new IOException("full"));
+                });
       }
     }
 

@@ -47,10 +47,9 @@ class PartitionRefusalsTest {
   void aFullDiskAssignsNoOffsetAndTheNextAppendUsesIt() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new StorageExhaustedException("full", new IOException("full"));
-            });
+        Optional.of(() -> {
+          throw new StorageExhaustedException("full", new IOException("full"));
+        });
     bench.append("a", 3, Durability.TOPIC);
     bench.store.appendFault = Optional.empty();
     bench.append("b", 3, Durability.WRITTEN);
@@ -63,10 +62,9 @@ class PartitionRefusalsTest {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 3, Durability.WRITTEN);
     bench.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new StorageExhaustedException("full", new IOException("full"));
-            });
+        Optional.of(() -> {
+          throw new StorageExhaustedException("full", new IOException("full"));
+        });
 
     bench.append("b", 3, Durability.WRITTEN);
 
@@ -81,10 +79,9 @@ class PartitionRefusalsTest {
   void aFailedAppendReturnsStorageFailedWithTheCause() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new IOException("Input/output error");
-            });
+        Optional.of(() -> {
+          throw new IOException("Input/output error");
+        });
     bench.append("a", 3, Durability.WRITTEN);
     assertEquals(
         new Refused(BrokerError.STORAGE_FAILED, "the append failed: Input/output error"),
@@ -95,10 +92,9 @@ class PartitionRefusalsTest {
   void aBugInTheStoreTakesThePartitionOfflineAndFailsEveryBatch() {
     Bench bench = new Bench(FlushPolicy.NONE);
     bench.store.appendFault =
-        Optional.of(
-            () -> {
-              throw new AssertionError("a bug");
-            });
+        Optional.of(() -> {
+          throw new AssertionError("a bug");
+        });
     bench.append("a", 1, Durability.TOPIC);
     bench.store.appendFault = Optional.empty();
     bench.append("b", 1, Durability.TOPIC);

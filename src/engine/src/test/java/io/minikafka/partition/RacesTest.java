@@ -84,15 +84,12 @@ class RacesTest {
         ExecutorService threads = Executors.newFixedThreadPool(3)) {
       Partition partition = partition(store, FlushPolicy.NONE, worker);
       for (int p = 0; p < 3; p++) {
-        threads.execute(
-            () ->
-                guarded(
-                    () -> {
-                      for (int i = 0; i < offers; i++) {
-                        partition.append(
-                            Bench.batch(1), Durability.TOPIC, result -> answered.countDown());
-                      }
-                    }));
+        threads.execute(() ->
+            guarded(() -> {
+              for (int i = 0; i < offers; i++) {
+                partition.append(Bench.batch(1), Durability.TOPIC, result -> answered.countDown());
+              }
+            }));
       }
       while (failures.isEmpty() && !answered.await(10, TimeUnit.MILLISECONDS)) {}
     }
@@ -137,68 +134,59 @@ class RacesTest {
           batches.add(Bench.batch(own.nextInt(1, 4)));
         }
         sent.addAll(mine);
-        threads.execute(
-            () ->
-                guarded(
-                    () -> {
-                      start.await();
-                      for (int i = 0; i < BATCHES; ) {
-                        boolean mustDrain = false;
-                        for (int n = own.nextInt(1, 5); n > 0 && i < BATCHES; n--, i++) {
-                          Sent one = mine.get(i);
-                          Durability wanted = Durability.values()[own.nextInt(3)];
-                          mustDrain |=
-                              partition.offer(
-                                  batches.get(i),
-                                  wanted,
-                                  result -> {
-                                    one.result = result;
-                                    one.answers.incrementAndGet();
-                                    guarded(
-                                        () ->
-                                            check(
-                                                partition, store, wanted, policy, changes, result));
-                                    if (result instanceof Appended done
-                                        && done.reached() == Durability.FLUSHED) {
-                                      acknowledgedDurable.add(one);
-                                    }
-                                    answered.countDown();
-                                  });
-                        }
-                        if (mustDrain) {
-                          partition.drain();
-                        }
-                      }
-                    }));
+        threads.execute(() ->
+            guarded(() -> {
+              start.await();
+              for (int i = 0; i < BATCHES; ) {
+                boolean mustDrain = false;
+                for (int n = own.nextInt(1, 5); n > 0 && i < BATCHES; n--, i++) {
+                  Sent one = mine.get(i);
+                  Durability wanted = Durability.values()[own.nextInt(3)];
+                  mustDrain |=
+                      partition.offer(
+                          batches.get(i),
+                          wanted,
+                          result -> {
+                            one.result = result;
+                            one.answers.incrementAndGet();
+                            guarded(() -> check(partition, store, wanted, policy, changes, result));
+                            if (result instanceof Appended done
+                                && done.reached() == Durability.FLUSHED) {
+                              acknowledgedDurable.add(one);
+                            }
+                            answered.countDown();
+                          });
+                }
+                if (mustDrain) {
+                  partition.drain();
+                }
+              }
+            }));
       }
       CountDownLatch closed = new CountDownLatch(1);
-      threads.execute(
-          () ->
-              guarded(
-                  () -> {
-                    start.await();
-                    while (answered.getCount() > 0 && failures.isEmpty()) {
-                      store.force();
-                      Thread.onSpinWait();
-                    }
-                  }));
-      threads.execute(
-          () ->
-              guarded(
-                  () -> {
-                    start.await();
-                    if (changes) {
-                      for (FlushPolicy next : FlushPolicy.values()) {
-                        var _ = partition.configure(Bench.settings(next));
-                      }
-                    }
-                    if (!closesEarly) {
-                      answered.await(20, TimeUnit.SECONDS);
-                    }
-                    partition
-                        .close(BrokerError.SHUTTING_DOWN, "stopping")
-                        .whenComplete((nothing, failure) -> closed.countDown());
-                  }));
+      threads.execute(() ->
+          guarded(() -> {
+            start.await();
+            while (answered.getCount() > 0 && failures.isEmpty()) {
+              store.force();
+              Thread.onSpinWait();
+            }
+          }));
+      threads.execute(() ->
+          guarded(() -> {
+            start.await();
+            if (changes) {
+              for (FlushPolicy next : FlushPolicy.values()) {
+                var _ = partition.configure(Bench.settings(next));
+              }
+            }
+            if (!closesEarly) {
+              answered.await(20, TimeUnit.SECONDS);
+            }
+            partition
+                .close(BrokerError.SHUTTING_DOWN, "stopping")
+                .whenComplete((nothing, failure) -> closed.countDown());
+          }));
       if (!answered.await(20, TimeUnit.SECONDS)) {
         failures.add(new AssertionError(answered.getCount() + " batches without an answer"));
         answered.countDown();

@@ -123,12 +123,11 @@ final class BucketStack implements Stack {
   void deleteUnused() {
     directory
         .remoteSegmentIds()
-        .ifPresent(
-            used ->
-                bucket
-                    .objects()
-                    .keySet()
-                    .removeIf(key -> !used.contains(UUID.fromString(key.split("/", -1)[1]))));
+        .ifPresent(used ->
+            bucket
+                .objects()
+                .keySet()
+                .removeIf(key -> !used.contains(UUID.fromString(key.split("/", -1)[1]))));
   }
 
   /** Also compacted topics, which stay local by default. */

@@ -67,12 +67,11 @@ record KeyedRecords(PartitionId id) {
       }
     }
     Set<Bytes> unknown = keysOfUnknownPlace(sent, placed, met);
-    newest.forEach(
-        (key, at) -> {
-          if (!at.there && !unknown.contains(key)) {
-            checkMissing(at, Optional.ofNullable(newestThere.get(key)), settings, latestMs, now);
-          }
-        });
+    newest.forEach((key, at) -> {
+      if (!at.there && !unknown.contains(key)) {
+        checkMissing(at, Optional.ofNullable(newestThere.get(key)), settings, latestMs, now);
+      }
+    });
   }
 
   private void checkMissing(

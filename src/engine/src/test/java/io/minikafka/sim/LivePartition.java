@@ -239,10 +239,9 @@ final class LivePartition {
       TimeLookup found = live().offsetForTime(timestamp);
       model
           .lookUpProblem(timestamp, found, now.start(), to)
-          .ifPresent(
-              problem -> {
-                throw new Violation("%s: offsetForTime(%d): %s", id, timestamp, problem);
-              });
+          .ifPresent(problem -> {
+            throw new Violation("%s: offsetForTime(%d): %s", id, timestamp, problem);
+          });
       return;
     }
     compare(

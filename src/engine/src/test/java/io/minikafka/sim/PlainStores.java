@@ -77,9 +77,8 @@ public final class PlainStores implements PartitionStores {
       @Override
       public Optional<Versioned> read(String name) throws IOException {
         Optional<ByteBuffer> file = AtomicFile.read(disk, directory.resolve(name + ".meta"));
-        return file.map(
-            content ->
-                new Versioned(content.slice(8, content.remaining() - 8), content.getLong(0)));
+        return file.map(content ->
+            new Versioned(content.slice(8, content.remaining() - 8), content.getLong(0)));
       }
 
       @Override

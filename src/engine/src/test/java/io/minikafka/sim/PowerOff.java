@@ -14,10 +14,9 @@ public final class PowerOff extends Error {
   /** The engine logs what troubles and kills it; in a simulation that is the daily round. */
   public static void keepOutOfLogs() {
     for (Handler handler : Logger.getLogger("").getHandlers()) {
-      handler.setFilter(
-          record ->
-              record.getLevel().intValue() >= Level.SEVERE.intValue()
-                  && !(record.getThrown() instanceof PowerOff));
+      handler.setFilter(record ->
+          record.getLevel().intValue() >= Level.SEVERE.intValue()
+              && !(record.getThrown() instanceof PowerOff));
     }
   }
 

@@ -55,24 +55,22 @@ class SimDiskTest {
   void laterWriteMaySurviveAnEarlierOne() throws IOException {
     assertEquals(
         Set.of("f=", "f=a", "f=ab", "f=.b", "f=.", "f=..", "f=a."),
-        outcomes(
-            disk -> {
-              DiskFile file = stable(disk, FILE, "");
-              write(file, "a", 0);
-              write(file, "b", 1);
-            }));
+        outcomes(disk -> {
+          DiskFile file = stable(disk, FILE, "");
+          write(file, "a", 0);
+          write(file, "b", 1);
+        }));
   }
 
   @Test
   void unflushedTruncationIsKeptOrLostEvenUnderALaterWrite() throws IOException {
     assertEquals(
         Set.of("f=", "f=.", "f=X", "f=Xbcd", "f=abcd"),
-        outcomes(
-            disk -> {
-              DiskFile file = stable(disk, FILE, "abcd");
-              file.truncate(0);
-              write(file, "X", 0);
-            }));
+        outcomes(disk -> {
+          DiskFile file = stable(disk, FILE, "abcd");
+          file.truncate(0);
+          write(file, "X", 0);
+        }));
   }
 
   @Test
@@ -81,49 +79,45 @@ class SimDiskTest {
         Set.of(
             "f=", "f=.", "f=..", "f=..c", "f=a", "f=ab", "f=.b", "f=a.c", "f=.bc", "f=abc",
             "f=..."),
-        outcomes(
-            disk -> {
-              DiskFile file = stable(disk, FILE, "STALE");
-              file.truncate(0);
-              file.force();
-              write(file, "abc", 0);
-            }));
+        outcomes(disk -> {
+          DiskFile file = stable(disk, FILE, "STALE");
+          file.truncate(0);
+          file.force();
+          write(file, "abc", 0);
+        }));
   }
 
   @Test
   void fsyncedFileMayBeLostIfItsDirectoryWasNotFsynced() throws IOException {
     assertEquals(
         Set.of("", "f=abc"),
-        outcomes(
-            disk -> {
-              disk.createDirectories(DIRECTORY);
-              write(disk.open(FILE, Mode.CREATE), "abc", 0).force();
-            }));
+        outcomes(disk -> {
+          disk.createDirectories(DIRECTORY);
+          write(disk.open(FILE, Mode.CREATE), "abc", 0).force();
+        }));
   }
 
   @Test
   void renameIsOneChangeAndReplacesAsAWhole() throws IOException {
     assertEquals(
         Set.of("f=new g=old", "g=new"),
-        outcomes(
-            disk -> {
-              stable(disk, FILE, "new");
-              stable(disk, OTHER, "old");
-              disk.rename(FILE, OTHER);
-            }));
+        outcomes(disk -> {
+          stable(disk, FILE, "new");
+          stable(disk, OTHER, "old");
+          disk.rename(FILE, OTHER);
+        }));
   }
 
   @Test
   void namesAreKeptOrLostOneByOneInAnyOrder() throws IOException {
     assertEquals(
         Set.of("", "f=1", "g=2", "f=1 g=2"),
-        outcomes(
-            disk -> {
-              stable(disk, FILE, "1");
-              stable(disk, OTHER, "2");
-              disk.delete(FILE);
-              disk.delete(OTHER);
-            }));
+        outcomes(disk -> {
+          stable(disk, FILE, "1");
+          stable(disk, OTHER, "2");
+          disk.delete(FILE);
+          disk.delete(OTHER);
+        }));
   }
 
   @Test
@@ -158,11 +152,10 @@ class SimDiskTest {
   void killFsyncsNothing() throws IOException {
     assertEquals(
         Set.of("f=", "f=.", "f=a"),
-        outcomes(
-            disk -> {
-              write(stable(disk, FILE, ""), "a", 0);
-              disk.processKill();
-            }));
+        outcomes(disk -> {
+          write(stable(disk, FILE, ""), "a", 0);
+          disk.processKill();
+        }));
   }
 
   @Test
@@ -179,14 +172,13 @@ class SimDiskTest {
   void failedFsyncMayLoseBytesThatReadsStillShow() throws IOException {
     assertEquals(
         Set.of("f=", "f=a", "f=."),
-        outcomes(
-            disk -> {
-              DiskFile file = write(stable(disk, FILE, ""), "a", 0);
-              disk.failNextForce("f");
-              assertThrows(IOException.class, file::force);
-              file.force();
-              assertEquals("f=a", content(disk));
-            }));
+        outcomes(disk -> {
+          DiskFile file = write(stable(disk, FILE, ""), "a", 0);
+          disk.failNextForce("f");
+          assertThrows(IOException.class, file::force);
+          file.force();
+          assertEquals("f=a", content(disk));
+        }));
   }
 
   @Test

@@ -58,12 +58,11 @@ final class TransactionClient {
   void restart() {
     requestNumber++;
     requests.clear();
-    requests.add(
-        done ->
-            ask(
-                new TransactionRequest.Init(
-                    ProducerEpoch.NONE, TransactionWorld.TIMEOUT_MS, world.newProducerId()),
-                done));
+    requests.add(done ->
+        ask(
+            new TransactionRequest.Init(
+                ProducerEpoch.NONE, TransactionWorld.TIMEOUT_MS, world.newProducerId()),
+            done));
   }
 
   void send() {
@@ -72,19 +71,16 @@ final class TransactionClient {
     }
     var request = requests.element();
     int number = requestNumber;
-    world.transmit(
-        () -> {
-          if (delaysRequests || number == requestNumber) {
-            request.accept(
-                response ->
-                    world.transmit(
-                        () -> {
-                          if (number == requestNumber) {
-                            receive(response);
-                          }
-                        }));
-          }
-        });
+    world.transmit(() -> {
+      if (delaysRequests || number == requestNumber) {
+        request.accept(response ->
+            world.transmit(() -> {
+              if (number == requestNumber) {
+                receive(response);
+              }
+            }));
+      }
+    });
   }
 
   private void begin() {
@@ -101,38 +97,34 @@ final class TransactionClient {
       int first = sequence++;
       for (int i = 0; i < partitions.size(); i++) {
         int index = i;
-        requests.add(
-            done ->
-                world
-                    .partitions
-                    .get(index)
-                    .append(
-                        batch(as.id(), as.epoch(), first, record), Durability.TOPIC, done::accept));
+        requests.add(done ->
+            world
+                .partitions
+                .get(index)
+                .append(batch(as.id(), as.epoch(), first, record), Durability.TOPIC, done::accept));
       }
     }
     var offset = new PartitionOffset(partitions.getFirst(), 0, -1, attempt.records.getLast());
     var offsets = new KafkaCommit(new MemberIdentity("", ""), -1, List.of(offset));
-    requests.add(
-        done ->
-            world.coordinator.ask(
-                0,
-                ticket -> new GroupEvent.TransactionalCommit(ticket, id, as, true, id, offsets),
-                done::accept));
+    requests.add(done ->
+        world.coordinator.ask(
+            0,
+            ticket -> new GroupEvent.TransactionalCommit(ticket, id, as, true, id, offsets),
+            done::accept));
     boolean commit = world.random.nextInt(3) > 0;
-    requests.add(
-        done -> {
-          attempt.commitSent = commit;
-          ask(
-              new TransactionRequest.End(as, commit, bumpsEpoch, world.newProducerId()),
-              response -> {
-                attempt.committed |=
-                    commit
-                        && !world.disk.isOff()
-                        && response instanceof GroupReply.Answered(GroupResult.Transactional result)
-                        && result.error() == CoordinatorError.NONE;
-                done.accept(response);
-              });
-        });
+    requests.add(done -> {
+      attempt.commitSent = commit;
+      ask(
+          new TransactionRequest.End(as, commit, bumpsEpoch, world.newProducerId()),
+          response -> {
+            attempt.committed |=
+                commit
+                    && !world.disk.isOff()
+                    && response instanceof GroupReply.Answered(GroupResult.Transactional result)
+                    && result.error() == CoordinatorError.NONE;
+            done.accept(response);
+          });
+    });
   }
 
   private void ask(TransactionRequest request, Consumer<Object> done) {

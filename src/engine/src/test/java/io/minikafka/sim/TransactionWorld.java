@@ -227,12 +227,11 @@ final class TransactionWorld {
 
   /** Checks what must hold once every transaction has timed out. */
   private Coverage verify() throws IOException {
-    partitions.forEach(
-        one ->
-            check(
-                one.lastStableOffset() == one.snapshot().end(),
-                "hanging transaction",
-                one.transactions().open()));
+    partitions.forEach(one ->
+        check(
+            one.lastStableOffset() == one.snapshot().end(),
+            "hanging transaction",
+            one.transactions().open()));
     List<String> flushed = read(0);
     List<String> unflushed = read(1);
     List<String> compacted = read(2);

@@ -107,14 +107,12 @@ final class Tree {
   }
 
   private static void collect(Path at, DirectoryImage in, String nameEnd, List<Path> found) {
-    in.seen.forEach(
-        (name, node) -> {
-          switch (node) {
-            case DirectoryImage directory -> collect(at.resolve(name), directory, nameEnd, found);
-            case FileImage file when name.endsWith(nameEnd) ->
-                found.add(Utf8Paths.resolve(at, name));
-            case FileImage file -> {}
-          }
-        });
+    in.seen.forEach((name, node) -> {
+      switch (node) {
+        case DirectoryImage directory -> collect(at.resolve(name), directory, nameEnd, found);
+        case FileImage file when name.endsWith(nameEnd) -> found.add(Utf8Paths.resolve(at, name));
+        case FileImage file -> {}
+      }
+    });
   }
 }

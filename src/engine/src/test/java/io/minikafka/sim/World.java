@@ -84,17 +84,16 @@ final class World {
 
   /** Lives so many steps, then ends with a clean restart and a power loss. */
   void run(int steps) {
-    live(
-        () -> {
-          addTopic(1 + random.nextInt(2), chances.anySettings());
-          addTopic(1, random.nextBoolean() ? chances.compacting() : chances.anySettings());
-          start(End.CLEAN);
-          for (step = 0; step < steps; step++) {
-            survive(this::act);
-          }
-          survive(this::restart);
-          end(End.POWER_LOSS);
-        });
+    live(() -> {
+      addTopic(1 + random.nextInt(2), chances.anySettings());
+      addTopic(1, random.nextBoolean() ? chances.compacting() : chances.anySettings());
+      start(End.CLEAN);
+      for (step = 0; step < steps; step++) {
+        survive(this::act);
+      }
+      survive(this::restart);
+      end(End.POWER_LOSS);
+    });
   }
 
   /**
@@ -107,16 +106,15 @@ final class World {
     forcedEnd = Optional.of(how);
     armed = OptionalLong.of(crashBefore);
     disk.stopBefore(crashBefore);
-    live(
-        () -> {
-          addTopic(2, script.settings());
-          survive(() -> start(End.CLEAN));
-          for (Script.Step next : script.steps()) {
-            step++;
-            survive(() -> play(next));
-          }
-          survive(this::settle);
-        });
+    live(() -> {
+      addTopic(2, script.settings());
+      survive(() -> start(End.CLEAN));
+      for (Script.Step next : script.steps()) {
+        step++;
+        survive(() -> play(next));
+      }
+      survive(this::settle);
+    });
     boolean reached = disk.operations() > crashBefore;
     live(() -> end(End.POWER_LOSS));
     return reached;

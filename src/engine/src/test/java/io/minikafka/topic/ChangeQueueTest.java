@@ -18,11 +18,10 @@ class ChangeQueueTest {
   private final List<String> begun = new ArrayList<>();
 
   private CompletableFuture<String> submit(String name, CompletableFuture<String> work) {
-    return queue.submit(
-        () -> {
-          begun.add(name);
-          return work;
-        });
+    return queue.submit(() -> {
+      begun.add(name);
+      return work;
+    });
   }
 
   @Test
@@ -43,10 +42,9 @@ class ChangeQueueTest {
   @Test
   void changeThatThrowsDoesNotStopTheQueue() {
     CompletableFuture<String> bad =
-        queue.submit(
-            () -> {
-              throw new IllegalStateException("a bug");
-            });
+        queue.submit(() -> {
+          throw new IllegalStateException("a bug");
+        });
     CompletableFuture<String> good = submit("good", CompletableFuture.completedFuture("2"));
     worker.runAll();
     assertThrows(CompletionException.class, bad::join);

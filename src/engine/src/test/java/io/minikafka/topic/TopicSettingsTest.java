@@ -418,12 +418,11 @@ class TopicSettingsTest {
     Map<Integer, Integer> released = Map.of(6, 45, 7, 1);
     List<Integer> versions =
         Arrays.stream(SettingKey.values()).map(SettingKey::formatVersion).toList();
-    released.forEach(
-        (version, configs) ->
-            assertEquals(
-                configs,
-                Collections.frequency(versions, version),
-                "configs of the released version " + version));
+    released.forEach((version, configs) ->
+        assertEquals(
+            configs,
+            Collections.frequency(versions, version),
+            "configs of the released version " + version));
     assertTrue(Collections.max(versions) <= FormatVersion.LATEST, "add the FormatVersion");
   }
 }

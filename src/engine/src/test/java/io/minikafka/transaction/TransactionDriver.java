@@ -118,10 +118,8 @@ final class TransactionDriver {
   }
 
   CompletableFuture<GroupResult> stage(ProducerEpoch producer, boolean addsGroup, long offset) {
-    return ask(
-        ticket ->
-            new GroupEvent.TransactionalCommit(
-                ticket, "tx", producer, addsGroup, "g", commit(offset)));
+    return ask(ticket ->
+        new GroupEvent.TransactionalCommit(ticket, "tx", producer, addsGroup, "g", commit(offset)));
   }
 
   static KafkaCommit commit(long offset) {
@@ -161,13 +159,10 @@ final class TransactionDriver {
 
   private void keep(Step step) {
     step.records()
-        .forEach(
-            one ->
-                log.add(
-                    GroupRecordCodec.read(
-                        GroupProtocols.ALL,
-                        GroupRecordCodec.key(one),
-                        GroupRecordCodec.value(one))));
+        .forEach(one ->
+            log.add(
+                GroupRecordCodec.read(
+                    GroupProtocols.ALL, GroupRecordCodec.key(one), GroupRecordCodec.value(one))));
     batches += step.records().isEmpty() ? 0 : 1;
     deadlineMs = step.nextDeadlineMs();
     events.addAll(step.news());

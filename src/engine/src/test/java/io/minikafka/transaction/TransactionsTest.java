@@ -244,17 +244,16 @@ class TransactionsTest {
 
   private CompletableFuture<GroupResult> reset(boolean force) {
     var change = new AdminEvent.OffsetChange(PARTITION, Optional.empty(), 3, 0, "");
-    return driver.ask(
-        ticket ->
-            new AdminEvent.SetOffsets(
-                ticket,
-                "g",
-                List.of(change),
-                force,
-                false,
-                OptionalLong.empty(),
-                _ -> OptionalLong.empty(),
-                _ -> OptionalLong.empty()));
+    return driver.ask(ticket ->
+        new AdminEvent.SetOffsets(
+            ticket,
+            "g",
+            List.of(change),
+            force,
+            false,
+            OptionalLong.empty(),
+            _ -> OptionalLong.empty(),
+            _ -> OptionalLong.empty()));
   }
 
   private ProducerEpoch end(ProducerEpoch current, boolean commit) {

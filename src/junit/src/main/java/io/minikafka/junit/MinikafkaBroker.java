@@ -115,15 +115,14 @@ public final class MinikafkaBroker implements MinikafkaExtension.Resource {
       command.add("--config=" + config);
     }
     command.addAll(List.of("--", name));
-    unchecked(
-        () -> {
-          Path output = Files.createTempFile(workspace.directory(), "command", ".log");
-          Process create = installation.start(workspace, command, output);
-          if (!create.waitFor(TIMEOUT_SECONDS, SECONDS) || create.exitValue() != 0) {
-            throw new IllegalStateException("Cannot create " + name + ":\n" + read(output));
-          }
-          return create;
-        });
+    unchecked(() -> {
+      Path output = Files.createTempFile(workspace.directory(), "command", ".log");
+      Process create = installation.start(workspace, command, output);
+      if (!create.waitFor(TIMEOUT_SECONDS, SECONDS) || create.exitValue() != 0) {
+        throw new IllegalStateException("Cannot create " + name + ":\n" + read(output));
+      }
+      return create;
+    });
   }
 
   /**

@@ -138,11 +138,10 @@ public final class BuiltInRegistry {
   public static <T> CompletableFuture<Result<T>> result(CompletableFuture<T> call) {
     CompletableFuture<Result<T>> result =
         call.thenApply(Result::done)
-            .exceptionallyCompose(
-                failure ->
-                    Futures.cause(failure) instanceof RegistryException refused
-                        ? Result.refusedFuture(refused.toRefusal())
-                        : CompletableFuture.failedFuture(failure));
+            .exceptionallyCompose(failure ->
+                Futures.cause(failure) instanceof RegistryException refused
+                    ? Result.refusedFuture(refused.toRefusal())
+                    : CompletableFuture.failedFuture(failure));
     Futures.propagateCancellation(result, call);
     return result;
   }
@@ -185,12 +184,10 @@ public final class BuiltInRegistry {
   public boolean shows(SubjectAccess who, String subject) {
     return visibility(who)
         .map(visible -> visible.allows(Action.READ, subject))
-        .orElseGet(
-            () ->
-                isUsed()
-                    ? who.allows(Action.READ, subject)
-                        && !who.followsReferrers(Action.READ, subject)
-                    : who.allows(Action.READ, subject) || who.mayShare(Action.READ, subject));
+        .orElseGet(() ->
+            isUsed()
+                ? who.allows(Action.READ, subject) && !who.followsReferrers(Action.READ, subject)
+                : who.allows(Action.READ, subject) || who.mayShare(Action.READ, subject));
   }
 
   public long heapBytes() {

@@ -36,15 +36,14 @@ final class CallQueue {
     var result = new CompletableFuture<T>();
     long queuedNanos = timers.nanoTime();
     try {
-      executor.execute(
-          () -> {
-            usedBytes.addAndGet(-bytes);
-            if (timers.nanoTime() - queuedNanos > MAX_WAIT_NANOS) {
-              result.completeExceptionally(busy());
-            } else if (!result.isDone()) {
-              run(call, result);
-            }
-          });
+      executor.execute(() -> {
+        usedBytes.addAndGet(-bytes);
+        if (timers.nanoTime() - queuedNanos > MAX_WAIT_NANOS) {
+          result.completeExceptionally(busy());
+        } else if (!result.isDone()) {
+          run(call, result);
+        }
+      });
     } catch (RejectedExecutionException e) {
       usedBytes.addAndGet(-bytes);
       result.completeExceptionally(RegistryLog.stopping());

@@ -64,10 +64,8 @@ final class RegistrationRules {
     // As in Confluent's registry, a soft-deleted schema moves to its new version.
     List<VersionRemoved> replaced =
         index.versions(subject, Scope.DELETED).stream()
-            .filter(
-                old ->
-                    old.schema().id == meaning.id()
-                        && index.referrers(subject, old.number()).isEmpty())
+            .filter(old ->
+                old.schema().id == meaning.id() && index.referrers(subject, old.number()).isEmpty())
             .map(old -> new VersionRemoved(subject, old.number()))
             .toList();
     return store(number, meaning, candidate, replaced);

@@ -55,17 +55,14 @@ final class RegistryLog {
   Optional<String> problem() {
     return topics
         .partition(PARTITION)
-        .flatMap(
-            log ->
-                log.snapshot().isOffline()
-                    ? Optional.of("offline: " + log.snapshot().offline())
-                    : log.maintenance().damage().stream()
-                        .findFirst()
-                        .map(range -> "corrupt at offset " + range.from()))
-        .map(
-            state ->
-                "%s is %s; see 'minikafka log verify %s'"
-                    .formatted(NAME, state, PARTITION.topic()));
+        .flatMap(log ->
+            log.snapshot().isOffline()
+                ? Optional.of("offline: " + log.snapshot().offline())
+                : log.maintenance().damage().stream()
+                    .findFirst()
+                    .map(range -> "corrupt at offset " + range.from()))
+        .map(state ->
+            "%s is %s; see 'minikafka log verify %s'".formatted(NAME, state, PARTITION.topic()));
   }
 
   /** Skips corrupt ranges, which {@link #problem} then reports. */

@@ -87,11 +87,8 @@ public final class RegistryWrites {
         change -> {
           Registration done = add(subject, schema, normalize, id, version, guid);
           if (done.created()) {
-            change.applied(
-                event ->
-                    event
-                        .after("id", done.stored().id())
-                        .after("version", done.stored().version()));
+            change.applied(event ->
+                event.after("id", done.stored().id()).after("version", done.stored().version()));
           }
           return done;
         });

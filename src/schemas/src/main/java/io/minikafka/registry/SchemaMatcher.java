@@ -211,11 +211,10 @@ public final class SchemaMatcher {
   VersionEntry target(Reference reference) {
     return reads
         .findEntry(reference.subject(), reference.version(), Scope.ALL)
-        .or(
-            () ->
-                assumedVersions(reference.subject())
-                    .filter(one -> one.number() == reference.version())
-                    .findFirst())
+        .or(() ->
+            assumedVersions(reference.subject())
+                .filter(one -> one.number() == reference.version())
+                .findFirst())
         .orElseThrow(() -> missing(reference));
   }
 
@@ -243,11 +242,10 @@ public final class SchemaMatcher {
             version -> version.schema().hasText() && lengths.contains(version.schema().textChars))
         .filter(version -> version.schema().references.equals(candidate.schema().references()))
         .limit(MAX_REORDERED_PARSES)
-        .filter(
-            version -> {
-              ParsedSchema stored = parse(version, startNanos);
-              return stored.type() == SchemaType.AVRO && normalized(stored).equals(text);
-            })
+        .filter(version -> {
+          ParsedSchema stored = parse(version, startNanos);
+          return stored.type() == SchemaType.AVRO && normalized(stored).equals(text);
+        })
         .findFirst();
   }
 
@@ -361,11 +359,9 @@ public final class SchemaMatcher {
   private static List<Incompatibility> compare(
       ParsedSchema reader, String readerName, ParsedSchema writer, String writerName) {
     return reader.incompatibilities(writer).stream()
-        .map(
-            one ->
-                new Incompatibility(
-                    one.path(),
-                    new Incompatibility("", one.reason()).describe(readerName, writerName)))
+        .map(one ->
+            new Incompatibility(
+                one.path(), new Incompatibility("", one.reason()).describe(readerName, writerName)))
         .toList();
   }
 

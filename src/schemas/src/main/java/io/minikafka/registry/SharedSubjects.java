@@ -21,11 +21,10 @@ record SharedSubjects(RegistryIndex index, SubjectAccess who) {
     boolean qualifies =
         index.versions(subject).isEmpty()
             || submissions(subject)
-                .anyMatch(
-                    one ->
-                        action == Action.READ
-                            ? one.role() != Role.OUTDATED && reachesCaller(one)
-                            : one.role() == Role.CREATOR && isOwn(one));
+                .anyMatch(one ->
+                    action == Action.READ
+                        ? one.role() != Role.OUTDATED && reachesCaller(one)
+                        : one.role() == Role.CREATOR && isOwn(one));
     return qualifies && who.mayShare(action, subject);
   }
 
@@ -33,13 +32,12 @@ record SharedSubjects(RegistryIndex index, SubjectAccess who) {
   boolean shows(VersionEntry version) {
     String subject = version.subject();
     return submissions(subject)
-        .anyMatch(
-            one ->
-                (isOwn(one) && one.id() == version.schema().id)
-                    ? who.mayPresent(Action.READ, subject)
-                    : number(one) >= version.number()
-                        && reachesCaller(one)
-                        && who.mayShare(Action.READ, subject));
+        .anyMatch(one ->
+            (isOwn(one) && one.id() == version.schema().id)
+                ? who.mayPresent(Action.READ, subject)
+                : number(one) >= version.number()
+                    && reachesCaller(one)
+                    && who.mayShare(Action.READ, subject));
   }
 
   /** Whether the caller lacks the right on all topics of the subject's creator. */

@@ -68,9 +68,8 @@ public record Verification(
           "A check can assume at most %d versions".formatted(MAX_ASSUMED));
     }
     matcher.assumeLevel(level);
-    assumed.forEach(
-        one ->
-            matcher.assume(one.subject, one.version, candidate(matcher, one.subject, one.schema)));
+    assumed.forEach(one ->
+        matcher.assume(one.subject, one.version, candidate(matcher, one.subject, one.schema)));
   }
 
   private Candidate candidate(SchemaMatcher matcher, String owner, Schema given) {

@@ -86,12 +86,11 @@ public final class Visibility {
     return index.versions(subject, Scope.LIVE).reversed().stream()
         .findFirst()
         .filter(_ -> allows(Action.READ, subject))
-        .map(
-            latest ->
-                new Summary(
-                    latest.number(),
-                    Optional.ofNullable(latest.schema().type),
-                    index.config(subject).compatibility().orElseThrow()));
+        .map(latest ->
+            new Summary(
+                latest.number(),
+                Optional.ofNullable(latest.schema().type),
+                index.config(subject).compatibility().orElseThrow()));
   }
 
   public boolean hasId(int id) {

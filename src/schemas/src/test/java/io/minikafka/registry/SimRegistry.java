@@ -112,11 +112,10 @@ final class SimRegistry {
   }
 
   int importAs(int id, String subject, Schema schema) {
-    return write(
-        writes -> {
-          writes.setMode(subject, Mode.IMPORT, true);
-          return writes.register(subject, schema, false, id, 0, "").stored().id();
-        });
+    return write(writes -> {
+      writes.setMode(subject, Mode.IMPORT, true);
+      return writes.register(subject, schema, false, id, 0, "").stored().id();
+    });
   }
 
   void purge(String subject) {

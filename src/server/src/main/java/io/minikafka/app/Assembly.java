@@ -222,10 +222,9 @@ final class Assembly {
                 audit));
     security
         .tokens()
-        .ifPresent(
-            tokens ->
-                EngineGauges.registerStaleOAuthKeys(
-                    dependencies.registry, tokens.keys()::staleSeconds));
+        .ifPresent(tokens ->
+            EngineGauges.registerStaleOAuthKeys(
+                dependencies.registry, tokens.keys()::staleSeconds));
     return security;
   }
 

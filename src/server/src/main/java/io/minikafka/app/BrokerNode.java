@@ -129,10 +129,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     Descriptors.error(settings)
         .or(() -> ClusterSetup.scalingError(settings))
         .or(() -> ClusterSetup.memoryError(settings, Runtime.getRuntime().maxMemory()))
-        .ifPresent(
-            error -> {
-              throw new StartRefused(error);
-            });
+        .ifPresent(error -> {
+          throw new StartRefused(error);
+        });
     KafkaEnv kafkaEnv = KafkaEnv.installed();
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.keySet().removeIf(name -> kafkaEnv.active() && name.startsWith("KAFKA_"));
@@ -358,13 +357,12 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       FatalExit.now();
     }
     if (httpOpened.isDone() && FatalExit.reason().isEmpty()) {
-      engine.ifPresent(
-          stopped ->
-              print(
-                  new StopLine(
-                      version,
-                      settings.dataDir().toAbsolutePath().normalize(),
-                      stopped.hasEndedClean())));
+      engine.ifPresent(stopped ->
+          print(
+              new StopLine(
+                  version,
+                  settings.dataDir().toAbsolutePath().normalize(),
+                  stopped.hasEndedClean())));
       ProcessOutput.drain();
     }
   }

@@ -181,15 +181,14 @@ final class ControlAssembly {
     Optional<CopyScrubber> copies =
         storage
             .storedCopies()
-            .map(
-                stored ->
-                    new CopyScrubber(
-                        topics,
-                        stored,
-                        settings.storage().scrubIntervalMs(),
-                        settings.storage().scrubBytesPerSecond(),
-                        threads.reader(),
-                        threads.timers()));
+            .map(stored ->
+                new CopyScrubber(
+                    topics,
+                    stored,
+                    settings.storage().scrubIntervalMs(),
+                    settings.storage().scrubBytesPerSecond(),
+                    threads.reader(),
+                    threads.timers()));
     new ScrubMeters(
             () -> scrubber.checkedBytes() + copies.map(CopyScrubber::checkedBytes).orElse(0L),
             scrubber::unreadableSegments,

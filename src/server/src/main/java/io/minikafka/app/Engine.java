@@ -309,9 +309,8 @@ final class Engine {
   private boolean createTopics(Topics made, TopicAdministration administration) {
     for (StartupTopic topic : StartupTopic.all(settings)) {
       made.topic(topic.name())
-          .flatMap(
-              found ->
-                  topic.mismatch(found.entry().partitions(), made.effectiveSettings(found.entry())))
+          .flatMap(found ->
+              topic.mismatch(found.entry().partitions(), made.effectiveSettings(found.entry())))
           .ifPresent(warning -> LOG.log(Level.WARNING, warning));
       if (made.topic(topic.name()).isEmpty()
           && administration

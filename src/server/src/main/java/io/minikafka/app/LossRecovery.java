@@ -62,12 +62,11 @@ record LossRecovery(LogDirectory logs, @Nullable BucketRuntime bucket) {
         bucket == null
             ? Optional.of("no bucket is set")
             : bucket.handover().revokeCleanStop(logs.meta());
-    error.ifPresent(
-        reason ->
-            LOG.log(
-                Level.WARNING,
-                "Fencing transactional producers and group members, because this start cannot be recorded in the bucket: {0}",
-                reason));
+    error.ifPresent(reason ->
+        LOG.log(
+            Level.WARNING,
+            "Fencing transactional producers and group members, because this start cannot be recorded in the bucket: {0}",
+            reason));
     return error.isEmpty();
   }
 

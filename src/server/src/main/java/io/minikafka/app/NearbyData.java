@@ -61,10 +61,9 @@ public record NearbyData(
   private Optional<String> dataLeftInDefault(long usedMs) {
     return newerDefault(usedMs)
         .filter(_ -> replacesDefault)
-        .map(
-            other ->
-                "%s; remove the setting (MINIKAFKA_DATA_DIR) to serve %s, or move that directory"
-                    .formatted(usedMs == NEVER ? hasNoData(other) : isNewer(other), other));
+        .map(other ->
+            "%s; remove the setting (MINIKAFKA_DATA_DIR) to serve %s, or move that directory"
+                .formatted(usedMs == NEVER ? hasNoData(other) : isNewer(other), other));
   }
 
   /** A flag or a container can name another directory on purpose, as in a restore drill. */

@@ -51,13 +51,12 @@ public final class KafkaScripts {
 
   static CommandLine commandLine() {
     return new CommandLine(new KafkaScripts())
-        .setExecutionExceptionHandler(
-            (failure, command, parsed) -> {
-              command
-                  .getErr()
-                  .println(Printable.of(command.getCommandName() + ": " + rootCause(failure)));
-              return 1;
-            });
+        .setExecutionExceptionHandler((failure, command, parsed) -> {
+          command
+              .getErr()
+              .println(Printable.of(command.getCommandName() + ": " + rootCause(failure)));
+          return 1;
+        });
   }
 
   static Throwable rootCause(Throwable failure) {

@@ -139,11 +139,10 @@ record ServeArguments(
             .or(() -> TlsSetup.error(settings))
             .or(() -> DefaultHost.error(settings, config))
             .map(problem -> fail(report, problem, ExitCode.USAGE))
-            .or(
-                () ->
-                    machineError(settings, http)
-                        .or(() -> NearbyData.of(settings.dataDir(), config).error())
-                        .map(problem -> fail(report, withFlagName(problem), ExitCode.SOFTWARE)))
+            .or(() ->
+                machineError(settings, http)
+                    .or(() -> NearbyData.of(settings.dataDir(), config).error())
+                    .map(problem -> fail(report, withFlagName(problem), ExitCode.SOFTWARE)))
             .orElseGet(() -> run(settings, config, report));
       }
     };

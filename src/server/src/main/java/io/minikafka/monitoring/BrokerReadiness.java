@@ -64,10 +64,9 @@ class BrokerReadiness implements HealthCheck {
 
   private static String damage(List<Status.Missing> missing) {
     return missing.stream()
-        .map(
-            one ->
-                "offsets %d to %d are lost; affected groups: %s"
-                    .formatted(one.from(), one.to() - 1, String.join(" ", one.groups())))
+        .map(one ->
+            "offsets %d to %d are lost; affected groups: %s"
+                .formatted(one.from(), one.to() - 1, String.join(" ", one.groups())))
         .collect(Collectors.joining("; "));
   }
 

@@ -62,16 +62,15 @@ public final class GroupGauges {
     lags.begin();
     return inspection
         .sample(sample::add)
-        .handle(
-            (refusal, failure) -> {
-              if (failure == null && refusal.isEmpty()) {
-                totals = sample.seen;
-                lags.end();
-              } else {
-                lags.forget();
-              }
-              return null;
-            });
+        .handle((refusal, failure) -> {
+          if (failure == null && refusal.isEmpty()) {
+            totals = sample.seen;
+            lags.end();
+          } else {
+            lags.forget();
+          }
+          return null;
+        });
   }
 
   /** Accumulates one sample. One thread at a time. */

@@ -84,12 +84,11 @@ final class LagSummaries extends Collector {
             "minikafka_group_summary_deleted_unread_records",
             "Offsets deleted before a group read them, in all its partitions.",
             List.of("group"));
-    byGroup.forEach(
-        (group, summary) -> {
-          List<String> labels = List.of(group);
-          seconds.addMetric(labels, summary.seconds);
-          deleted.addMetric(labels, summary.deletedUnread);
-        });
+    byGroup.forEach((group, summary) -> {
+      List<String> labels = List.of(group);
+      seconds.addMetric(labels, summary.seconds);
+      deleted.addMetric(labels, summary.deletedUnread);
+    });
     return seconds.samples.isEmpty() ? List.of() : List.of(seconds, deleted);
   }
 }

@@ -236,9 +236,8 @@ final class ConnectionLimit {
         largest.stream().mapToInt(address -> regular.of(address).size()).sum(),
         regular.size,
         largest.stream()
-            .map(
-                address ->
-                    String.format(Locale.ROOT, "%s (%,d)", address, regular.of(address).size()))
+            .map(address ->
+                String.format(Locale.ROOT, "%s (%,d)", address, regular.of(address).size()))
             .collect(Collectors.joining(", ")),
         replaceable.size);
   }

@@ -63,24 +63,19 @@ final class ConnectionTable implements Connections {
             .values();
     List<CompletableFuture<List<ConnectionDescription>>> parts =
         byLoop.stream()
-            .map(
-                some ->
-                    onLoop(
-                        some.getFirst().eventLoop(),
-                        List.<ConnectionDescription>of(),
-                        () ->
-                            some.stream()
-                                .map(Connection::describe)
-                                .flatMap(Optional::stream)
-                                .toList()))
+            .map(some ->
+                onLoop(
+                    some.getFirst().eventLoop(),
+                    List.<ConnectionDescription>of(),
+                    () ->
+                        some.stream().map(Connection::describe).flatMap(Optional::stream).toList()))
             .toList();
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                parts.stream()
-                    .flatMap(part -> part.join().stream())
-                    .sorted(Comparator.comparingLong(ConnectionDescription::id))
-                    .toList());
+        .thenApply(done ->
+            parts.stream()
+                .flatMap(part -> part.join().stream())
+                .sorted(Comparator.comparingLong(ConnectionDescription::id))
+                .toList());
   }
 
   @Override
@@ -102,12 +97,11 @@ final class ConnectionTable implements Connections {
   private CompletableFuture<Optional<ConnectionDescription>> with(
       long id, Function<Connection, Optional<ConnectionDescription>> work) {
     return Stream.ofNullable(open.get(id))
-        .map(
-            found ->
-                onLoop(
-                    found.eventLoop(),
-                    Optional.<ConnectionDescription>empty(),
-                    () -> work.apply(found)))
+        .map(found ->
+            onLoop(
+                found.eventLoop(),
+                Optional.<ConnectionDescription>empty(),
+                () -> work.apply(found)))
         .findFirst()
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }

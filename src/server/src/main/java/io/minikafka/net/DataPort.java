@@ -100,21 +100,19 @@ final class DataPort extends AbstractVerticle {
     var loop = ((ContextInternal) context).nettyEventLoop();
     channel
         .deregister()
-        .addListener(
-            _ ->
-                loop.register(channel)
-                    .addListener(
-                        _ -> {
-                          if (channel.isActive()) {
-                            accept(
-                                listener,
-                                channel
-                                    .pipeline()
-                                    .addLast(new ChannelInboundHandlerAdapter())
-                                    .lastContext());
-                            channel.config().setAutoRead(true);
-                          }
-                        }));
+        .addListener(_ ->
+            loop.register(channel)
+                .addListener(_ -> {
+                  if (channel.isActive()) {
+                    accept(
+                        listener,
+                        channel
+                            .pipeline()
+                            .addLast(new ChannelInboundHandlerAdapter())
+                            .lastContext());
+                    channel.config().setAutoRead(true);
+                  }
+                }));
   }
 
   private void accept(Listener listener, ChannelHandlerContext socket) {
@@ -169,10 +167,9 @@ final class DataPort extends AbstractVerticle {
    */
   void afterNextRead(Runnable work) {
     var loop = (ContextInternal) context;
-    loop.runOnContext(
-        _ -> {
-          var _ = loop.nettyEventLoop().schedule(() -> loop.dispatch(work), 0, TimeUnit.SECONDS);
-        });
+    loop.runOnContext(_ -> {
+      var _ = loop.nettyEventLoop().schedule(() -> loop.dispatch(work), 0, TimeUnit.SECONDS);
+    });
   }
 
   /**
@@ -208,24 +205,22 @@ final class DataPort extends AbstractVerticle {
    * @return a future that completes when every connection has closed
    */
   CompletableFuture<Void> drain() {
-    context.runOnContext(
-        ignored -> {
-          stopping = true;
-          List<Connection> open = List.copyOf(connections);
-          // Close only the listening socket. Closing the NetServer would also close its
-          // connections.
-          open.forEach(Connection::stopListening);
-          open.forEach(Connection::stop);
-          completeIfDrained();
-        });
+    context.runOnContext(ignored -> {
+      stopping = true;
+      List<Connection> open = List.copyOf(connections);
+      // Close only the listening socket. Closing the NetServer would also close its
+      // connections.
+      open.forEach(Connection::stopListening);
+      open.forEach(Connection::stop);
+      completeIfDrained();
+    });
     return drained;
   }
 
   /** Closes the remaining connections. Any thread. */
   void closeAll() {
-    context.runOnContext(
-        ignored ->
-            List.copyOf(connections).forEach(connection -> connection.close(CloseReason.STOPPING)));
+    context.runOnContext(ignored ->
+        List.copyOf(connections).forEach(connection -> connection.close(CloseReason.STOPPING)));
   }
 
   private void completeIfDrained() {

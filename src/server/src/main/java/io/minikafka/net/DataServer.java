@@ -146,11 +146,10 @@ public final class DataServer {
   private CompletableFuture<Integer> startOn(ClusterPorts shared) {
     deploy(Map.of()).join();
     try {
-      shared.serve(
-          (listener, channel) ->
-              ports
-                  .get(Math.floorMod(nextLoop.getAndIncrement(), ports.size()))
-                  .adopt(listener, channel));
+      shared.serve((listener, channel) ->
+          ports
+              .get(Math.floorMod(nextLoop.getAndIncrement(), ports.size()))
+              .adopt(listener, channel));
       return CompletableFuture.completedFuture(port(listeners.getFirst().name()));
     } catch (Listener.BindFailure e) {
       return CompletableFuture.failedFuture(e);
@@ -166,11 +165,10 @@ public final class DataServer {
               return made;
             },
             new DeploymentOptions().setInstances(settings.eventLoops()))
-        .map(
-            id -> {
-              deployment = Optional.of(id);
-              return port(listeners.getFirst().name());
-            })
+        .map(id -> {
+          deployment = Optional.of(id);
+          return port(listeners.getFirst().name());
+        })
         .toCompletionStage()
         .toCompletableFuture();
   }
@@ -196,21 +194,19 @@ public final class DataServer {
                 TimeUnit.MILLISECONDS.toNanos(drainTimeoutMs),
                 () -> ports.forEach(DataPort::closeAll));
     drained
-        .thenCompose(
-            done -> {
-              timeout.cancel();
-              return deployment
-                  .map(id -> vertx.undeploy(id).toCompletionStage().toCompletableFuture())
-                  .orElseGet(() -> CompletableFuture.completedFuture(null));
-            })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                stopped.complete(null);
-              } else {
-                stopped.completeExceptionally(failure);
-              }
-            });
+        .thenCompose(done -> {
+          timeout.cancel();
+          return deployment
+              .map(id -> vertx.undeploy(id).toCompletionStage().toCompletableFuture())
+              .orElseGet(() -> CompletableFuture.completedFuture(null));
+        })
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            stopped.complete(null);
+          } else {
+            stopped.completeExceptionally(failure);
+          }
+        });
     return stopped.copy();
   }
 

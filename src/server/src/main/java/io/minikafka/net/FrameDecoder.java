@@ -290,16 +290,15 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     wasSpooled = true;
     moved.append(
         content,
-        awaitSpool(
-            succeeded -> {
-              if (succeeded) {
-                spooled = moved;
-                gate.release(frame);
-                frame = null;
-              } else {
-                moved.close();
-              }
-            }));
+        awaitSpool(succeeded -> {
+          if (succeeded) {
+            spooled = moved;
+            gate.release(frame);
+            frame = null;
+          } else {
+            moved.close();
+          }
+        }));
   }
 
   /** Pauses decoding until the returned callback has run. */
@@ -542,12 +541,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     } else {
       from.read(
           frame,
-          awaitSpool(
-              succeeded -> {
-                if (!succeeded) {
-                  receiver.close(CloseReason.FAILED);
-                }
-              }));
+          awaitSpool(succeeded -> {
+            if (!succeeded) {
+              receiver.close(CloseReason.FAILED);
+            }
+          }));
     }
   }
 

@@ -174,12 +174,11 @@ public final class ResponseEncoder implements Sink {
 
   private static ChannelPromise reportingProgress(
       long bytes, LongConsumer onTaken, ChannelPromise promise) {
-    return promise.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            onTaken.accept(bytes);
-          }
-        });
+    return promise.addListener(done -> {
+      if (done.isSuccess()) {
+        onTaken.accept(bytes);
+      }
+    });
   }
 
   static long bytesOf(Object part) {

@@ -276,21 +276,20 @@ final class ResponseQueue {
 
     unsentBytes += pendingWrite.bytes();
     unsentMemoryBytes += pendingWrite.memoryBytes();
-    sent.addListener(
-        done -> {
-          unsentBytes -= pendingWrite.bytes();
-          unsentMemoryBytes -= pendingWrite.memoryBytes();
-          sentBytes += done.isSuccess() ? pendingWrite.untoldBytes() : 0;
-          pendingWrite.release();
-          if (!done.isSuccess()) {
-            // The client may have received an incomplete response, so no other response may follow.
-            closing = true;
-            encoder.dropAll();
-            lifecycle.disconnect();
-          } else {
-            listener.onSent();
-          }
-        });
+    sent.addListener(done -> {
+      unsentBytes -= pendingWrite.bytes();
+      unsentMemoryBytes -= pendingWrite.memoryBytes();
+      sentBytes += done.isSuccess() ? pendingWrite.untoldBytes() : 0;
+      pendingWrite.release();
+      if (!done.isSuccess()) {
+        // The client may have received an incomplete response, so no other response may follow.
+        closing = true;
+        encoder.dropAll();
+        lifecycle.disconnect();
+      } else {
+        listener.onSent();
+      }
+    });
     socket.flush();
   }
 

@@ -46,18 +46,17 @@ public final class Spooler {
    * @param done receives whether {@code io} succeeded, on the spooler's thread
    */
   void submit(Io io, Consumer<Boolean> done) {
-    thread.execute(
-        () -> {
-          boolean succeeded = false;
-          try {
-            io.run();
-            succeeded = true;
-          } catch (IOException e) {
-            warn(e);
-          } finally {
-            done.accept(succeeded);
-          }
-        });
+    thread.execute(() -> {
+      boolean succeeded = false;
+      try {
+        io.run();
+        succeeded = true;
+      } catch (IOException e) {
+        warn(e);
+      } finally {
+        done.accept(succeeded);
+      }
+    });
   }
 
   private void warn(IOException failure) {

@@ -123,16 +123,15 @@ final class TlsWriter extends ChannelOutboundHandlerAdapter {
       ReferenceCountUtil.release(chunk);
       sent = context.newFailedFuture(e);
     }
-    return sent.addListener(
-        done -> {
-          memory.releaseAnswers(length);
-          if (done.isSuccess()) {
-            sentBytes += length;
-            finished.forEach(part -> part.promise.trySuccess());
-          } else {
-            failAll(finished, done.cause());
-          }
-        });
+    return sent.addListener(done -> {
+      memory.releaseAnswers(length);
+      if (done.isSuccess()) {
+        sentBytes += length;
+        finished.forEach(part -> part.promise.trySuccess());
+      } else {
+        failAll(finished, done.cause());
+      }
+    });
   }
 
   private void fill(ByteBuf chunk, List<Part> finished) throws IOException {

@@ -170,11 +170,10 @@ class ClientRequestsAuditTest {
 
   private static void join(KafkaConsumer<?, ?> consumer) throws Exception {
     consumer.subscribe(List.of("t"));
-    Poll.await(
-        () -> {
-          consumer.poll(Duration.ofMillis(10));
-          return !consumer.assignment().isEmpty();
-        });
+    Poll.await(() -> {
+      consumer.poll(Duration.ofMillis(10));
+      return !consumer.assignment().isEmpty();
+    });
   }
 
   @Test
@@ -193,14 +192,13 @@ class ClientRequestsAuditTest {
             "1 {imported-0=0} {imported-0=25} {partition=0, offset=30}"),
         Set.copyOf(
             events("topic.import", "imported").stream()
-                .map(
-                    event ->
-                        "%d %s %s %s"
-                            .formatted(
-                                event.count(),
-                                event.before(),
-                                event.after(),
-                                event.count() > 1 ? Map.of() : event.details()))
+                .map(event ->
+                    "%d %s %s %s"
+                        .formatted(
+                            event.count(),
+                            event.before(),
+                            event.after(),
+                            event.count() > 1 ? Map.of() : event.details()))
                 .toList()));
   }
 

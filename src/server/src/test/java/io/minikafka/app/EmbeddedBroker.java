@@ -78,12 +78,11 @@ public final class EmbeddedBroker implements AutoCloseable {
     EmbeddedBroker broker = new EmbeddedBroker(directory);
     SSLContext context = certificate.context(certificate);
     broker.bench.tls =
-        Optional.of(
-            () -> {
-              SSLEngine engine = context.createSSLEngine();
-              engine.setUseClientMode(false);
-              return engine;
-            });
+        Optional.of(() -> {
+          SSLEngine engine = context.createSSLEngine();
+          engine.setUseClientMode(false);
+          return engine;
+        });
     broker.settings.addAll(List.of("tls.cert-file", certificate.cert().toString()));
     broker.settings.addAll(List.of("tls.key-file", certificate.key().toString()));
     return start(broker, settings);

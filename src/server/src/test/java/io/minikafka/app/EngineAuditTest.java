@@ -185,13 +185,12 @@ class EngineAuditTest {
             "group.id", "siem", "group.protocol", protocol, "auto.offset.reset", "earliest")) {
       consumer.subscribe(List.of(AUDIT));
       List<String> values = new ArrayList<>();
-      Poll.await(
-          () -> {
-            consumer
-                .poll(Duration.ofMillis(50))
-                .forEach(one -> values.add(new String(one.value(), UTF_8)));
-            return values.size() == 2;
-          });
+      Poll.await(() -> {
+        consumer
+            .poll(Duration.ofMillis(50))
+            .forEach(one -> values.add(new String(one.value(), UTF_8)));
+        return values.size() == 2;
+      });
       assertTrue(
           values.getLast().contains("\"action\":\"topic.create\",\"resource\":\"orders\""),
           values::toString);
@@ -252,14 +251,13 @@ class EngineAuditTest {
     start();
     var fsyncBegan = new CountDownLatch(1);
     var released =
-        broker.holdFsyncs(
-            file -> {
-              boolean held = broker.isOfAuditTrail(file);
-              if (held) {
-                fsyncBegan.countDown();
-              }
-              return held;
-            });
+        broker.holdFsyncs(file -> {
+          boolean held = broker.isOfAuditTrail(file);
+          if (held) {
+            fsyncBegan.countDown();
+          }
+          return held;
+        });
     var response = emptyChange(ALICE, AuditAction.TOPIC_DELETE);
     try {
       assertTrue(fsyncBegan.await(30, TimeUnit.SECONDS));

@@ -77,9 +77,8 @@ class EngineSettingsTest {
                 data, "metrics.max-topics", "1000000", "group.max-bytes", "1000000000000")) {
       assertTrue(
           log.lines().stream()
-              .anyMatch(
-                  line ->
-                      line.contains("metrics.max-topics=") && line.contains("group.max-bytes=")),
+              .anyMatch(line ->
+                  line.contains("metrics.max-topics=") && line.contains("group.max-bytes=")),
           log.lines()::toString);
     }
   }

@@ -461,11 +461,9 @@ class EngineTest {
       while (values.size() < count) {
         consumer
             .poll(Duration.ofSeconds(10))
-            .forEach(
-                record ->
-                    values.add(
-                        new String(
-                            record.value().orElseThrow().toArray(), StandardCharsets.UTF_8)));
+            .forEach(record ->
+                values.add(
+                    new String(record.value().orElseThrow().toArray(), StandardCharsets.UTF_8)));
       }
     }
     values.sort(null);

@@ -204,10 +204,9 @@ class SharedWritesTest {
         () ->
             admin
                 .alterClientQuotas(
-                    items(
-                        i ->
-                            new ClientQuotaAlteration(
-                                new ClientQuotaEntity(Map.of("user", "u" + i)), rate)))
+                    items(i ->
+                        new ClientQuotaAlteration(
+                            new ClientQuotaEntity(Map.of("user", "u" + i)), rate)))
                 .all()
                 .get());
     count(
@@ -302,10 +301,9 @@ class SharedWritesTest {
     try (var producer = broker.producer("retry.backoff.ms", "0")) {
       for (var sent :
           partitions.stream()
-              .map(
-                  to ->
-                      producer.send(
-                          new ProducerRecord<>(to.topic(), to.partition(), null, new byte[1])))
+              .map(to ->
+                  producer.send(
+                      new ProducerRecord<>(to.topic(), to.partition(), null, new byte[1])))
               .toList()) {
         sent.get();
       }

@@ -25,18 +25,17 @@ public final class DroppingProxy implements AutoCloseable {
   private volatile BooleanSupplier closes = () -> false;
 
   public DroppingProxy(int brokerPort) throws IOException {
-    background(
-        () -> {
-          while (true) {
-            Socket client = listener.accept();
-            Socket broker = new Socket(InetAddress.getLoopbackAddress(), brokerPort);
-            sockets.addAll(List.of(client, broker));
-            client.setTcpNoDelay(true);
-            broker.setTcpNoDelay(true);
-            background(() -> forward(client, broker, true));
-            background(() -> forward(broker, client, false));
-          }
-        });
+    background(() -> {
+      while (true) {
+        Socket client = listener.accept();
+        Socket broker = new Socket(InetAddress.getLoopbackAddress(), brokerPort);
+        sockets.addAll(List.of(client, broker));
+        client.setTcpNoDelay(true);
+        broker.setTcpNoDelay(true);
+        background(() -> forward(client, broker, true));
+        background(() -> forward(broker, client, false));
+      }
+    });
   }
 
   public String address() {

@@ -115,11 +115,10 @@ class IdempotentProducerTest {
     try (Producer producer = Producer.open(settings(proxy.address(), 30_000).build())) {
       assertConsecutive(send(producer, 1));
       var lost = new CompletableFuture<Void>();
-      proxy.closeBeforeResponse(
-          () -> {
-            lost.complete(null);
-            return true;
-          });
+      proxy.closeBeforeResponse(() -> {
+        lost.complete(null);
+        return true;
+      });
       var ack = send(producer, 1).getFirst();
       lost.get();
       producer.close(Duration.ZERO);

@@ -97,10 +97,8 @@ class ManyPartitionsTest {
       Connection connection = link.session().join().connection();
       var batches =
           IntStream.of(0, PARTITIONS, 0)
-              .mapToObj(
-                  i ->
-                      new Produce.RequestV2(
-                          0, new Produce.Request(topic, i, 0, 0, Entries.batch("x"))))
+              .mapToObj(i ->
+                  new Produce.RequestV2(0, new Produce.Request(topic, i, 0, 0, Entries.batch("x"))))
               .toList();
       var tooMany =
           new Produce.RequestV3(Collections.nCopies(Produce.MAX_BATCHES + 1, batches.getFirst()));

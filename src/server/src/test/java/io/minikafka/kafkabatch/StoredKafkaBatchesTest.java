@@ -201,12 +201,11 @@ class StoredKafkaBatchesTest {
     SimpleRecord[] simple =
         Stream.of(records)
             .map(record -> record.split("=", -1))
-            .map(
-                parts ->
-                    new SimpleRecord(
-                        1000,
-                        parts[0].getBytes(UTF_8),
-                        parts[1].isEmpty() ? null : parts[1].getBytes(UTF_8)))
+            .map(parts ->
+                new SimpleRecord(
+                    1000,
+                    parts[0].getBytes(UTF_8),
+                    parts[1].isEmpty() ? null : parts[1].getBytes(UTF_8)))
             .toArray(SimpleRecord[]::new);
     var request =
         new DataRequests(topic, Uuid.ZERO_UUID)

@@ -164,11 +164,10 @@ final class FaultyApplication implements AutoCloseable {
     for (int i = 0; i < count / 8; i++) {
       IntStream.range(0, 8)
           .mapToObj(_ -> randomName(prefix))
-          .map(
-              name ->
-                  topics
-                      .create(Caller.BROKER, name, 1, List.of(), false)
-                      .thenCompose(_ -> topics.delete(Caller.BROKER, name, false)))
+          .map(name ->
+              topics
+                  .create(Caller.BROKER, name, 1, List.of(), false)
+                  .thenCompose(_ -> topics.delete(Caller.BROKER, name, false)))
           .toList()
           .forEach(deletion -> assertInstanceOf(Result.Done.class, deletion.join()));
     }

@@ -39,9 +39,8 @@ class CommandTreeTest {
             .matches(
                 "(?s).*\nRun:\n  serve .*\nRecords:\n  produce .*\nManage:\n  topic .*\nRecover:.*\n  backup .*\nSecure:\n  user .*\nExamples:.*"),
         out::toString);
-    Commands.ALL.forEach(
-        command ->
-            assertTrue(out.toString().contains("\n  " + command.name() + " "), command::name));
+    Commands.ALL.forEach(command ->
+        assertTrue(out.toString().contains("\n  " + command.name() + " "), command::name));
   }
 
   @ParameterizedTest
@@ -248,10 +247,9 @@ class CommandTreeTest {
 
   @Test
   void registeredNamesMatchTheCommandsOwn() {
-    Commands.ALL.forEach(
-        command ->
-            assertEquals(
-                Set.of(command.name()), new CommandLine(command.type()).getCommandSpec().names()));
+    Commands.ALL.forEach(command ->
+        assertEquals(
+            Set.of(command.name()), new CommandLine(command.type()).getCommandSpec().names()));
   }
 
   @Test

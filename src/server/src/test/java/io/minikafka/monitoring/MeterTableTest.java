@@ -36,18 +36,17 @@ class MeterTableTest {
     OneOfEach.register(registry);
     Map<String, String> rows = new TreeMap<>();
     PrometheusText.parse(registry.scrape())
-        .forEach(
-            (name, family) -> {
-              boolean maximum = name.endsWith("_max") && family.type().equals("gauge");
-              if (!maximum) { // of a histogram: stands in the document in one sentence
-                String labels =
-                    family.samples().getFirst().labels().keySet().stream()
-                        .filter(label -> !label.equals("le"))
-                        .sorted()
-                        .collect(Collectors.joining(", "));
-                rows.put(name, family.type() + " | " + labels + " | " + family.help());
-              }
-            });
+        .forEach((name, family) -> {
+          boolean maximum = name.endsWith("_max") && family.type().equals("gauge");
+          if (!maximum) { // of a histogram: stands in the document in one sentence
+            String labels =
+                family.samples().getFirst().labels().keySet().stream()
+                    .filter(label -> !label.equals("le"))
+                    .sorted()
+                    .collect(Collectors.joining(", "));
+            rows.put(name, family.type() + " | " + labels + " | " + family.help());
+          }
+        });
     return rows;
   }
 

@@ -148,22 +148,18 @@ public final class PrometheusText {
       }
     }
     require(buckets.keySet().equals(counts.keySet()), "buckets without a count", family.name);
-    buckets.forEach(
-        (labels, all) -> {
-          List<Sample> sorted =
-              all.stream()
-                  .sorted(Comparator.comparingDouble(sample -> value(limit(sample))))
-                  .toList();
-          for (int i = 1; i < sorted.size(); i++) {
-            require(
-                sorted.get(i - 1).value <= sorted.get(i).value, "buckets that fall", family.name);
-          }
-          require(limit(sorted.getLast()).equals("+Inf"), "no +Inf bucket", family.name);
-          require(
-              sorted.getLast().value == counts.getOrDefault(labels, Double.NaN),
-              "+Inf is not the count",
-              family.name);
-        });
+    buckets.forEach((labels, all) -> {
+      List<Sample> sorted =
+          all.stream().sorted(Comparator.comparingDouble(sample -> value(limit(sample)))).toList();
+      for (int i = 1; i < sorted.size(); i++) {
+        require(sorted.get(i - 1).value <= sorted.get(i).value, "buckets that fall", family.name);
+      }
+      require(limit(sorted.getLast()).equals("+Inf"), "no +Inf bucket", family.name);
+      require(
+          sorted.getLast().value == counts.getOrDefault(labels, Double.NaN),
+          "+Inf is not the count",
+          family.name);
+    });
   }
 
   private static String limit(Sample bucket) {

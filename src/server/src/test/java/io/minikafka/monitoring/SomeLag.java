@@ -20,12 +20,9 @@ final class SomeLag {
         group,
         0,
         IntStream.range(0, partitions)
-            .mapToObj(
-                n ->
-                    partition(
-                        new TopicPartition(topic, n),
-                        OptionalLong.of(n),
-                        OptionalLong.of(1500L * n)))
+            .mapToObj(n ->
+                partition(
+                    new TopicPartition(topic, n), OptionalLong.of(n), OptionalLong.of(1500L * n)))
             .toList());
   }
 

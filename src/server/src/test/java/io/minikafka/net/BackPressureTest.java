@@ -99,16 +99,15 @@ class BackPressureTest extends DataPortHarness {
     int count = 40;
     Thread sender =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  try {
-                    for (int i = 0; i < count; i++) {
-                      client.send(Requests.produce0(i, "t", 0, RECORD));
-                    }
-                  } catch (java.io.IOException e) {
-                    throw new java.io.UncheckedIOException(e);
-                  }
-                });
+            .start(() -> {
+              try {
+                for (int i = 0; i < count; i++) {
+                  client.send(Requests.produce0(i, "t", 0, RECORD));
+                }
+              } catch (java.io.IOException e) {
+                throw new java.io.UncheckedIOException(e);
+              }
+            });
     long bound = CONNECTION_BYTES / RECORD.length;
     await("as many as the bound allows", () -> broker.store(topic, 0).snapshot().end() >= bound);
     assertTrue(broker.store(topic, 0).snapshot().end() <= bound + 1);

@@ -251,10 +251,9 @@ public abstract class DataPortHarness {
 
   /** Else the next look could come in the same round, and take what nobody read for late. */
   private static void letLoopsRead() {
-    awaitLoopTimers(
-        (loop, task) -> {
-          var _ = loop.schedule(task, 1, TimeUnit.MILLISECONDS);
-        });
+    awaitLoopTimers((loop, task) -> {
+      var _ = loop.schedule(task, 1, TimeUnit.MILLISECONDS);
+    });
   }
 
   /** Returns once each incomplete frame has had its chance to move to the spool. */

@@ -282,9 +282,8 @@ class DepartureTest {
       case DECODER -> client.send(fetch, fetch, requests);
       case SOCKET -> client.send(fetch, fetch, fetch);
     }
-    awaitConnection(
-        connection ->
-            connection.inFlight() == 2 && (place == Place.NEXT_IN_TURN || connection.held()));
+    awaitConnection(connection ->
+        connection.inFlight() == 2 && (place == Place.NEXT_IN_TURN || connection.held()));
     if (place == Place.SOCKET) {
       client.send(requests);
     }

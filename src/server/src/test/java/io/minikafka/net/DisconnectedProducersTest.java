@@ -225,12 +225,11 @@ class DisconnectedProducersTest {
     var wire = greet(client);
     exhaustMemory();
     var sending =
-        new FutureTask<>(
-            () -> {
-              while (true) {
-                wire.write(request);
-              }
-            });
+        new FutureTask<>(() -> {
+          while (true) {
+            wire.write(request);
+          }
+        });
     Thread.startVirtualThread(sending);
     awaitPause();
 

@@ -59,14 +59,13 @@ class HalfFramesTest extends DataPortHarness {
   /** From a thread of its own, since not all may be read. */
   private static void send(WireClient client, byte[] bytes) {
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try {
-                client.send(bytes);
-              } catch (IOException e) {
-                // Closed before it was read.
-              }
-            });
+        .start(() -> {
+          try {
+            client.send(bytes);
+          } catch (IOException e) {
+            // Closed before it was read.
+          }
+        });
   }
 
   @Test

@@ -140,11 +140,10 @@ class OwnDelayTest extends DataPortHarness {
     var running = new AtomicInteger();
     for (EventExecutor loop : vertx.nettyEventLoopGroup()) {
       running.incrementAndGet();
-      loop.execute(
-          () -> {
-            running.decrementAndGet();
-            resumed.join();
-          });
+      loop.execute(() -> {
+        running.decrementAndGet();
+        resumed.join();
+      });
     }
     try {
       await("blocked event loops", () -> running.get() == 0);

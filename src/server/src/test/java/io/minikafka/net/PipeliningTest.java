@@ -105,20 +105,19 @@ class PipeliningTest extends DataPortHarness {
     int count = 5_000;
     Thread sender =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  try {
-                    for (int i = 0; i < count; i += 50) {
-                      byte[][] requests = new byte[50][];
-                      for (int j = 0; j < 50; j++) {
-                        requests[j] = Requests.produce0(i + j, "t", (i + j) % 4, RECORD);
-                      }
-                      client.send(requests);
-                    }
-                  } catch (java.io.IOException e) {
-                    throw new java.io.UncheckedIOException(e);
+            .start(() -> {
+              try {
+                for (int i = 0; i < count; i += 50) {
+                  byte[][] requests = new byte[50][];
+                  for (int j = 0; j < 50; j++) {
+                    requests[j] = Requests.produce0(i + j, "t", (i + j) % 4, RECORD);
                   }
-                });
+                  client.send(requests);
+                }
+              } catch (java.io.IOException e) {
+                throw new java.io.UncheckedIOException(e);
+              }
+            });
     for (int i = 0; i < count; i++) {
       Answer answer = client.read();
       assertEquals(i, answer.correlationId());

@@ -146,13 +146,12 @@ class RelayTest {
     int rounds = 96;
     Socket slow = connect(standby);
     var writing =
-        new FutureTask<>(
-            () -> {
-              for (int i = 0; i < rounds; i++) {
-                slow.getOutputStream().write(data);
-              }
-              return true;
-            });
+        new FutureTask<>(() -> {
+          for (int i = 0; i < rounds; i++) {
+            slow.getOutputStream().write(data);
+          }
+          return true;
+        });
     Thread.startVirtualThread(writing);
     assertThrows(TimeoutException.class, () -> writing.get(1, SECONDS));
     assertEchoes(connect(standby), 1);
@@ -205,20 +204,19 @@ class RelayTest {
 
   private ClusterPorts serve(ClusterPorts ports, Supplier<ChannelHandler> handler)
       throws IOException {
-    ports.serve(
-        (_, channel) -> {
-          channel
-              .pipeline()
-              .addLast(
-                  new RelayHandshake.Acceptor(
-                      ports.key(),
-                      relayed::add,
-                      () -> {
-                        var _ = channel.close();
-                      }),
-                  handler.get());
-          channel.config().setAutoRead(true);
-        });
+    ports.serve((_, channel) -> {
+      channel
+          .pipeline()
+          .addLast(
+              new RelayHandshake.Acceptor(
+                  ports.key(),
+                  relayed::add,
+                  () -> {
+                    var _ = channel.close();
+                  }),
+              handler.get());
+      channel.config().setAutoRead(true);
+    });
     return ports;
   }
 

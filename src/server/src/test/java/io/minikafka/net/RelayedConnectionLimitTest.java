@@ -85,15 +85,14 @@ class RelayedConnectionLimitTest extends DataPortHarness {
     int before = server.connections();
     var address = Route.address("127.0.0.1:" + port);
     var listeners = Map.of(Route.DEFAULT_LISTENER, address);
-    Poll.await(
-        () -> {
-          try {
-            standby.relays().follow(new Route("leader", leader.key(), 0, address, "", listeners));
-            return true;
-          } catch (IOException _) {
-            return false;
-          }
-        });
+    Poll.await(() -> {
+      try {
+        standby.relays().follow(new Route("leader", leader.key(), 0, address, "", listeners));
+        return true;
+      } catch (IOException _) {
+        return false;
+      }
+    });
     await("the end of the probe", () -> server.connections() == before);
   }
 

@@ -67,17 +67,16 @@ class SendBufferTest extends DataPortHarness {
       loops.register(channel).sync();
       channel
           .eventLoop()
-          .submit(
-              () ->
-                  new Connection(
-                          server.dependencies,
-                          channel.pipeline().context("end"),
-                          new ConnectionLimit(1, 0, () -> 0).admit("", false, false).orElseThrow(),
-                          Endpoint.DEFAULT,
-                          new Caller(1, Caller.ANONYMOUS, "", "127.0.0.1"),
-                          String.valueOf(client.socket().getLocalSocketAddress()),
-                          _ -> {})
-                      .begin(Optional.empty()))
+          .submit(() ->
+              new Connection(
+                      server.dependencies,
+                      channel.pipeline().context("end"),
+                      new ConnectionLimit(1, 0, () -> 0).admit("", false, false).orElseThrow(),
+                      Endpoint.DEFAULT,
+                      new Caller(1, Caller.ANONYMOUS, "", "127.0.0.1"),
+                      String.valueOf(client.socket().getLocalSocketAddress()),
+                      _ -> {})
+                  .begin(Optional.empty()))
           .sync();
       int bytes = accepted.getOption(StandardSocketOptions.SO_SNDBUF);
       channel.close().sync();

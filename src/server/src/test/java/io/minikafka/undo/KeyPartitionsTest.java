@@ -47,12 +47,11 @@ class KeyPartitionsTest extends UndoRig {
   @Test
   void aResendFromFewerPartitionsUsesTheHashOfTheTopicsProducers() throws Exception {
     broker.createTopic("t", 6);
-    send(
-        key -> {
-          var crc = new CRC32();
-          crc.update(key.getBytes(UTF_8));
-          return (int) (crc.getValue() % 6);
-        });
+    send(key -> {
+      var crc = new CRC32();
+      crc.update(key.getBytes(UTF_8));
+      return (int) (crc.getValue() % 6);
+    });
     delete("t");
     broker.createTopic("t", 1);
     send(_ -> 0);
@@ -140,11 +139,10 @@ class KeyPartitionsTest extends UndoRig {
           IntStream.range(0, entry(topic).partitions())
               .mapToObj(i -> new TopicPartition(topic, i))
               .toList());
-      await(
-          () -> {
-            consumer.poll(POLL).forEach(records::add);
-            return records.size() >= count;
-          });
+      await(() -> {
+        consumer.poll(POLL).forEach(records::add);
+        return records.size() >= count;
+      });
     }
     return records;
   }

@@ -175,12 +175,11 @@ class RestoredAclsTest extends UndoRig {
 
   private static List<String> readers(EmbeddedBroker of, String topic) {
     return Stream.of("denied", "owner", "neighbor")
-        .filter(
-            user ->
-                of.controls()
-                    .security()
-                    .access(new Caller(1, user, "", "127.0.0.1"))
-                    .allows(READ, TOPIC, topic))
+        .filter(user ->
+            of.controls()
+                .security()
+                .access(new Caller(1, user, "", "127.0.0.1"))
+                .allows(READ, TOPIC, topic))
         .toList();
   }
 

@@ -61,17 +61,14 @@ class RunningClientsTest extends UndoRig {
     await(() -> member.poll(POLL).isEmpty() && !member.assignment().isEmpty());
     var creation = new Thread(() -> broker.createTopic("t", 1));
     // The restore opens this file after it has found the name free, and before it publishes.
-    broker.noSpaceFor(
-        file -> {
-          if (file.endsWith("truncations.tmp") && creation.getState() == Thread.State.NEW) {
-            creation.start();
-            assertDoesNotThrow(
-                () ->
-                    await(
-                        () -> creation.getState() == Thread.State.WAITING || !creation.isAlive()));
-          }
-          return false;
-        });
+    broker.noSpaceFor(file -> {
+      if (file.endsWith("truncations.tmp") && creation.getState() == Thread.State.NEW) {
+        creation.start();
+        assertDoesNotThrow(
+            () -> await(() -> creation.getState() == Thread.State.WAITING || !creation.isAlive()));
+      }
+      return false;
+    });
     try (var wire = new KafkaWire(broker.port())) {
       restore(UNDELETE);
       FetchResponseData response = wire.call(LossRig.TOPIC.fetch(0), 11);
@@ -210,10 +207,9 @@ class RunningClientsTest extends UndoRig {
   }
 
   private void awaitSeen(Runnable poll, List<String> values) throws Exception {
-    await(
-        () -> {
-          poll.run();
-          return seen.containsAll(values);
-        });
+    await(() -> {
+      poll.run();
+      return seen.containsAll(values);
+    });
   }
 }

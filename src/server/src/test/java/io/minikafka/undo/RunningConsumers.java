@@ -124,18 +124,17 @@ public final class RunningConsumers implements AutoCloseable {
   /** Lets every consumer fetch until the fenced members have joined again. */
   public void reconnect() throws Exception {
     signalPrograms("-CONT");
-    await(
-        () -> {
-          for (String name : readers.keySet()) {
-            poll(name);
-          }
-          // A group that is newer than the backup does not exist until it has joined again.
-          return admin.listGroups().all().get().stream()
-              .filter(group -> group.groupState().equals(Optional.of(GroupState.STABLE)))
-              .map(GroupListing::groupId)
-              .toList()
-              .containsAll(groupsWithMembers);
-        });
+    await(() -> {
+      for (String name : readers.keySet()) {
+        poll(name);
+      }
+      // A group that is newer than the backup does not exist until it has joined again.
+      return admin.listGroups().all().get().stream()
+          .filter(group -> group.groupState().equals(Optional.of(GroupState.STABLE)))
+          .map(GroupListing::groupId)
+          .toList()
+          .containsAll(groupsWithMembers);
+    });
   }
 
   private List<String> poll(String name) throws Exception {
@@ -240,13 +239,12 @@ public final class RunningConsumers implements AutoCloseable {
     }
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () ->
-                program
-                    .inputReader()
-                    .lines()
-                    .map(line -> line.split(" ", 2))
-                    .forEach(words -> output.get(words[0]).add(words[1])));
+        .start(() ->
+            program
+                .inputReader()
+                .lines()
+                .map(line -> line.split(" ", 2))
+                .forEach(words -> output.get(words[0]).add(words[1])));
   }
 
   public void signalPrograms(String signal) throws InterruptedException {

@@ -87,14 +87,13 @@ class TopicRestoreTest extends UndoRig {
     var acknowledged = new AtomicInteger();
     var done = new AtomicBoolean();
     var writer =
-        new FutureTask<>(
-            () -> {
-              while (!done.get()) {
-                producer.send(record("t", "" + acknowledged.get())).get();
-                acknowledged.incrementAndGet();
-              }
-              return acknowledged.get();
-            });
+        new FutureTask<>(() -> {
+          while (!done.get()) {
+            producer.send(record("t", "" + acknowledged.get())).get();
+            acknowledged.incrementAndGet();
+          }
+          return acknowledged.get();
+        });
     Thread.startVirtualThread(writer);
     awaitMore(acknowledged);
     commit("billing", 4);

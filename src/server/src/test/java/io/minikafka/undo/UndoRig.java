@@ -74,12 +74,11 @@ abstract class UndoRig {
             () ->
                 bucket
                     .newClient()
-                    .hook(
-                        (operation, key) -> {
-                          rounds.addAndGet(
-                              operation.name().equals("PUT") && key.startsWith("owner/") ? 1 : 0);
-                          return hook.before(operation, key);
-                        }),
+                    .hook((operation, key) -> {
+                      rounds.addAndGet(
+                          operation.name().equals("PUT") && key.startsWith("owner/") ? 1 : 0);
+                      return hook.before(operation, key);
+                    }),
             "bucket.recovery-point-interval-ms",
             "600000");
     awaitOwner();
@@ -212,11 +211,10 @@ abstract class UndoRig {
             "false")) {
       consumer.assign(List.of(partition));
       long end = consumer.endOffsets(List.of(partition)).get(partition);
-      await(
-          () -> {
-            consumer.poll(POLL).forEach(one -> values.add(new String(one.value(), UTF_8)));
-            return consumer.position(partition) >= end;
-          });
+      await(() -> {
+        consumer.poll(POLL).forEach(one -> values.add(new String(one.value(), UTF_8)));
+        return consumer.position(partition) >= end;
+      });
     }
     return values;
   }

@@ -86,10 +86,9 @@ final class ClusterJoin {
           return false;
         }
       } else if (isNew) {
-        pause(
-            () ->
-                "Waiting for %s to start with --bootstrap and an empty directory"
-                    .formatted(String.join(" and ", unconfirmed)));
+        pause(() ->
+            "Waiting for %s to start with --bootstrap and an empty directory"
+                .formatted(String.join(" and ", unconfirmed)));
       } else if (status.isEmpty() ? mayReplaceLostVoter(others) : mayVote(others)) {
         return status.isEmpty();
       }
@@ -129,10 +128,9 @@ final class ClusterJoin {
               .formatted(empty.get()));
     }
     consent.withdraw();
-    pause(
-        () ->
-            "This node is empty and waits for its cluster (%s). A new cluster needs --bootstrap"
-                .formatted(diagnoseOthers()));
+    pause(() ->
+        "This node is empty and waits for its cluster (%s). A new cluster needs --bootstrap"
+            .formatted(diagnoseOthers()));
     return false;
   }
 
@@ -153,11 +151,8 @@ final class ClusterJoin {
       return Optional.empty();
     }
     return config.otherVoters().stream()
-        .filter(
-            peer ->
-                StartupStatus.of(peer)
-                    .filter(s -> isRestored(s, cluster.counter(peer)))
-                    .isPresent())
+        .filter(peer ->
+            StartupStatus.of(peer).filter(s -> isRestored(s, cluster.counter(peer))).isPresent())
         .findFirst()
         .map(
             "went back in time, like %s. If the third node was restored too, all changes after its snapshot are lost"
@@ -198,11 +193,10 @@ final class ClusterJoin {
         }
         return;
       }
-      pause(
-          () ->
-              found.isPresent()
-                  ? "Waiting for node 1 to initialize the cluster"
-                  : "Waiting for ZooKeeper (%s)".formatted(Peer.diagnose(config.voters(), tls)));
+      pause(() ->
+          found.isPresent()
+              ? "Waiting for node 1 to initialize the cluster"
+              : "Waiting for ZooKeeper (%s)".formatted(Peer.diagnose(config.voters(), tls)));
     }
   }
 

@@ -208,14 +208,13 @@ final class StorageNode {
         Thread.ofPlatform()
             .daemon()
             .name("minikafka-stop")
-            .start(
-                () -> {
-                  Bookie started = bookie;
-                  if (started != null) {
-                    started.stop();
-                  }
-                  zooKeeper.close();
-                });
+            .start(() -> {
+              Bookie started = bookie;
+              if (started != null) {
+                started.stop();
+              }
+              zooKeeper.close();
+            });
     try {
       closing.join(STOP_TIMEOUT);
     } catch (InterruptedException e) {

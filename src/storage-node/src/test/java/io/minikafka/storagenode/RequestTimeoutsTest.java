@@ -99,15 +99,14 @@ class RequestTimeoutsTest {
   /** As after a pause of the process, the thread reads its sockets before it runs new tasks. */
   private void pauseIoThread() {
     var paused = new CompletableFuture<Boolean>();
-    ioThread.execute(
-        () -> {
-          // Netty returns to its sockets after 64 tasks.
-          for (int i = 0; i < 64; i++) {
-            ioThread.execute(() -> {});
-          }
-          paused.complete(true);
-          Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(2500));
-        });
+    ioThread.execute(() -> {
+      // Netty returns to its sockets after 64 tasks.
+      for (int i = 0; i < 64; i++) {
+        ioThread.execute(() -> {});
+      }
+      paused.complete(true);
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(2500));
+    });
     paused.join();
   }
 }

@@ -142,12 +142,11 @@ public final class BucketProxy implements AutoCloseable {
 
   /** Closes the connections that wait for no response. */
   public void closeIdleConnections() {
-    sockets.forEach(
-        (socket, exchange) -> {
-          if (exchange.responded.get()) {
-            disconnect(socket);
-          }
-        });
+    sockets.forEach((socket, exchange) -> {
+      if (exchange.responded.get()) {
+        disconnect(socket);
+      }
+    });
   }
 
   /** From now on, discards the bytes of the connections that are open now. */

@@ -76,11 +76,10 @@ class CephIT extends ServerLedgersContract {
       ConditionalBucket client = clients.get(i % clients.size());
       String text = "%s after %s by %d".formatted(key, etag, i);
       byte[] content = text.repeat(key.endsWith("500") ? 300_000 : 1).getBytes(UTF_8);
-      writers.add(
-          () -> {
-            start.await();
-            return write(client, key, etag, content);
-          });
+      writers.add(() -> {
+        start.await();
+        return write(client, key, etag, content);
+      });
     }
     List<Tagged> winners = new ArrayList<>();
     for (Future<Optional<Tagged>> result : threads.invokeAll(writers)) {

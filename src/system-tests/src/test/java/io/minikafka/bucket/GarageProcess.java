@@ -14,20 +14,20 @@ public class GarageProcess extends S3Server {
     Files.writeString(
         directory.resolve("garage.toml"),
         """
-      metadata_dir = "meta"
-      data_dir = "data"
-      db_engine = "sqlite"
-      replication_factor = 1
-      compression_level = "none"
-      block_size = "4M"
-      rpc_bind_addr = "127.0.0.1:%1$d"
-      rpc_public_addr = "127.0.0.1:%1$d"
-      rpc_secret = "%2$s"
+        metadata_dir = "meta"
+        data_dir = "data"
+        db_engine = "sqlite"
+        replication_factor = 1
+        compression_level = "none"
+        block_size = "4M"
+        rpc_bind_addr = "127.0.0.1:%1$d"
+        rpc_public_addr = "127.0.0.1:%1$d"
+        rpc_secret = "%2$s"
 
-      [s3_api]
-      api_bind_addr = "127.0.0.1:%3$d"
-      s3_region = "%4$s"
-      """
+        [s3_api]
+        api_bind_addr = "127.0.0.1:%3$d"
+        s3_region = "%4$s"
+        """
             .formatted(FreePorts.next(), "ab".repeat(32), port(), REGION));
     launch(List.of("nice", "-n", "" + niceness, "garage", "-c", "garage.toml", "server"));
     configure(command("node id -q"));

@@ -21,9 +21,9 @@ final class SeaweedFs extends S3Server {
     Files.writeString(
         directory.resolve("s3.json"),
         """
-      {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
-        "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
-      """
+        {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
+          "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+        """
             .formatted(KEY_ID, SECRET));
     List<String> command =
         new ArrayList<>(

@@ -83,7 +83,8 @@ class LayerRulesTest {
         partition may not call CompletableFuture.thenApplyAsync (MakesThreads.java)
         partition may not call Executors.newCachedThreadPool (MakesThreads.java)
         partition may not call Thread.<init> (MakesThreads.java)
-        partition may not call Thread.ofVirtual (MakesThreads.java)""",
+        partition may not call Thread.ofVirtual (MakesThreads.java)\
+        """,
         found.replace(EXAMPLES + ".", "").replaceAll(":\\d+\\)", ")"));
   }
 

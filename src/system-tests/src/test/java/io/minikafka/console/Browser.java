@@ -351,9 +351,8 @@ public final class Browser implements AutoCloseable {
   private List<String> errors() {
     return driver.manage().logs().get("browser").getAll().stream()
         .map(LogEntry::getMessage)
-        .filter(
-            message ->
-                !message.matches("(?s).*(responded with a status of|Status Error Code) 4\\d\\d.*"))
+        .filter(message ->
+            !message.matches("(?s).*(responded with a status of|Status Error Code) 4\\d\\d.*"))
         .toList();
   }
 

@@ -372,10 +372,9 @@ class ConsoleIT {
             "retention.ms=7d\ncleanup.policy=compact",
             "kept-c",
             "")
-        .forEach(
-            (name, settings) ->
-                visitor.change(
-                    "/ui/topics/~create", "name", name, "partitions", "1", "settings", settings));
+        .forEach((name, settings) ->
+            visitor.change(
+                "/ui/topics/~create", "name", name, "partitions", "1", "settings", settings));
 
     browser
         .open("/ui/topics?q=kept-")

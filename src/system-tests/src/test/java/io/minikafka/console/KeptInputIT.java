@@ -140,12 +140,11 @@ class KeptInputIT {
     config.put("share.acknowledgement.mode", "explicit");
     try (var worker = new KafkaShareConsumer<>(config, TEXT, TEXT)) {
       worker.subscribe(List.of("jobs"));
-      Poll.await(
-          () -> {
-            var jobs = worker.poll(Duration.ofMillis(100));
-            jobs.forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
-            return !jobs.isEmpty();
-          });
+      Poll.await(() -> {
+        var jobs = worker.poll(Duration.ofMillis(100));
+        jobs.forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
+        return !jobs.isEmpty();
+      });
       var _ = worker.commitSync();
     }
   }

@@ -80,11 +80,11 @@ final class Keycloak implements AutoCloseable {
   /** Defines {@code kcadm.sh} for bash. It logs in each time, and stores no credentials. */
   String shellFunction() {
     return """
-           kcadm.sh() {
-             JAVA_HOME='%s' KC_OPTS='%s' '%s/bin/kcadm.sh' "$@" \\
-               --no-config --server %s --realm master --user admin --password admin
-           }
-           """
+    kcadm.sh() {
+      JAVA_HOME='%s' KC_OPTS='%s' '%s/bin/kcadm.sh' "$@" \\
+        --no-config --server %s --realm master --user admin --password admin
+    }
+    """
         .formatted(JAVA_HOME, JVM_OPTIONS, home, url());
   }
 

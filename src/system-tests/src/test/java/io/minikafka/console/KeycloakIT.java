@@ -92,10 +92,10 @@ class KeycloakIT {
 
   private static String user(String name, String group) {
     return """
-           {"id": "%s", "username": "%s", "enabled": true, "email": "%<s@example.com",
-            "firstName": "Test", "lastName": "%<s", "groups": [%s],
-            "credentials": [{"type": "password", "value": "password"}]}
-           """
+    {"id": "%s", "username": "%s", "enabled": true, "email": "%<s@example.com",
+     "firstName": "Test", "lastName": "%<s", "groups": [%s],
+     "credentials": [{"type": "password", "value": "password"}]}
+    """
         .formatted(id(name), name, group.isEmpty() ? "" : '"' + group + '"');
   }
 

@@ -155,12 +155,11 @@ class LongNamesIT {
         new KafkaShareConsumer<>(
             config(broker, QUEUE, "share.acknowledgement.mode", "explicit"), text, text)) {
       worker.subscribe(List.of(TOPIC));
-      Poll.await(
-          () -> {
-            var jobs = worker.poll(Duration.ofMillis(100));
-            jobs.forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
-            return !jobs.isEmpty();
-          });
+      Poll.await(() -> {
+        var jobs = worker.poll(Duration.ofMillis(100));
+        jobs.forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
+        return !jobs.isEmpty();
+      });
       worker.commitSync();
     }
   }

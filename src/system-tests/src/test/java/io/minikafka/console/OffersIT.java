@@ -304,12 +304,11 @@ class OffersIT {
       records.forEach(record -> worker.acknowledge(record, AcknowledgeType.REJECT));
       worker.commitSync();
     }
-    Poll.await(
-        () ->
-            broker
-                .run("admin", "group dead-letters workers --output json")
-                .out()
-                .contains("deliveryCount"));
+    Poll.await(() ->
+        broker
+            .run("admin", "group dead-letters workers --output json")
+            .out()
+            .contains("deliveryCount"));
   }
 
   /** Unlike a reset, this leaves nothing to undo. */

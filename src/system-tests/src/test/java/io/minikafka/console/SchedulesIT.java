@@ -438,12 +438,11 @@ class SchedulesIT {
         .listJobs(ScheduleServiceListJobsRequest.newBuilder().setTopic(schedule).build())
         .forEachRemaining(page -> found.addAll(page.getJobsList()));
     return found.stream()
-        .map(
-            job ->
-                new Job(
-                    job.getKey().getText(),
-                    job.getValue().getText(),
-                    Instant.ofEpochMilli(job.getTimestampMs())))
+        .map(job ->
+            new Job(
+                job.getKey().getText(),
+                job.getValue().getText(),
+                Instant.ofEpochMilli(job.getTimestampMs())))
         .toList();
   }
 

@@ -184,9 +184,8 @@ final class Tour {
         (String) result.get("refusal"),
         ((List<Map<String, String>>) result.get("controls"))
             .stream()
-                .map(
-                    one ->
-                        new Control(Kind.valueOf(one.get("kind")), one.get("url"), one.get("body")))
+                .map(one ->
+                    new Control(Kind.valueOf(one.get("kind")), one.get("url"), one.get("body")))
                 .toList());
   }
 }

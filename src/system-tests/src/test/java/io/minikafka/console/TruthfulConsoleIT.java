@@ -485,14 +485,13 @@ class TruthfulConsoleIT {
     try (var worker = new KafkaShareConsumer<>(config, TEXT, TEXT)) {
       worker.subscribe(List.of(group));
       List<Long> rejected = new ArrayList<>();
-      Poll.await(
-          () -> {
-            for (var job : worker.poll(Duration.ofMillis(100))) {
-              worker.acknowledge(job, AcknowledgeType.REJECT);
-              rejected.add(job.offset());
-            }
-            return rejected.size() == 2;
-          });
+      Poll.await(() -> {
+        for (var job : worker.poll(Duration.ofMillis(100))) {
+          worker.acknowledge(job, AcknowledgeType.REJECT);
+          rejected.add(job.offset());
+        }
+        return rejected.size() == 2;
+      });
       var _ = worker.commitSync();
     }
   }

@@ -109,22 +109,20 @@ class ChartAgreementTest {
         Stream.concat(chart.stream(), kustomize.stream())
             .filter(field -> chart.contains(field) != kustomize.contains(field))
             .filter(field -> expected.stream().noneMatch(pattern -> pattern.matcher(field).find()))
-            .map(
-                field ->
-                    (chart.contains(field) ? "\nonly the chart: " : "\nonly Kustomize: ") + field)
+            .map(field ->
+                (chart.contains(field) ? "\nonly the chart: " : "\nonly Kustomize: ") + field)
             .toList());
   }
 
   /** One line for each field, such as {@code Service/minikafka spec ports data port=9092}. */
   private static Set<String> fields(Map<String, JsonNode> resources) {
     Set<String> fields = new TreeSet<>();
-    resources.forEach(
-        (name, resource) -> {
-          resource
-              .findParents("envFrom")
-              .forEach(container -> inlineSettings((ObjectNode) container, resources));
-          flatten(name, resource, fields);
-        });
+    resources.forEach((name, resource) -> {
+      resource
+          .findParents("envFrom")
+          .forEach(container -> inlineSettings((ObjectNode) container, resources));
+      flatten(name, resource, fields);
+    });
     return fields;
   }
 

@@ -34,12 +34,11 @@ class ChartProvidersTest {
     assertEquals(List.of(variable), providerVariables(live));
     assertEquals(443, live.get("NetworkPolicy/minikafka-bucket").findPath("port").asInt());
     assertFalse(live.containsKey(METADATA_POLICY));
-    live.forEach(
-        (name, resource) ->
-            assertEquals(
-                name.equals(BROKERS),
-                resource.findValuesAsText("secretName").contains("minikafka-bucket"),
-                name));
+    live.forEach((name, resource) ->
+        assertEquals(
+            name.equals(BROKERS),
+            resource.findValuesAsText("secretName").contains("minikafka-bucket"),
+            name));
   }
 
   @Test

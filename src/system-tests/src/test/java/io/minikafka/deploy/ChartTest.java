@@ -231,9 +231,8 @@ class ChartTest {
     var live = install(GENERATED_SECRETS);
     assertEquals(3, secrets(live).size());
     secrets(live)
-        .forEach(
-            secret ->
-                assertEquals("pre-install,pre-upgrade", secret.findPath("helm.sh/hook").asText()));
+        .forEach(secret ->
+            assertEquals("pre-install,pre-upgrade", secret.findPath("helm.sh/hook").asText()));
     assertEquals(List.of(), secrets(Chart.seeing(live, dir).render(GENERATED_SECRETS, UPGRADE)));
     live.remove("Secret/minikafka-broker-tls");
     Chart.seeing(live, dir).assertRefuses(GENERATED_SECRETS, "need the same CA");

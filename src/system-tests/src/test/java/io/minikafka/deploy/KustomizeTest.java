@@ -441,14 +441,13 @@ class KustomizeTest {
   private static List<String> selected(Map<String, String> selector, List<HasMetadata> resources) {
     assertFalse(selector.isEmpty());
     return only(StatefulSet.class, resources).stream()
-        .filter(
-            set ->
-                set.getSpec()
-                    .getTemplate()
-                    .getMetadata()
-                    .getLabels()
-                    .entrySet()
-                    .containsAll(selector.entrySet()))
+        .filter(set ->
+            set.getSpec()
+                .getTemplate()
+                .getMetadata()
+                .getLabels()
+                .entrySet()
+                .containsAll(selector.entrySet()))
         .map(set -> set.getMetadata().getName())
         .toList();
   }

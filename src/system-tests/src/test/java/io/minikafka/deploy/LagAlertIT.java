@@ -90,13 +90,12 @@ class LagAlertIT {
     URI url = URI.create("http://127.0.0.1:" + prometheusPort + "/api/v1/alerts");
     try (var body = url.toURL().openStream()) {
       return JSON.readTree(body).findParents("state").stream()
-          .map(
-              alert ->
-                  String.join(
-                      " ",
-                      alert.at("/labels/alertname").asText(),
-                      alert.at("/state").asText(),
-                      alert.at("/labels/group").asText()))
+          .map(alert ->
+              String.join(
+                  " ",
+                  alert.at("/labels/alertname").asText(),
+                  alert.at("/state").asText(),
+                  alert.at("/labels/group").asText()))
           .filter(alert -> !alert.matches("Minikafka(Disk|Fsync).*"))
           .sorted()
           .toList();

@@ -68,11 +68,10 @@ class MonitoringIT {
     // A single node without a bucket has no such metrics. AlertRulesTest checks their names.
     queries.removeIf(query -> query.matches(".*minikafka_(cluster_(?!role.*== 0)|bucket_).*"));
     assertFalse(queries.isEmpty());
-    queries.replaceAll(
-        query ->
-            query
-                .replaceAll("\\$(instance|brokers)", "127.0.0.1:" + broker.httpPort())
-                .replace("$__rate_interval", "1m"));
+    queries.replaceAll(query ->
+        query
+            .replaceAll("\\$(instance|brokers)", "127.0.0.1:" + broker.httpPort())
+            .replace("$__rate_interval", "1m"));
     for (String counter :
         List.of("produced_records", "produced_bytes", "fetched_records", "fetched_bytes")) {
       queries.add("minikafka_topic_%s_total{topic='orders'} > 0".formatted(counter));

@@ -61,9 +61,8 @@ class BucketGuideIT {
       for (Step step : new Transcript(page).steps()) {
         if (step.line().startsWith("sleep ")) {
           if (files.contains(BUCKET)) {
-            await(
-                metrics ->
-                    value(metrics, "remote_bytes") > 0 && value(metrics, "offload_lag_bytes") == 0);
+            await(metrics ->
+                value(metrics, "remote_bytes") > 0 && value(metrics, "offload_lag_bytes") == 0);
           }
           awaitNextRecoveryPoint();
           continue;
@@ -94,12 +93,11 @@ class BucketGuideIT {
   private void awaitNextRecoveryPoint() throws Exception {
 
     long startNanos = System.nanoTime();
-    await(
-        metrics ->
-            value(metrics, "owner") == 1
-                // The margin covers the time between the scrape and this comparison.
-                && value(metrics, "recovery_point_age_seconds") + 1
-                    < (System.nanoTime() - startNanos) / 1e9);
+    await(metrics ->
+        value(metrics, "owner") == 1
+            // The margin covers the time between the scrape and this comparison.
+            && value(metrics, "recovery_point_age_seconds") + 1
+                < (System.nanoTime() - startNanos) / 1e9);
   }
 
   private void await(Predicate<String> condition) throws Exception {

@@ -81,9 +81,8 @@ final class PageShell implements AutoCloseable {
       close();
       throw new IOException("has not ended: " + line + "\n" + Files.readString(out), e);
     }
-    otherJob.ifPresent(
-        job ->
-            assertTrue(job.isAlive(), "the page has stopped another job, at or before: " + line));
+    otherJob.ifPresent(job ->
+        assertTrue(job.isAlive(), "the page has stopped another job, at or before: " + line));
     return JOB_NOTICE.matcher(Files.readString(out)).replaceAll("").strip();
   }
 

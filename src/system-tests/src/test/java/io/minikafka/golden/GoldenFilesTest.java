@@ -25,11 +25,10 @@ class GoldenFilesTest {
     Map<String, byte[]> golden = HexText.allGolden();
     for (Path document : new Path[] {FORMAT, PROTOCOL}) {
       HexText.blocks(Files.readString(document))
-          .forEach(
-              (name, bytes) -> {
-                assertTrue(golden.containsKey(name), document + " shows an unknown " + name);
-                assertArrayEquals(golden.get(name), bytes, document + " " + name);
-              });
+          .forEach((name, bytes) -> {
+            assertTrue(golden.containsKey(name), document + " shows an unknown " + name);
+            assertArrayEquals(golden.get(name), bytes, document + " " + name);
+          });
     }
   }
 

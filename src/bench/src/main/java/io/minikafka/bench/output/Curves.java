@@ -106,12 +106,11 @@ public final class Curves {
       }
     }
     Map<String, Series> series = new LinkedHashMap<>();
-    points.forEach(
-        (name, curve) -> {
-          if (!curve.isEmpty()) {
-            series.put(name, new Series(List.copyOf(curve.keySet()), List.copyOf(curve.values())));
-          }
-        });
+    points.forEach((name, curve) -> {
+      if (!curve.isEmpty()) {
+        series.put(name, new Series(List.copyOf(curve.keySet()), List.copyOf(curve.values())));
+      }
+    });
     return series;
   }
 

@@ -100,26 +100,25 @@ class IdleConnectionsTest {
 
   /** The hellos that were heard, once the server is closed. */
   private CompletableFuture<Integer> serve(ErrorCode error) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          List<Socket> open = new ArrayList<>();
-          int hellos = 0;
-          try {
-            while (true) {
-              Socket socket = server.accept();
-              open.add(socket);
-              if (hellos == LIMIT) {
-                socket.close();
-              } else {
-                answer(socket, error);
-                hellos++;
-              }
-            }
-          } catch (IOException e) {
-            // The test has closed the server.
-            return hellos;
+    return CompletableFuture.supplyAsync(() -> {
+      List<Socket> open = new ArrayList<>();
+      int hellos = 0;
+      try {
+        while (true) {
+          Socket socket = server.accept();
+          open.add(socket);
+          if (hellos == LIMIT) {
+            socket.close();
+          } else {
+            answer(socket, error);
+            hellos++;
           }
-        });
+        }
+      } catch (IOException e) {
+        // The test has closed the server.
+        return hellos;
+      }
+    });
   }
 
   private static void answer(Socket socket, ErrorCode error) throws IOException {

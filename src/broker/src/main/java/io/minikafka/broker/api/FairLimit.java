@@ -50,15 +50,14 @@ public final class FairLimit {
    */
   public <T> Result<T> admit(Caller caller, long amount, Function<Runnable, T> start) {
     return acquire(caller.principal(), amount)
-        .map(
-            release -> {
-              try {
-                return start.apply(release);
-              } catch (RuntimeException e) {
-                release.run();
-                throw e;
-              }
-            });
+        .map(release -> {
+          try {
+            return start.apply(release);
+          } catch (RuntimeException e) {
+            release.run();
+            throw e;
+          }
+        });
   }
 
   private synchronized Result<Runnable> acquire(String principal, long amount) {

@@ -182,11 +182,10 @@ final class FetchRun<R> {
     session.workerReadBegins();
     try {
       data.reader()
-          .execute(
-              () -> {
-                Optional<FetchPlan.Attempt<R>> attempt = tryRead(/* onWorker= */ true);
-                session.peer().execute(() -> afterWorkerRead(attempt));
-              });
+          .execute(() -> {
+            Optional<FetchPlan.Attempt<R>> attempt = tryRead(/* onWorker= */ true);
+            session.peer().execute(() -> afterWorkerRead(attempt));
+          });
     } catch (RejectedExecutionException e) {
       answer(Reply.shuttingDown());
       session.workerReadEnds();

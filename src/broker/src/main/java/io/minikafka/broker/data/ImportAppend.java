@@ -76,13 +76,12 @@ public final class ImportAppend {
     if (isFirst || start > oldStart) {
       int number = partition.id().partition();
       String name = topic + "-" + number;
-      change.applied(
-          event ->
-              event
-                  .difference(Map.of(name, oldStart), Map.of(name, start))
-                  .detail("partition", number)
-                  .detail("offset", range.from())
-                  .routineIf(!isFirst));
+      change.applied(event ->
+          event
+              .difference(Map.of(name, oldStart), Map.of(name, start))
+              .detail("partition", number)
+              .detail("offset", range.from())
+              .routineIf(!isFirst));
     } else {
       audit.count(caller, AuditAction.TOPIC_IMPORT, topic, "", BrokerError.NONE);
     }

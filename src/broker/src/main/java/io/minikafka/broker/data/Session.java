@@ -391,14 +391,13 @@ public final class Session {
     GroupCall<R> call = new GroupCall<>(this, done, reply);
     groupCalls.add(call);
     var _ =
-        sent.whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                call.complete(result);
-              } else {
-                call.fail(failure);
-              }
-            });
+        sent.whenComplete((result, failure) -> {
+          if (failure == null) {
+            call.complete(result);
+          } else {
+            call.fail(failure);
+          }
+        });
   }
 
   /** Any thread. */

@@ -200,11 +200,10 @@ public final class ShareFetch {
   private Result<Target> locate(PartitionId id) {
     return data.locator()
         .locate(connection.access(), READ, id.topicId(), id.partition())
-        .flatMap(
-            found ->
-                found.topic().isInternal()
-                    ? Result.refused(Refusal.unknownTopic(found.topic().name()))
-                    : Result.done(found));
+        .flatMap(found ->
+            found.topic().isInternal()
+                ? Result.refused(Refusal.unknownTopic(found.topic().name()))
+                : Result.done(found));
   }
 
   private Optional<Refusal> checkReadable(PartitionId id) {
@@ -282,10 +281,8 @@ public final class ShareFetch {
   private void lookUp(ShareResponse.TimeLookup lookup, List<PartitionId> wanted) {
     List<OffsetLookup.Query> queries =
         lookup.partitions().stream()
-            .map(
-                id ->
-                    new OffsetLookup.Query(
-                        locate(id), lookup.timestamp(), Isolation.READ_UNCOMMITTED))
+            .map(id ->
+                new OffsetLookup.Query(locate(id), lookup.timestamp(), Isolation.READ_UNCOMMITTED))
             .toList();
     // If a partition has no record at or after the timestamp, the group starts at its high
     // watermark. Read the watermark before the lookup, so that a record arriving meanwhile is not
@@ -368,19 +365,17 @@ public final class ShareFetch {
     var position = positions.iterator();
     Map<PartitionId, Adjustment> adjustments = new HashMap<>();
     var result = results.iterator();
-    reads.forEach(
-        (id, read) -> {
-          position
-              .next()
-              .awaitedDownloads()
-              .ifPresent(
-                  downloads -> {
-                    read.onMiss(downloads, data.timers().nanoTime());
-                    awaitsBucket = true;
-                  });
-          take(id, read, result.next());
-          read.adjustment(request.wholeBatch).ifPresent(one -> adjustments.put(id, one));
-        });
+    reads.forEach((id, read) -> {
+      position
+          .next()
+          .awaitedDownloads()
+          .ifPresent(downloads -> {
+            read.onMiss(downloads, data.timers().nanoTime());
+            awaitsBucket = true;
+          });
+      take(id, read, result.next());
+      read.adjustment(request.wholeBatch).ifPresent(one -> adjustments.put(id, one));
+    });
     var adjust = new ShareRequest.Adjust(session.worker, adjustments);
     // A shutdown stops the coordinator once all fetches have responded, so give back unsent records
     // before responding.
@@ -424,11 +419,10 @@ public final class ShareFetch {
   private void onAdjusted(ShareResponse.Adjusted adjusted) {
     adjusted
         .acquired()
-        .forEach(
-            (id, rest) ->
-                ShareRead.append(
-                    Objects.requireNonNull(deliveries.get(id)).acquired,
-                    new DeliveredRange(rest.first(), rest.end(), 1)));
+        .forEach((id, rest) ->
+            ShareRead.append(
+                Objects.requireNonNull(deliveries.get(id)).acquired,
+                new DeliveredRange(rest.first(), rest.end(), 1)));
     respondAfterRead();
   }
 
@@ -444,16 +438,15 @@ public final class ShareFetch {
     return reply ->
         connection
             .peer()
-            .execute(
-                () -> {
-                  if (session.isAbandoned() || reply instanceof Reply.Abandoned<R>) {
-                    abandon();
-                  } else if (reply instanceof Reply.Answer<R>(R result)) {
-                    then.accept(result);
-                  } else if (reply instanceof Reply.Failure<R>(Refusal why)) {
-                    failed.accept(why);
-                  }
-                });
+            .execute(() -> {
+              if (session.isAbandoned() || reply instanceof Reply.Abandoned<R>) {
+                abandon();
+              } else if (reply instanceof Reply.Answer<R>(R result)) {
+                then.accept(result);
+              } else if (reply instanceof Reply.Failure<R>(Refusal why)) {
+                failed.accept(why);
+              }
+            });
   }
 
   private void fail(List<PartitionId> partitions, Refusal why) {

@@ -118,20 +118,18 @@ public final class DeadLetterQueues {
 
   /** Starts writing dead letters. Call it before the first share fetch. */
   public void start(Timers timers, StopSignal stopping) {
-    coordinator.listen(
-        news -> {
-          if (news instanceof GroupNews.DeadLettersDue) {
-            writer.wake();
-          } else if (news instanceof GroupNews.Dropped drop) {
-            dropped.add(drop, wallClock.instant());
-          }
-        });
+    coordinator.listen(news -> {
+      if (news instanceof GroupNews.DeadLettersDue) {
+        writer.wake();
+      } else if (news instanceof GroupNews.Dropped drop) {
+        dropped.add(drop, wallClock.instant());
+      }
+    });
     PeriodicTask polling = PeriodicTask.async(timers, POLL_MS, writer::poll);
-    stopping.whenStopping(
-        () -> {
-          polling.stop();
-          writer.stop();
-        });
+    stopping.whenStopping(() -> {
+      polling.stop();
+      writer.stop();
+    });
     polling.start();
   }
 
@@ -161,10 +159,9 @@ public final class DeadLetterQueues {
     return affected && !config.deadLetterTopic().isEmpty()
         ? destinations
             .problem(config)
-            .map(
-                problem ->
-                    "the dead letters of group '%s' cannot be written yet: %s"
-                        .formatted(Echo.of(group), problem))
+            .map(problem ->
+                "the dead letters of group '%s' cannot be written yet: %s"
+                    .formatted(Echo.of(group), problem))
         : Optional.empty();
   }
 
@@ -180,20 +177,18 @@ public final class DeadLetterQueues {
   public CompletableFuture<Result<Listing>> list(
       Caller caller, String group, List<LetterRange> ranges) {
     return list(destinations.security().access(caller), group, ranges)
-        .thenCompose(
-            result ->
-                result instanceof Result.Done<Listing>(Listing found)
-                        && !found.page.letters().isEmpty()
-                    ? destinations
-                        .security()
-                        .audit()
-                        .access(
-                            caller,
-                            AuditAction.RECORDS_SEARCH,
-                            found.topic,
-                            event -> event.detail("group", group))
-                        .thenApply(_ -> result)
-                    : CompletableFuture.completedFuture(result));
+        .thenCompose(result ->
+            result instanceof Result.Done<Listing>(Listing found) && !found.page.letters().isEmpty()
+                ? destinations
+                    .security()
+                    .audit()
+                    .access(
+                        caller,
+                        AuditAction.RECORDS_SEARCH,
+                        found.topic,
+                        event -> event.detail("group", group))
+                    .thenApply(_ -> result)
+                : CompletableFuture.completedFuture(result));
   }
 
   CompletableFuture<Result<Listing>> list(Access access, String group, List<LetterRange> ranges) {
@@ -219,24 +214,22 @@ public final class DeadLetterQueues {
               destinations
                   .topics()
                   .topic(name)
-                  .map(
-                      topic ->
-                          LetterPage.read(group, topic, ranges, state.redriven, PageUse.LISTING))
+                  .map(topic ->
+                      LetterPage.read(group, topic, ranges, state.redriven, PageUse.LISTING))
                   .orElse(Result.done(LetterPage.EMPTY));
           List<FailedPartition> failed =
               ranges.isEmpty()
                   ? failed(state).stream().filter(one -> access.seesTopic(one.topic())).toList()
                   : List.of();
           return CompletableFuture.completedFuture(
-              read.map(
-                  page ->
-                      new Listing(
-                          name,
-                          waiting,
-                          problem,
-                          page,
-                          ranges.isEmpty() ? drops(access, group, failed) : List.of(),
-                          failed.stream().mapToLong(FailedPartition::forgotten).sum())));
+              read.map(page ->
+                  new Listing(
+                      name,
+                      waiting,
+                      problem,
+                      page,
+                      ranges.isEmpty() ? drops(access, group, failed) : List.of(),
+                      failed.stream().mapToLong(FailedPartition::forgotten).sum())));
         });
   }
 
@@ -269,16 +262,14 @@ public final class DeadLetterQueues {
 
   private CompletableFuture<Result<Redriven>> redrive(
       Caller caller, Access access, RedriveRequest request, Audit.Change change) {
-    return writer.exclusively(
-        () ->
-            withState(
-                access,
-                request.group,
-                state ->
-                    FailedRedrive.plan(access, failed(state), request.ranges)
-                        .compose(
-                            failed ->
-                                redriveBoth(caller, access, request, state, failed, change))));
+    return writer.exclusively(() ->
+        withState(
+            access,
+            request.group,
+            state ->
+                FailedRedrive.plan(access, failed(state), request.ranges)
+                    .compose(
+                        failed -> redriveBoth(caller, access, request, state, failed, change))));
   }
 
   /**
@@ -293,9 +284,8 @@ public final class DeadLetterQueues {
       FailedRedrive failed,
       Audit.Change change) {
     return redriveLetters(caller, access, request, state, change)
-        .thenCompose(
-            result ->
-                result.compose(letters -> redriveFailed(caller, request, failed, letters, change)));
+        .thenCompose(result ->
+            result.compose(letters -> redriveFailed(caller, request, failed, letters, change)));
   }
 
   private CompletableFuture<Result<Redriven>> redriveFailed(
@@ -343,11 +333,9 @@ public final class DeadLetterQueues {
             access,
             state.commits.keySet(),
             letter -> request.appendMissing && isTrusted(letter));
-    return located.compose(
-        topic ->
-            LetterPage.read(
-                    request.group, topic, ranges, state.redriven, PageUse.redrive(signingKey()))
-                .compose(page -> redrive(caller, request, topic, page, plan, change)));
+    return located.compose(topic ->
+        LetterPage.read(request.group, topic, ranges, state.redriven, PageUse.redrive(signingKey()))
+            .compose(page -> redrive(caller, request, topic, page, plan, change)));
   }
 
   private CompletableFuture<Result<Redriven>> redrive(
@@ -387,21 +375,18 @@ public final class DeadLetterQueues {
                     caller.host())));
     return new Redrive(coordinator, executor, request.group, letters, wallClock.millis())
         .run(plan, scanned)
-        .thenApply(
-            result ->
-                result.map(
-                    _ -> {
-                      change.applied(
-                          event ->
-                              event
-                                  .topic(topic.name())
-                                  .detail("partition", scanned.partition())
-                                  .detail("firstOffset", scanned.from())
-                                  .detail("lastOffset", scanned.to() - 1)
-                                  .detail("originals", counts.originals)
-                                  .detail("copies", counts.copies));
-                      return counts;
-                    }));
+        .thenApply(result ->
+            result.map(_ -> {
+              change.applied(event ->
+                  event
+                      .topic(topic.name())
+                      .detail("partition", scanned.partition())
+                      .detail("firstOffset", scanned.from())
+                      .detail("lastOffset", scanned.to() - 1)
+                      .detail("originals", counts.originals)
+                      .detail("copies", counts.copies));
+              return counts;
+            }));
   }
 
   private Optional<String> signingKey() {
@@ -434,13 +419,12 @@ public final class DeadLetterQueues {
         .query(groups -> state(groups, group))
         .thenComposeAsync(
             found ->
-                found.compose(
-                    state -> {
-                      Optional<Refusal> denied = checkRead(access, state.config);
-                      return denied.isPresent()
-                          ? Result.<T>refusedFuture(denied.get())
-                          : then.apply(state);
-                    }),
+                found.compose(state -> {
+                  Optional<Refusal> denied = checkRead(access, state.config);
+                  return denied.isPresent()
+                      ? Result.<T>refusedFuture(denied.get())
+                      : then.apply(state);
+                }),
             executor)
         .exceptionally(GroupInspection::refused);
   }

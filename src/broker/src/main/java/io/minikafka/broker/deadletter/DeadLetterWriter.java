@@ -107,34 +107,31 @@ final class DeadLetterWriter {
   CompletableFuture<?> poll() {
     Map<String, Blocked> now = blocked;
     logged.retainAll(now.keySet());
-    now.forEach(
-        (group, state) -> {
-          if (logged.add(group)) {
-            LOG.log(
-                System.Logger.Level.WARNING,
-                Printable.of(
-                    "Failed records of group '%s' wait for their dead letters: %s"
-                        .formatted(Echo.of(group), state.problem)));
-          }
-        });
+    now.forEach((group, state) -> {
+      if (logged.add(group)) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            Printable.of(
+                "Failed records of group '%s' wait for their dead letters: %s"
+                    .formatted(Echo.of(group), state.problem)));
+      }
+    });
     return coordinator
         .query(ShareProtocol::failures)
-        .thenAccept(
-            due -> {
-              if (!due.isEmpty() || !now.isEmpty()) {
-                wake();
-              }
-            });
+        .thenAccept(due -> {
+          if (!due.isEmpty() || !now.isEmpty()) {
+            wake();
+          }
+        });
   }
 
   void wake() {
     if (!reader.isClosed() && passIsQueued.compareAndSet(false, true)) {
       var _ =
-          enqueue(
-              () -> {
-                passIsQueued.set(false);
-                return afterConfirming(this::pass);
-              });
+          enqueue(() -> {
+            passIsQueued.set(false);
+            return afterConfirming(this::pass);
+          });
     }
   }
 
@@ -165,13 +162,12 @@ final class DeadLetterWriter {
         ? CompletableFuture.completedFuture(Result.done(new GroupResult.Done()))
         : coordinator
             .ask(event)
-            .thenApply(
-                result -> {
-                  if (result instanceof Result.Done<?>) {
-                    unconfirmed = null;
-                  }
-                  return result;
-                });
+            .thenApply(result -> {
+              if (result instanceof Result.Done<?>) {
+                unconfirmed = null;
+              }
+              return result;
+            });
   }
 
   /** Gives each partition one turn, so that a large backlog or a problem delays no other. */
@@ -179,25 +175,22 @@ final class DeadLetterWriter {
     Map<String, Blocked> found = new HashMap<>();
     return coordinator
         .query(ShareProtocol::failures)
-        .thenCompose(
-            due -> {
-              CompletableFuture<?> turns = CompletableFuture.completedFuture(null);
-              for (Failures failures : due) {
-                turns =
-                    turns
-                        .thenComposeAsync(_ -> afterConfirming(() -> write(failures)), executor)
-                        .exceptionally(
-                            bug ->
-                                Result.refused(
-                                    BrokerError.INTERNAL_ERROR, String.valueOf(Futures.cause(bug))))
-                        .thenAccept(result -> noteProblem(failures, result, found));
-              }
-              return turns.thenApply(
-                  _ -> {
-                    blocked = found;
-                    return Result.done(true);
-                  });
-            });
+        .thenCompose(due -> {
+          CompletableFuture<?> turns = CompletableFuture.completedFuture(null);
+          for (Failures failures : due) {
+            turns =
+                turns
+                    .thenComposeAsync(_ -> afterConfirming(() -> write(failures)), executor)
+                    .exceptionally(bug ->
+                        Result.refused(
+                            BrokerError.INTERNAL_ERROR, String.valueOf(Futures.cause(bug))))
+                    .thenAccept(result -> noteProblem(failures, result, found));
+          }
+          return turns.thenApply(_ -> {
+            blocked = found;
+            return Result.done(true);
+          });
+        });
   }
 
   private static void noteProblem(Failures failures, Result<?> result, Map<String, Blocked> found) {
@@ -215,12 +208,10 @@ final class DeadLetterWriter {
     }
     return new Locator(destinations.topics())
         .locate(failures.partition().topicId(), failures.partition().partition())
-        .compose(
-            source ->
-                destinations
-                    .open(failures.config(), source.topic().name())
-                    .thenCompose(
-                        opened -> opened.compose(topic -> write(failures, source, topic))));
+        .compose(source ->
+            destinations
+                .open(failures.config(), source.topic().name())
+                .thenCompose(opened -> opened.compose(topic -> write(failures, source, topic))));
   }
 
   private CompletableFuture<Result<GroupResult>> write(

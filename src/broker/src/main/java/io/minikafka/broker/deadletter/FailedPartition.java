@@ -53,15 +53,14 @@ record FailedPartition(Target target, List<FailedRange> ranges, long forgotten) 
 
   Stream<DroppedRecords.Drop> drops(String group) {
     return ranges.stream()
-        .map(
-            range ->
-                new DroppedRecords.Drop(
-                    group,
-                    topic(),
-                    target.number(),
-                    range.first(),
-                    range.end(),
-                    range.reason(),
-                    Instant.ofEpochMilli(range.atMs())));
+        .map(range ->
+            new DroppedRecords.Drop(
+                group,
+                topic(),
+                target.number(),
+                range.first(),
+                range.end(),
+                range.reason(),
+                Instant.ofEpochMilli(range.atMs())));
   }
 }

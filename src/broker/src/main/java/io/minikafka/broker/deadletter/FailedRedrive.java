@@ -140,11 +140,10 @@ record FailedRedrive(List<Part> parts) {
       steps =
           steps.thenCompose(result -> result.compose(_ -> send(coordinator, group, step, sent)));
     }
-    return steps.whenComplete(
-        (_, _) ->
-            sent.stream()
-                .collect(groupingBy(Part::id))
-                .forEach((_, own) -> report(caller, group, own, change)));
+    return steps.whenComplete((_, _) ->
+        sent.stream()
+            .collect(groupingBy(Part::id))
+            .forEach((_, own) -> report(caller, group, own, change)));
   }
 
   private static CompletableFuture<Result<GroupResult>> send(
@@ -154,13 +153,12 @@ record FailedRedrive(List<Part> parts) {
             step.stream().collect(groupingBy(Part::id, mapping(Part::offsets, toList()))));
     return coordinator
         .ask(ticket -> new GroupEvent.Kafka(ticket, group, request))
-        .thenApply(
-            result -> {
-              if (result instanceof Result.Done<?>) {
-                sent.addAll(step);
-              }
-              return result;
-            });
+        .thenApply(result -> {
+          if (result instanceof Result.Done<?>) {
+            sent.addAll(step);
+          }
+          return result;
+        });
   }
 
   /** Logs and audits what was sent back in one partition. */
@@ -183,14 +181,13 @@ record FailedRedrive(List<Part> parts) {
                     Echo.of(group),
                     caller.principal(),
                     caller.host())));
-    change.applied(
-        event ->
-            event
-                .topic(target.topic().name())
-                .detail("partition", target.number())
-                .detail("firstOffset", offsets.getMin())
-                .detail("lastOffset", offsets.getMax())
-                .detail("originals", records)
-                .detail("copies", 0));
+    change.applied(event ->
+        event
+            .topic(target.topic().name())
+            .detail("partition", target.number())
+            .detail("firstOffset", offsets.getMin())
+            .detail("lastOffset", offsets.getMax())
+            .detail("originals", records)
+            .detail("copies", 0));
   }
 }

@@ -42,18 +42,16 @@ final class LetterBuilder {
     this.signingKey = signingKey;
     failures
         .ranges()
-        .flatMap(
-            range ->
-                LongStream.range(range.first(), range.end())
-                    .mapToObj(
-                        offset ->
-                            new Origin(
-                                failures.group(),
-                                source.topic().name(),
-                                source.number(),
-                                offset,
-                                range.count(),
-                                Origin.messageOf(range.failure()))))
+        .flatMap(range ->
+            LongStream.range(range.first(), range.end())
+                .mapToObj(offset ->
+                    new Origin(
+                        failures.group(),
+                        source.topic().name(),
+                        source.number(),
+                        offset,
+                        range.count(),
+                        Origin.messageOf(range.failure()))))
         .limit(MAX_LETTERS)
         .forEach(due::add);
   }

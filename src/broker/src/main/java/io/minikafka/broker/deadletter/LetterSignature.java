@@ -39,13 +39,12 @@ final class LetterSignature {
     add(mac, letter.value());
     letter
         .headers()
-        .forEach(
-            (name, value) -> {
-              if (!name.equals(HEADER)) {
-                add(mac, name);
-                add(mac, value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (!name.equals(HEADER)) {
+            add(mac, name);
+            add(mac, value);
+          }
+        });
   }
 
   private static void add(Consumer<ByteBuffer> mac, @Nullable ByteBuffer field) {

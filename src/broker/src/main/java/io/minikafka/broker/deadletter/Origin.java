@@ -43,13 +43,12 @@ public record Origin(
         new ArrayList<>(Collections.nCopies(NAMES.size(), ByteBuffer.allocate(0)));
     letter
         .headers()
-        .forEach(
-            (name, value) -> {
-              int index = NAMES.indexOf(name);
-              if (index >= 0 && value != null) {
-                values.set(index, value);
-              }
-            });
+        .forEach((name, value) -> {
+          int index = NAMES.indexOf(name);
+          if (index >= 0 && value != null) {
+            values.set(index, value);
+          }
+        });
     if (!values.get(3).equals(UTF_8.encode(group))) {
       return Optional.empty();
     }
@@ -80,12 +79,11 @@ public record Origin(
     String[] found = {""};
     record
         .headers()
-        .forEach(
-            (name, value) -> {
-              if (name.equals(wanted)) {
-                found[0] = preview(value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.equals(wanted)) {
+            found[0] = preview(value);
+          }
+        });
     return found[0];
   }
 
@@ -140,12 +138,11 @@ public record Origin(
         visitor ->
             record
                 .headers()
-                .forEach(
-                    (name, value) -> {
-                      if (name.mismatch(PREFIX_BYTES) != PREFIX.length()) {
-                        visitor.visit(name, value);
-                      }
-                    }));
+                .forEach((name, value) -> {
+                  if (name.mismatch(PREFIX_BYTES) != PREFIX.length()) {
+                    visitor.visit(name, value);
+                  }
+                }));
   }
 
   private void visitHeaders(RawRecord.HeaderVisitor visitor) {

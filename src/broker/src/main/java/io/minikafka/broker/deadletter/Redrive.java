@@ -31,11 +31,8 @@ record Redrive(
   /** The originals return atomically. A crash between copies and their mark can repeat them. */
   CompletableFuture<Result<GroupResult>> run(RedrivePlan plan, LetterRange scanned) {
     Map<PartitionId, Deque<RedrivePlan.Copy>> byPartition = new LinkedHashMap<>();
-    plan.copies.forEach(
-        copy ->
-            byPartition
-                .computeIfAbsent(copy.to().partition().id(), _ -> new ArrayDeque<>())
-                .add(copy));
+    plan.copies.forEach(copy ->
+        byPartition.computeIfAbsent(copy.to().partition().id(), _ -> new ArrayDeque<>()).add(copy));
     var steps = mark(plan.done(letters.partition().snapshot().start(), scanned), plan.originals);
     for (Deque<RedrivePlan.Copy> copies : byPartition.values()) {
       steps = steps.thenCompose(result -> result.compose(_ -> append(copies)));
@@ -55,15 +52,14 @@ record Redrive(
         };
     return Appends.durably(due.getFirst().to().partition(), executor, fill)
         .thenCompose(results -> markAppended(added, results, errors))
-        .thenCompose(
-            marked -> {
-              if (!errors.isEmpty()) {
-                return Result.refusedFuture(errors.getFirst());
-              }
-              return due.isEmpty()
-                  ? CompletableFuture.completedFuture(marked)
-                  : marked.compose(_ -> append(due));
-            });
+        .thenCompose(marked -> {
+          if (!errors.isEmpty()) {
+            return Result.refusedFuture(errors.getFirst());
+          }
+          return due.isEmpty()
+              ? CompletableFuture.completedFuture(marked)
+              : marked.compose(_ -> append(due));
+        });
   }
 
   private CompletableFuture<Result<GroupResult>> markAppended(

@@ -120,12 +120,11 @@ public final class AuditedRequests {
 
   private Map<String, Long> named(EventDraft event, Map<PartitionId, Long> offsets) {
     Map<String, Long> named = new HashMap<>();
-    offsets.forEach(
-        (id, offset) -> {
-          String topic = topics.nameOf(id.topicId()).orElse("");
-          event.topic(topic);
-          named.put(topic + "-" + id.partition(), offset);
-        });
+    offsets.forEach((id, offset) -> {
+      String topic = topics.nameOf(id.topicId()).orElse("");
+      event.topic(topic);
+      named.put(topic + "-" + id.partition(), offset);
+    });
     return named;
   }
 
@@ -160,12 +159,11 @@ public final class AuditedRequests {
     if (!aborts && isRepeated(caller, AuditAction.TRANSACTION_FENCE, before.id())) {
       return Optional.empty();
     }
-    return Optional.of(
-        event ->
-            event
-                .before("epoch", before.producer().epoch())
-                .after("epoch", after.producer().epoch())
-                .detail("aborted", aborts ? Instant.ofEpochMilli(before.startedMs()) : ""));
+    return Optional.of(event ->
+        event
+            .before("epoch", before.producer().epoch())
+            .after("epoch", after.producer().epoch())
+            .detail("aborted", aborts ? Instant.ofEpochMilli(before.startedMs()) : ""));
   }
 
   /** Whether the request is a routine repetition that gets no event. If so, this counts it. */
@@ -200,20 +198,18 @@ public final class AuditedRequests {
           change ->
               coordinator
                   .observe(request, state)
-                  .thenApply(
-                      reply -> {
-                        event(reply, rule).ifPresent(change::applied);
-                        return reply.map(Observed::result);
-                      }));
+                  .thenApply(reply -> {
+                    event(reply, rule).ifPresent(change::applied);
+                    return reply.map(Observed::result);
+                  }));
     }
     return coordinator
         .observe(request, state)
-        .thenCompose(
-            reply ->
-                event(reply, rule)
-                    .map(describe -> audit.access(caller, action, resource, describe))
-                    .orElseGet(() -> CompletableFuture.completedFuture(null))
-                    .thenApply(_ -> reply.map(Observed::result)));
+        .thenCompose(reply ->
+            event(reply, rule)
+                .map(describe -> audit.access(caller, action, resource, describe))
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenApply(_ -> reply.map(Observed::result)));
   }
 
   private static <T> Optional<Consumer<EventDraft>> event(Result<Observed<T>> reply, Rule<T> rule) {

@@ -151,29 +151,25 @@ public final class GroupConfiguration {
           unchecked ? "" : DeadLetterUser.format(access.storableCaller()));
     }
     return checked
-        .thenCompose(
-            allowed ->
-                allowed.compose(
-                    _ ->
-                        coordinator.observe(
-                            ticket ->
-                                new AdminEvent.AlterConfig(
-                                    ticket, group, stored, defaults, validateOnly),
-                            groups -> overrides(groups.config(group)))))
-        .thenApply(
-            result -> {
-              if (result instanceof Result.Refused<?>(Refusal why)
-                  && why.error() == BrokerError.INVALID_REQUEST) {
-                return Result.refused(Refusal.invalid("set", why.message()));
-              }
-              if (result instanceof Result.Done(var observed) && !validateOnly) {
-                log(caller, group, values, defaults);
-                if (observed.isChange()) {
-                  change.applied(event -> event.difference(observed.before(), observed.after()));
-                }
-              }
-              return result.map(done -> ((GroupResult.Configured) done.result()).config());
-            });
+        .thenCompose(allowed ->
+            allowed.compose(_ ->
+                coordinator.observe(
+                    ticket ->
+                        new AdminEvent.AlterConfig(ticket, group, stored, defaults, validateOnly),
+                    groups -> overrides(groups.config(group)))))
+        .thenApply(result -> {
+          if (result instanceof Result.Refused<?>(Refusal why)
+              && why.error() == BrokerError.INVALID_REQUEST) {
+            return Result.refused(Refusal.invalid("set", why.message()));
+          }
+          if (result instanceof Result.Done(var observed) && !validateOnly) {
+            log(caller, group, values, defaults);
+            if (observed.isChange()) {
+              change.applied(event -> event.difference(observed.before(), observed.after()));
+            }
+          }
+          return result.map(done -> ((GroupResult.Configured) done.result()).config());
+        });
   }
 
   /**
@@ -205,15 +201,12 @@ public final class GroupConfiguration {
     for (var entry : new TreeMap<>(set).entrySet()) {
       String value = Units.ungroup(Units.normalize(entry.getKey(), entry.getValue()));
       key("set", entry.getKey(), errors)
-          .ifPresent(
-              key ->
-                  values.put(
-                      key,
-                      key == GroupConfigKey.DEAD_LETTER_TOPIC ? entry.getValue().strip() : value));
+          .ifPresent(key ->
+              values.put(
+                  key, key == GroupConfigKey.DEAD_LETTER_TOPIC ? entry.getValue().strip() : value));
     }
-    values.forEach(
-        (key, value) ->
-            key.valueError(value).ifPresent(error -> errors.add(new FieldError("set", error))));
+    values.forEach((key, value) ->
+        key.valueError(value).ifPresent(error -> errors.add(new FieldError("set", error))));
     return values;
   }
 

@@ -106,13 +106,12 @@ public final class GroupInspection {
    */
   public CompletableFuture<Result<GroupPage>> list(Access access, int pageSize, String after) {
     return Paging.size(pageSize)
-        .compose(
-            size ->
-                gather(
-                    access,
-                    choice(Optional.empty(), access::seesGroup).behind(after),
-                    size,
-                    new ArrayList<>()));
+        .compose(size ->
+            gather(
+                access,
+                choice(Optional.empty(), access::seesGroup).behind(after),
+                size,
+                new ArrayList<>()));
   }
 
   /**
@@ -122,18 +121,17 @@ public final class GroupInspection {
   private CompletableFuture<Result<GroupPage>> gather(
       Access access, GroupChoice choice, int size, List<GroupLag> gathered) {
     return page(access, choice.atMost(Math.min(GROUPS_AT_ONCE, size - gathered.size())))
-        .thenCompose(
-            result -> {
-              if (!(result instanceof Result.Done<GroupPage>(GroupPage page))) {
-                return CompletableFuture.completedFuture(result);
-              }
-              // A listing has only each group's totals, not its partitions.
-              page.groups().forEach(group -> gathered.add(group.part(List.of())));
-              return page.next().isEmpty() || gathered.size() == size
-                  ? CompletableFuture.completedFuture(
-                      Result.done(new GroupPage(List.copyOf(gathered), page.next())))
-                  : gather(access, choice.behind(page.next()), size, gathered);
-            });
+        .thenCompose(result -> {
+          if (!(result instanceof Result.Done<GroupPage>(GroupPage page))) {
+            return CompletableFuture.completedFuture(result);
+          }
+          // A listing has only each group's totals, not its partitions.
+          page.groups().forEach(group -> gathered.add(group.part(List.of())));
+          return page.next().isEmpty() || gathered.size() == size
+              ? CompletableFuture.completedFuture(
+                  Result.done(new GroupPage(List.copyOf(gathered), page.next())))
+              : gather(access, choice.behind(page.next()), size, gathered);
+        });
   }
 
   public GroupConfiguration configs() {
@@ -144,22 +142,20 @@ public final class GroupInspection {
   public CompletableFuture<Result<GroupReport>> describe(String group) {
     return coordinator
         .describe(group)
-        .thenCompose(
-            found ->
-                found.map(this::report).orElseGet(() -> Result.refusedFuture(unknownGroup(group))))
+        .thenCompose(found ->
+            found.map(this::report).orElseGet(() -> Result.refusedFuture(unknownGroup(group))))
         .exceptionally(GroupInspection::refused);
   }
 
   private CompletableFuture<Result<GroupReport>> report(GroupDescription group) {
     return lags.of(List.of(group))
-        .thenApply(
-            lag ->
-                Result.done(
-                    new GroupReport(
-                        lag.getFirst(),
-                        group.members().stream().map(this::member).toList(),
-                        group.rebalances(),
-                        history.of(group.summary().group()))));
+        .thenApply(lag ->
+            Result.done(
+                new GroupReport(
+                    lag.getFirst(),
+                    group.members().stream().map(this::member).toList(),
+                    group.rebalances(),
+                    history.of(group.summary().group()))));
   }
 
   private MemberDescription member(MemberView view) {
@@ -169,13 +165,10 @@ public final class GroupInspection {
         client.map(Caller::clientName).orElse(view.clientId()),
         client.map(Caller::host).orElse(view.host()),
         view.owned().stream()
-            .flatMap(
-                owned ->
-                    named(owned.partition())
-                        .map(
-                            name ->
-                                new MemberDescription.Owned(
-                                    name, owned.grant(), owned.letGoInMs())))
+            .flatMap(owned ->
+                named(owned.partition())
+                    .map(name ->
+                        new MemberDescription.Owned(name, owned.grant(), owned.letGoInMs())))
             .sorted(Comparator.comparing(MemberDescription.Owned::partition))
             .toList(),
         view.pending().stream().flatMap(this::named).sorted().toList());
@@ -253,18 +246,17 @@ public final class GroupInspection {
   private CompletableFuture<Optional<Refusal>> forEach(
       GroupChoice choice, Consumer<GroupLag> each) {
     return page(Access.UNRESTRICTED, choice)
-        .thenCompose(
-            result ->
-                switch (result) {
-                  case Result.Refused<GroupPage>(Refusal refusal) ->
-                      CompletableFuture.completedFuture(Optional.of(refusal));
-                  case Result.Done<GroupPage>(GroupPage page) -> {
-                    page.groups().forEach(each);
-                    yield page.next().isEmpty()
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : forEach(choice.behind(page.next()), each);
-                  }
-                });
+        .thenCompose(result ->
+            switch (result) {
+              case Result.Refused<GroupPage>(Refusal refusal) ->
+                  CompletableFuture.completedFuture(Optional.of(refusal));
+              case Result.Done<GroupPage>(GroupPage page) -> {
+                page.groups().forEach(each);
+                yield page.next().isEmpty()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : forEach(choice.behind(page.next()), each);
+              }
+            });
   }
 
   private static GroupChoice choice(
@@ -276,12 +268,10 @@ public final class GroupInspection {
   private CompletableFuture<Result<GroupPage>> page(Access access, GroupChoice choice) {
     return coordinator
         .describe(choice)
-        .thenCompose(
-            (GroupsPart part) ->
-                lags.of(part.groups())
-                    .thenApply(all -> all.stream().map(lag -> lag.visibleTo(access)).toList())
-                    .thenApply(
-                        lag -> Result.done(new GroupPage(lag, part.more() ? part.last() : ""))))
+        .thenCompose((GroupsPart part) ->
+            lags.of(part.groups())
+                .thenApply(all -> all.stream().map(lag -> lag.visibleTo(access)).toList())
+                .thenApply(lag -> Result.done(new GroupPage(lag, part.more() ? part.last() : ""))))
         .exceptionally(GroupInspection::refused);
   }
 

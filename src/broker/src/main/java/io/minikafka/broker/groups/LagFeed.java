@@ -93,18 +93,17 @@ final class LagFeed implements Feed<LagReport> {
     Instant at = wallClock.instant();
     CompletableFuture<Result<GroupPage>> reading = pages.after(after);
     var _ =
-        reading.whenComplete(
-            (page, failure) -> {
-              if (failure != null) {
-                response.completeExceptionally(failure);
-              } else {
-                response.complete(
-                    switch (page) {
-                      case Result.Refused<GroupPage>(Refusal refusal) -> Result.refused(refusal);
-                      case Result.Done<GroupPage>(GroupPage some) -> Result.done(first(at, some));
-                    });
-              }
-            });
+        reading.whenComplete((page, failure) -> {
+          if (failure != null) {
+            response.completeExceptionally(failure);
+          } else {
+            response.complete(
+                switch (page) {
+                  case Result.Refused<GroupPage>(Refusal refusal) -> Result.refused(refusal);
+                  case Result.Done<GroupPage>(GroupPage some) -> Result.done(first(at, some));
+                });
+          }
+        });
     Futures.propagateCancellation(response, reading);
   }
 

@@ -60,11 +60,8 @@ public record TransactionAdministration(
             (!openOnly || one.state().isOpen())
                 && access.allows(DESCRIBE, TRANSACTIONAL_ID, one.id());
     return Paging.size(pageSize)
-        .compose(
-            size ->
-                read(
-                    table ->
-                        Result.done(page(table.after(after).filter(wanted).iterator(), size))));
+        .compose(size ->
+            read(table -> Result.done(page(table.after(after).filter(wanted).iterator(), size))));
   }
 
   private Page page(Iterator<Transaction> remaining, int size) {
@@ -78,28 +75,25 @@ public record TransactionAdministration(
   }
 
   public CompletableFuture<Result<Description>> describe(Access access, String id) {
-    return read(
-        table ->
-            table
-                .find(id)
-                .map(found -> Result.done(description(access, found)))
-                .orElseGet(
-                    () ->
-                        Result.refused(
-                            Refusal.of(
-                                BrokerError.UNKNOWN_TRANSACTIONAL_ID,
-                                "unknown transactional id '%s'".formatted(Echo.of(id))))));
+    return read(table ->
+        table
+            .find(id)
+            .map(found -> Result.done(description(access, found)))
+            .orElseGet(() ->
+                Result.refused(
+                    Refusal.of(
+                        BrokerError.UNKNOWN_TRANSACTIONAL_ID,
+                        "unknown transactional id '%s'".formatted(Echo.of(id))))));
   }
 
   private Description description(Access access, Transaction transaction) {
     var partitions =
         transaction.partitions().stream()
-            .flatMap(
-                id ->
-                    topics
-                        .topic(id.topicId())
-                        .map(topic -> new TopicPartition(topic.name(), id.partition()))
-                        .stream())
+            .flatMap(id ->
+                topics
+                    .topic(id.topicId())
+                    .map(topic -> new TopicPartition(topic.name(), id.partition()))
+                    .stream())
             .filter(partition -> access.seesTopic(partition.topic()))
             .sorted()
             .toList();
@@ -125,19 +119,17 @@ public record TransactionAdministration(
         validateOnly,
         change ->
             describe(Access.UNRESTRICTED, id)
-                .thenCompose(
-                    result ->
-                        result.compose(
-                            found -> {
-                              Transaction current = found.transaction();
-                              if (current.state() != TransactionState.ONGOING
-                                  || startedMs.orElse(current.startedMs()) != current.startedMs()) {
-                                return CompletableFuture.completedFuture(notOngoing(id));
-                              }
-                              return validateOnly
-                                  ? CompletableFuture.completedFuture(result)
-                                  : abort(caller, found, change);
-                            })));
+                .thenCompose(result ->
+                    result.compose(found -> {
+                      Transaction current = found.transaction();
+                      if (current.state() != TransactionState.ONGOING
+                          || startedMs.orElse(current.startedMs()) != current.startedMs()) {
+                        return CompletableFuture.completedFuture(notOngoing(id));
+                      }
+                      return validateOnly
+                          ? CompletableFuture.completedFuture(result)
+                          : abort(caller, found, change);
+                    })));
   }
 
   private CompletableFuture<Result<Description>> abort(

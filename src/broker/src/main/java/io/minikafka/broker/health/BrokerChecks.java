@@ -23,12 +23,11 @@ final class BrokerChecks {
 
   static List<Finding> serving(BrokerDescription broker, Optional<String> fenced) {
     List<Finding> found = new ArrayList<>();
-    fenced.ifPresent(
-        reason ->
-            found.add(
-                Check.BROKER
-                    .broken("The broker refuses clients: " + reason, "")
-                    .see("recover/bucket.md#ownership")));
+    fenced.ifPresent(reason ->
+        found.add(
+            Check.BROKER
+                .broken("The broker refuses clients: " + reason, "")
+                .see("recover/bucket.md#ownership")));
     String reason =
         switch (broker.groups()) {
           case Status.Serving _ -> "";
@@ -69,13 +68,11 @@ final class BrokerChecks {
             // It is unknown whether any client still depends on that CA.
             expiry("A client CA", sources.readings().clientCaExpiry(), sources.now(), false),
             sources.tlsFileError().stream()
-                .map(
-                    error ->
-                        Check.CERTIFICATES.risky(
-                            "The TLS files cannot be used%s."
-                                .formatted(
-                                    access.allowsCluster(DESCRIBE_CONFIGS) ? ": " + error : ""),
-                            "Correct them before the next restart. Until then, the broker keeps its current certificate.")))
+                .map(error ->
+                    Check.CERTIFICATES.risky(
+                        "The TLS files cannot be used%s."
+                            .formatted(access.allowsCluster(DESCRIBE_CONFIGS) ? ": " + error : ""),
+                        "Correct them before the next restart. Until then, the broker keeps its current certificate.")))
         .flatMap(found -> found)
         .toList();
   }
@@ -85,14 +82,13 @@ final class BrokerChecks {
     return expiry.stream()
         .map(time -> Duration.between(now, time))
         .filter(left -> left.compareTo(CERTIFICATE_NOTICE) < 0)
-        .map(
-            left ->
-                Check.CERTIFICATES.brokenIf(
-                    inUse && left.isNegative(),
-                    name
-                        + (left.isNegative()
-                            ? " has expired."
-                            : " expires in " + Amounts.duration(left) + "."),
-                    "Replace its files; the broker reloads them."));
+        .map(left ->
+            Check.CERTIFICATES.brokenIf(
+                inUse && left.isNegative(),
+                name
+                    + (left.isNegative()
+                        ? " has expired."
+                        : " expires in " + Amounts.duration(left) + "."),
+                "Replace its files; the broker reloads them."));
   }
 }

@@ -19,19 +19,16 @@ final class CheckRun {
     checks.put(
         check,
         running
-            .thenApply(
-                result ->
-                    switch (result) {
-                      case Result.Done<List<Finding>>(var found) -> found;
-                      case Result.Refused<List<Finding>>(var refusal) ->
-                          List.of(check.unchecked(refusal.message()));
-                    })
-            .exceptionally(
-                failure -> {
-                  LOG.log(
-                      System.Logger.Level.ERROR, "The check '" + check.id() + "' failed", failure);
-                  return List.of(check.unchecked("internal error; see the broker's log"));
-                }));
+            .thenApply(result ->
+                switch (result) {
+                  case Result.Done<List<Finding>>(var found) -> found;
+                  case Result.Refused<List<Finding>>(var refusal) ->
+                      List.of(check.unchecked(refusal.message()));
+                })
+            .exceptionally(failure -> {
+              LOG.log(System.Logger.Level.ERROR, "The check '" + check.id() + "' failed", failure);
+              return List.of(check.unchecked("internal error; see the broker's log"));
+            }));
   }
 
   CompletableFuture<HealthReport> report(Timers timers, Duration timeout) {
@@ -42,19 +39,18 @@ final class CheckRun {
                 checks.forEach(
                     (check, result) -> result.complete(List.of(timedOut(check, timeout)))));
     return CompletableFuture.allOf(checks.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            _ -> {
-              timer.cancel();
-              return new HealthReport(
-                  checks.values().stream()
-                      .flatMap(result -> result.join().stream())
-                      .sorted(Comparator.comparing(Finding::severity))
-                      .toList(),
-                  checks.entrySet().stream()
-                      .filter(one -> one.getValue().join().isEmpty())
-                      .map(Map.Entry::getKey)
-                      .toList());
-            });
+        .thenApply(_ -> {
+          timer.cancel();
+          return new HealthReport(
+              checks.values().stream()
+                  .flatMap(result -> result.join().stream())
+                  .sorted(Comparator.comparing(Finding::severity))
+                  .toList(),
+              checks.entrySet().stream()
+                  .filter(one -> one.getValue().join().isEmpty())
+                  .map(Map.Entry::getKey)
+                  .toList());
+        });
   }
 
   /** A broker or cluster that cannot even report its state is broken. */

@@ -42,14 +42,13 @@ final class ClientChecks {
     List<Finding> found = new ArrayList<>();
     return controls
         .groups()
-        .forEach(
-            group ->
-                lag(
-                        group.summary().group(),
-                        one -> hasConsumer(group.summary(), one),
-                        group.partitions(),
-                        access)
-                    .forEach(found::add))
+        .forEach(group ->
+            lag(
+                    group.summary().group(),
+                    one -> hasConsumer(group.summary(), one),
+                    group.partitions(),
+                    access)
+                .forEach(found::add))
         .thenApply(refusal -> refusal.isPresent() ? Result.refused(refusal.get()) : summary(found));
   }
 
@@ -68,17 +67,14 @@ final class ClientChecks {
             unread(group, some).or(() -> behind(group, some.stream().filter(hasConsumer).toList()));
     List<PartitionLag> visible =
         partitions.stream()
-            .filter(
-                one ->
-                    access.allows(DESCRIBE, GROUP, group)
-                        && access.seesTopic(one.partition().topic()))
+            .filter(one ->
+                access.allows(DESCRIBE, GROUP, group) && access.seesTopic(one.partition().topic()))
             .toList();
     return check
         .apply(visible)
         .map(Stream::of)
-        .orElseGet(
-            () ->
-                check.apply(partitions).stream().flatMap(hidden -> hidden.shownTo(access, false)));
+        .orElseGet(() ->
+            check.apply(partitions).stream().flatMap(hidden -> hidden.shownTo(access, false)));
   }
 
   private static Optional<Finding> behind(String group, List<PartitionLag> partitions) {
@@ -108,23 +104,19 @@ final class ClientChecks {
                 "missed up to %s, deleted before it read them"
                     .formatted(Counted.grouped(missed, "record")))
             : partitions.stream()
-                .filter(
-                    one ->
-                        Thresholds.isCloseToDeletion(
-                            one.lagMs().orElse(0), one.deletionInMs().orElse(Long.MAX_VALUE)))
+                .filter(one ->
+                    Thresholds.isCloseToDeletion(
+                        one.lagMs().orElse(0), one.deletionInMs().orElse(Long.MAX_VALUE)))
                 .map(one -> Duration.ofMillis(one.deletionInMs().orElseThrow()))
                 .min(Comparator.naturalOrder())
-                .map(
-                    left ->
-                        "has unread records that retention may delete in "
-                            + Amounts.duration(left));
-    return problem.map(
-        text ->
-            Check.LAG
-                .risky(
-                    "Group %s %s.".formatted(Echo.of(group), text),
-                    "Find the topics with 'minikafka lag'. Start the consumers or lengthen the retention.")
-                .about(group));
+                .map(left ->
+                    "has unread records that retention may delete in " + Amounts.duration(left));
+    return problem.map(text ->
+        Check.LAG
+            .risky(
+                "Group %s %s.".formatted(Echo.of(group), text),
+                "Find the topics with 'minikafka lag'. Start the consumers or lengthen the retention.")
+            .about(group));
   }
 
   CompletableFuture<Result<List<Finding>>> transactions() {
@@ -135,21 +127,16 @@ final class ClientChecks {
     return controls
         .transactions()
         .list(Access.UNRESTRICTED, true, PAGE_SIZE, after)
-        .thenCompose(
-            result ->
-                result.compose(
-                    page -> {
-                      for (var open : page.transactions()) {
-                        transaction(
-                                open.id(),
-                                Duration.ofMillis(page.nowMs() - open.startedMs()),
-                                access)
-                            .forEach(found::add);
-                      }
-                      return page.next().isEmpty()
-                          ? completedFuture(summary(found))
-                          : transactions(page.next(), found);
-                    }));
+        .thenCompose(result ->
+            result.compose(page -> {
+              for (var open : page.transactions()) {
+                transaction(open.id(), Duration.ofMillis(page.nowMs() - open.startedMs()), access)
+                    .forEach(found::add);
+              }
+              return page.next().isEmpty()
+                  ? completedFuture(summary(found))
+                  : transactions(page.next(), found);
+            }));
   }
 
   static Stream<Finding> transaction(String id, Duration age, Access access) {
@@ -174,37 +161,33 @@ final class ClientChecks {
     return controls
         .broker()
         .connections(PAGE_SIZE, after)
-        .thenCompose(
-            result ->
-                result.compose(
-                    page -> {
-                      page.connections().stream()
-                          .filter(one -> !one.warning().isEmpty())
-                          .map(
-                              one ->
-                                  "Client '%s' at %s %s."
-                                      .formatted(one.clientName(), one.peer(), one.warning()))
-                          .forEach(text -> found.add(Check.CLIENTS.risky(text, "")));
-                      return page.next().isEmpty()
-                          ? completedFuture(summary(found))
-                          : connections(page.next().getAsLong(), found);
-                    }));
+        .thenCompose(result ->
+            result.compose(page -> {
+              page.connections().stream()
+                  .filter(one -> !one.warning().isEmpty())
+                  .map(one ->
+                      "Client '%s' at %s %s."
+                          .formatted(one.clientName(), one.peer(), one.warning()))
+                  .forEach(text -> found.add(Check.CLIENTS.risky(text, "")));
+              return page.next().isEmpty()
+                  ? completedFuture(summary(found))
+                  : connections(page.next().getAsLong(), found);
+            }));
   }
 
   List<Finding> deadLetters() {
     return Finding.summarize(
         controls.deadLetters().blockedByGroup().entrySet().stream()
-            .flatMap(
-                group ->
-                    Check.DEAD_LETTERS
-                        .broken(
-                            "%s of group %s cannot be written."
-                                .formatted(
-                                    Counted.grouped(group.getValue(), "dead letter"),
-                                    Echo.of(group.getKey())),
-                            "Run 'minikafka group dead-letters GROUP' for the reason.")
-                        .about(group.getKey())
-                        .shownTo(access, access.allows(DESCRIBE, GROUP, group.getKey())))
+            .flatMap(group ->
+                Check.DEAD_LETTERS
+                    .broken(
+                        "%s of group %s cannot be written."
+                            .formatted(
+                                Counted.grouped(group.getValue(), "dead letter"),
+                                Echo.of(group.getKey())),
+                        "Run 'minikafka group dead-letters GROUP' for the reason.")
+                    .about(group.getKey())
+                    .shownTo(access, access.allows(DESCRIBE, GROUP, group.getKey())))
             .distinct());
   }
 

@@ -148,16 +148,15 @@ public final class Doctor {
         new DiskForecast(sources, controls.bucket().isPresent(), access)::check);
     controls
         .bucket()
-        .ifPresent(
-            bucket ->
-                add(
-                    Check.BUCKET,
-                    ifAllowed(
-                        DESCRIBE,
-                        () ->
-                            (probe ? bucket.probe() : completedFuture(bucket.status()))
-                                .thenApply(Result::done)),
-                    found -> StorageChecks.bucket(found, sources, access)));
+        .ifPresent(bucket ->
+            add(
+                Check.BUCKET,
+                ifAllowed(
+                    DESCRIBE,
+                    () ->
+                        (probe ? bucket.probe() : completedFuture(bucket.status()))
+                            .thenApply(Result::done)),
+                found -> StorageChecks.bucket(found, sources, access)));
   }
 
   private List<Finding> disk(ClusterStatus status) throws IOException {
@@ -200,11 +199,10 @@ public final class Doctor {
 
   /** Such a caller sees only the findings about its own resources, so having none is not a pass. */
   private Result<List<Finding>> withoutPartialPass(Result<List<Finding>> result) {
-    return result.flatMap(
-        found ->
-            found.isEmpty() && !access.allowsCluster(DESCRIBE)
-                ? Result.refused(BrokerError.FORBIDDEN, "you need DESCRIBE on the cluster")
-                : result);
+    return result.flatMap(found ->
+        found.isEmpty() && !access.allowsCluster(DESCRIBE)
+            ? Result.refused(BrokerError.FORBIDDEN, "you need DESCRIBE on the cluster")
+            : result);
   }
 
   private <T> void add(Check check, Source<T> source, Rule<T> rule) {

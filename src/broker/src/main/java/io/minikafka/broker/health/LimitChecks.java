@@ -37,16 +37,15 @@ final class LimitChecks {
               .see("operate/doctor.md#many-segments"));
     }
     new TreeMap<>(readings.usage())
-        .forEach(
-            (name, used) -> {
-              if (used > LimitUse.HIGH) {
-                found.add(
-                    Check.LIMITS.brokenIf(
-                        used >= 1,
-                        usage(used, "limit for " + name),
-                        "Raise the memory limit, or delete what is unused."));
-              }
-            });
+        .forEach((name, used) -> {
+          if (used > LimitUse.HIGH) {
+            found.add(
+                Check.LIMITS.brokenIf(
+                    used >= 1,
+                    usage(used, "limit for " + name),
+                    "Raise the memory limit, or delete what is unused."));
+          }
+        });
     return found;
   }
 

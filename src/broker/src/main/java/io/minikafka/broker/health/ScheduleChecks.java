@@ -21,16 +21,13 @@ final class ScheduleChecks {
   static List<Finding> check(List<ScheduleStatus> schedules, Instant now, Access access) {
     return Finding.summarize(
         schedules.stream()
-            .flatMap(
-                status ->
-                    finding(status, now).stream()
-                        .map(found -> found.about(status.name()))
-                        // The cause names the target, which is a config.
-                        .flatMap(
-                            found ->
-                                found.shownTo(
-                                    access,
-                                    access.allows(DESCRIBE_CONFIGS, TOPIC, status.name())))));
+            .flatMap(status ->
+                finding(status, now).stream()
+                    .map(found -> found.about(status.name()))
+                    // The cause names the target, which is a config.
+                    .flatMap(found ->
+                        found.shownTo(
+                            access, access.allows(DESCRIBE_CONFIGS, TOPIC, status.name())))));
   }
 
   private static Optional<Finding> finding(ScheduleStatus status, Instant now) {

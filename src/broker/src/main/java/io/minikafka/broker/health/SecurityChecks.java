@@ -30,20 +30,16 @@ record SecurityChecks(Security security, HealthSources sources) {
     List<Finding> found = new ArrayList<>();
     sources
         .openAccess()
-        .ifPresent(
-            text ->
-                found.add(
-                    Check.AUTHENTICATION.risky(
-                        text + ".",
-                        "Give it the protocol SASL_SSL in minikafka.listener-protocols.")));
+        .ifPresent(text ->
+            found.add(
+                Check.AUTHENTICATION.risky(
+                    text + ".", "Give it the protocol SASL_SSL in minikafka.listener-protocols.")));
     sources
         .credentialFileError()
-        .ifPresent(
-            error ->
-                found.add(
-                    Check.AUTHENTICATION.risky(
-                        "The next start will fail: " + error + ".",
-                        "Restore or correct that file.")));
+        .ifPresent(error ->
+            found.add(
+                Check.AUTHENTICATION.risky(
+                    "The next start will fail: " + error + ".", "Restore or correct that file.")));
     Duration stale = sources.readings().staleOAuthKeys();
     if (stale.compareTo(MAX_STALE_KEYS) > 0) {
       found.add(
@@ -77,9 +73,8 @@ record SecurityChecks(Security security, HealthSources sources) {
     var ruleWarnings = new RuleWarnings(security);
     long ineffective =
         acls.stream()
-            .filter(
-                acl ->
-                    acl.deny() && ruleWarnings.in(acl).filter(RuleWarning::isCertain).isPresent())
+            .filter(acl ->
+                acl.deny() && ruleWarnings.in(acl).filter(RuleWarning::isCertain).isPresent())
             .count();
     if (ineffective > 0) {
       found.add(
@@ -92,13 +87,12 @@ record SecurityChecks(Security security, HealthSources sources) {
 
   List<Finding> audit() {
     return security.audit().writeError().stream()
-        .map(
-            error ->
-                Check.AUDIT
-                    .broken(
-                        "Audit events cannot be written (%s).".formatted(error),
-                        "The broker's log has the cause.")
-                    .see("operate/audit.md#when-events-cannot-be-written"))
+        .map(error ->
+            Check.AUDIT
+                .broken(
+                    "Audit events cannot be written (%s).".formatted(error),
+                    "The broker's log has the cause.")
+                .see("operate/audit.md#when-events-cannot-be-written"))
         .toList();
   }
 

@@ -44,15 +44,14 @@ final class StorageChecks {
                   .toList();
           return reasons.stream()
               .limit(1)
-              .map(
-                  reason ->
-                      Check.PARTITIONS.broken(
-                          "Topic %s has %s: %s."
-                              .formatted(
-                                  topic.name(),
-                                  Counted.of(reasons.size(), "offline partition"),
-                                  reason),
-                          "List them with 'minikafka topic describe %s'.".formatted(topic.name())));
+              .map(reason ->
+                  Check.PARTITIONS.broken(
+                      "Topic %s has %s: %s."
+                          .formatted(
+                              topic.name(),
+                              Counted.of(reasons.size(), "offline partition"),
+                              reason),
+                      "List them with 'minikafka topic describe %s'.".formatted(topic.name())));
         });
   }
 
@@ -91,14 +90,10 @@ final class StorageChecks {
       List<Topic> topics, Access access, Function<Topic, Stream<Finding>> rule) {
     return Finding.summarize(
         topics.stream()
-            .flatMap(
-                topic ->
-                    rule.apply(topic)
-                        .flatMap(
-                            found ->
-                                found
-                                    .about(topic.name())
-                                    .shownTo(access, access.seesTopic(topic.name()))))
+            .flatMap(topic ->
+                rule.apply(topic)
+                    .flatMap(found ->
+                        found.about(topic.name()).shownTo(access, access.seesTopic(topic.name()))))
             .distinct());
   }
 
@@ -106,11 +101,8 @@ final class StorageChecks {
     return Stream.concat(
             status.problems().stream().map(text -> Check.CLUSTER.broken("Cluster: " + text, "")),
             status.warnings().stream()
-                .map(
-                    text ->
-                        Check.CLUSTER
-                            .risky("Cluster: " + text, "")
-                            .see("operate/cluster.md#status")))
+                .map(text ->
+                    Check.CLUSTER.risky("Cluster: " + text, "").see("operate/cluster.md#status")))
         .toList();
   }
 

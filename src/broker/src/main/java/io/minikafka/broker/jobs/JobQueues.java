@@ -75,11 +75,10 @@ public final class JobQueues {
     Optional<Refusal> refusal =
         access
             .check(READ, GROUP, receipt.group())
-            .or(
-                () ->
-                    topic.isEmpty()
-                        ? Optional.of(TOPIC_GONE)
-                        : access.checkResolvedTopic(READ, topic.get()));
+            .or(() ->
+                topic.isEmpty()
+                    ? Optional.of(TOPIC_GONE)
+                    : access.checkResolvedTopic(READ, topic.get()));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Result.refused(refusal.get()));
     }

@@ -21,10 +21,9 @@ public final class LastBackup {
 
   public static Optional<Instant> load(MetaStore meta) throws IOException {
     return meta.read(NAME)
-        .map(
-            stored ->
-                Instant.ofEpochMilli(
-                    Codecs.I64.readAll(stored.value().order(ByteOrder.LITTLE_ENDIAN))));
+        .map(stored ->
+            Instant.ofEpochMilli(
+                Codecs.I64.readAll(stored.value().order(ByteOrder.LITTLE_ENDIAN))));
   }
 
   /** A failure is only logged, because a backup of a full disk must succeed. */

@@ -121,15 +121,14 @@ public final class LogAdministration {
   public Result<Feed<VerifyReport>> verify(String topic, OptionalInt partition) {
     return acquire(
             targets.select(topic, partition), verifications, MAX_VERIFICATIONS + " verifications")
-        .map(
-            all ->
-                new VerifyFeed(
-                    all,
-                    copies,
-                    dependencies.verifyBytesPerSecond,
-                    reader,
-                    dependencies.timers,
-                    verifications::release));
+        .map(all ->
+            new VerifyFeed(
+                all,
+                copies,
+                dependencies.verifyBytesPerSecond,
+                reader,
+                dependencies.timers,
+                verifications::release));
   }
 
   /**
@@ -140,27 +139,25 @@ public final class LogAdministration {
   public Result<Feed<TailItem>> tail(Caller caller, String topic, int partition, Tail tail) {
     return targets
         .locate(topic, partition)
-        .flatMap(
-            target ->
-                tails.admit(
+        .flatMap(target ->
+            tails.admit(
+                caller,
+                1,
+                release ->
+                    new TailFeed(
+                        target,
+                        tail,
+                        reader,
+                        dependencies.timers,
+                        () -> topics.partition(target.partition().id()).isPresent(),
+                        release)))
+        .map(feed ->
+            feed.after(
+                dependencies.audit.access(
                     caller,
-                    1,
-                    release ->
-                        new TailFeed(
-                            target,
-                            tail,
-                            reader,
-                            dependencies.timers,
-                            () -> topics.partition(target.partition().id()).isPresent(),
-                            release)))
-        .map(
-            feed ->
-                feed.after(
-                    dependencies.audit.access(
-                        caller,
-                        AuditAction.RECORDS_TAIL,
-                        topic,
-                        event -> event.detail("partition", partition))));
+                    AuditAction.RECORDS_TAIL,
+                    topic,
+                    event -> event.detail("partition", partition))));
   }
 
   /** Streams an archive of all logs and metadata. */
@@ -236,13 +233,12 @@ public final class LogAdministration {
   private static void reportRepair(
       Caller caller, Target target, Result<Repair> result, Audit.Change change) {
     if (result instanceof Result.Done<Repair>(Repair repair)) {
-      change.applied(
-          event ->
-              event
-                  .detail("partition", target.number())
-                  .detail("repair", repair.action() == RepairAction.CUT ? "truncate" : "skip")
-                  .detail("firstOffset", repair.lostFrom())
-                  .detail("lastOffset", repair.lostTo() - 1));
+      change.applied(event ->
+          event
+              .detail("partition", target.number())
+              .detail("repair", repair.action() == RepairAction.CUT ? "truncate" : "skip")
+              .detail("firstOffset", repair.lostFrom())
+              .detail("lastOffset", repair.lostTo() - 1));
       log(
           caller,
           "partition %s was repaired (%s offsets %d to %d, copies %s)"
@@ -264,12 +260,10 @@ public final class LogAdministration {
   public CompletableFuture<Result<SegmentPage>> segments(
       String topic, int partition, int pageSize, long from) {
     return Paging.size(pageSize)
-        .compose(
-            size ->
-                targets
-                    .locate(topic, partition)
-                    .compose(
-                        at -> CompletableFuture.supplyAsync(() -> page(at, size, from), worker)));
+        .compose(size ->
+            targets
+                .locate(topic, partition)
+                .compose(at -> CompletableFuture.supplyAsync(() -> page(at, size, from), worker)));
   }
 
   private static Result<SegmentPage> page(Target target, int size, long from) {
@@ -353,17 +347,15 @@ public final class LogAdministration {
       Caller caller, String topic, OptionalInt partition) {
     return targets
         .select(topic, partition)
-        .compose(
-            all -> {
-              List<CompletableFuture<FlushedPartition>> flushed =
-                  all.stream()
-                      .filter(one -> !topic.isEmpty() || isDirty(one.partition().snapshot()))
-                      .map(LogAdministration::flush)
-                      .toList();
-              return CompletableFuture.allOf(flushed.toArray(CompletableFuture<?>[]::new))
-                  .thenApply(
-                      _ -> Result.done(flushed.stream().map(CompletableFuture::join).toList()));
-            });
+        .compose(all -> {
+          List<CompletableFuture<FlushedPartition>> flushed =
+              all.stream()
+                  .filter(one -> !topic.isEmpty() || isDirty(one.partition().snapshot()))
+                  .map(LogAdministration::flush)
+                  .toList();
+          return CompletableFuture.allOf(flushed.toArray(CompletableFuture<?>[]::new))
+              .thenApply(_ -> Result.done(flushed.stream().map(CompletableFuture::join).toList()));
+        });
   }
 
   private static boolean isDirty(PartitionStore.Snapshot now) {
@@ -375,16 +367,14 @@ public final class LogAdministration {
     return target
         .partition()
         .flush()
-        .thenApply(
-            ended -> {
-              PartitionStore.Snapshot now = target.partition().snapshot();
-              String error =
-                  now.readable() && now.durable() >= end
-                      ? ""
-                      : now.isOffline() ? now.offline() : "the partition was closed";
-              return new FlushedPartition(
-                  target.topic().name(), target.number(), now.durable(), error);
-            });
+        .thenApply(ended -> {
+          PartitionStore.Snapshot now = target.partition().snapshot();
+          String error =
+              now.readable() && now.durable() >= end
+                  ? ""
+                  : now.isOffline() ? now.offline() : "the partition was closed";
+          return new FlushedPartition(target.topic().name(), target.number(), now.durable(), error);
+        });
   }
 
   private <T> CompletableFuture<Result<T>> onTopic(

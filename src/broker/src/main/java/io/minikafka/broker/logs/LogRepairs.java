@@ -75,14 +75,13 @@ final class LogRepairs {
     }
     return coordinator
         .ask(ticket -> new GroupEvent.PrepareRepair(ticket, target.partition().id()))
-        .thenApply(
-            result ->
-                result instanceof Result.Refused<?>(Refusal why)
-                    ? Result.refused(
-                        BrokerError.NOT_POSSIBLE,
-                        "Cannot abort the transactions in %s before the repair: %s"
-                            .formatted(target.text(), why.message()))
-                    : Result.done(plan));
+        .thenApply(result ->
+            result instanceof Result.Refused<?>(Refusal why)
+                ? Result.refused(
+                    BrokerError.NOT_POSSIBLE,
+                    "Cannot abort the transactions in %s before the repair: %s"
+                        .formatted(target.text(), why.message()))
+                : Result.done(plan));
   }
 
   private CompletableFuture<Result<Repair>> run(
@@ -122,11 +121,10 @@ final class LogRepairs {
         repair.action() == RepairAction.CUT
             ? coordinator.partitionCut(target.partition().id(), repair.end())
             : CompletableFuture.completedFuture(null);
-    return told.handle(
-        (done, failure) -> {
-          // Who waits here may wait for offsets that are gone, or for what can be read now.
-          parkedFetches.finishFetchesOf(target.partition());
-          return result;
-        });
+    return told.handle((done, failure) -> {
+      // Who waits here may wait for offsets that are gone, or for what can be read now.
+      parkedFetches.finishFetchesOf(target.partition());
+      return result;
+    });
   }
 }

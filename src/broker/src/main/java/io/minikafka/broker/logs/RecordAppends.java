@@ -118,20 +118,18 @@ final class RecordAppends {
       return now(Result.done(List.of(answers)));
     }
     List<CompletableFuture<AppendResult>> results = new ArrayList<>();
-    batches.forEach(
-        (lot, batch) -> {
-          CompletableFuture<AppendResult> result = new CompletableFuture<>();
-          results.add(result);
-          lot.partition.append(batch, wanted, result::complete);
-        });
+    batches.forEach((lot, batch) -> {
+      CompletableFuture<AppendResult> result = new CompletableFuture<>();
+      results.add(result);
+      lot.partition.append(batch, wanted, result::complete);
+    });
     return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> {
-              for (int i = 0; i < lots.size(); i++) {
-                take(answers, lots.get(i), results.get(i).join());
-              }
-              return answer(answers);
-            });
+        .thenApply(all -> {
+          for (int i = 0; i < lots.size(); i++) {
+            take(answers, lots.get(i), results.get(i).join());
+          }
+          return answer(answers);
+        });
   }
 
   private List<Lot> lots(

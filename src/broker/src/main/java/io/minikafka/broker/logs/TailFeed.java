@@ -91,14 +91,13 @@ final class TailFeed implements Feed<TailItem> {
   }
 
   private void goOn(CompletableFuture<Result<Optional<TailItem>>> answer) {
-    worker.execute(
-        () -> {
-          try {
-            look(answer);
-          } catch (RuntimeException | Error e) {
-            answer.completeExceptionally(e);
-          }
-        });
+    worker.execute(() -> {
+      try {
+        look(answer);
+      } catch (RuntimeException | Error e) {
+        answer.completeExceptionally(e);
+      }
+    });
   }
 
   private void look(CompletableFuture<Result<Optional<TailItem>>> answer) {
@@ -137,11 +136,10 @@ final class TailFeed implements Feed<TailItem> {
           target
               .partition()
               .closeReason()
-              .or(
-                  () ->
-                      refuse(
-                          ReadErrors.of(e),
-                          "reading %s failed: %s".formatted(target.text(), e.getMessage())));
+              .or(() ->
+                  refuse(
+                      ReadErrors.of(e),
+                      "reading %s failed: %s".formatted(target.text(), e.getMessage())));
     }
   }
 

@@ -115,11 +115,10 @@ final class VerifyFeed implements Feed<VerifyReport> {
               .get()
               .step()
               .thenAccept(step -> afterCopies(answer, step))
-              .exceptionally(
-                  failure -> {
-                    answer.completeExceptionally(failure);
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                answer.completeExceptionally(failure);
+                return null;
+              });
       return;
     }
     Optional<LogCheck> opened = at < targets.size() ? current() : Optional.empty();

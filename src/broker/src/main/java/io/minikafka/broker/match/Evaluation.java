@@ -169,17 +169,16 @@ final class Evaluation {
   /** Of headers with the same name, the last one counts, as in Kafka's {@code lastHeader}. */
   private Map<String, Object> headers(Projection projection) {
     Map<String, Object> headers = new LinkedHashMap<>();
-    record.forEachHeader(
-        (name, value) -> {
-          if (name.limit() > MemoryLimit.MAX_BYTES / Character.BYTES) {
-            throw MemoryLimit.exceeded();
-          }
-          String text = UTF_8.decode(name).toString();
-          if (projection.field(text) != null) {
-            memory.add(text.length());
-            headers.put(text, value == null ? NullValue.NULL_VALUE : textOrBytes(value, false));
-          }
-        });
+    record.forEachHeader((name, value) -> {
+      if (name.limit() > MemoryLimit.MAX_BYTES / Character.BYTES) {
+        throw MemoryLimit.exceeded();
+      }
+      String text = UTF_8.decode(name).toString();
+      if (projection.field(text) != null) {
+        memory.add(text.length());
+        headers.put(text, value == null ? NullValue.NULL_VALUE : textOrBytes(value, false));
+      }
+    });
     return headers;
   }
 

@@ -110,9 +110,8 @@ final class ExpressionCompiler {
           .setOptions(OPTIONS)
           .setStandardFunctions(
               CelStandardFunctions.newBuilder()
-                  .filterFunctions(
-                      (function, overload) ->
-                          !REPLACED.contains(function) && !Arithmetic.REPLACED.contains(overload))
+                  .filterFunctions((function, overload) ->
+                      !REPLACED.contains(function) && !Arithmetic.REPLACED.contains(overload))
                   .build())
           .addFunctionBindings(
               operator("_==_", Comparisons::equal),

@@ -81,10 +81,9 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
       }
       resolver
           .topic(one.topic(), field + ".topic")
-          .ifPresent(
-              topic ->
-                  resolver.add(
-                      topic, one.partition(), OptionalLong.of(one.offset()), field + ".partition"));
+          .ifPresent(topic ->
+              resolver.add(
+                  topic, one.partition(), OptionalLong.of(one.offset()), field + ".partition"));
     }
     return resolver.result();
   }

@@ -76,17 +76,16 @@ public final class GroupDeletion {
     String what = "offsets of group '%s' were deleted".formatted(Echo.of(group));
     return ChosenPartition.named(topics, partitions)
         .map(chosen -> chosen.stream().map(ChosenPartition::id).toList())
-        .compose(
-            ids ->
-                delete(
-                    caller,
-                    AuditAction.GROUP_DELETE_OFFSETS,
-                    group,
-                    what,
-                    validateOnly,
-                    ticket ->
-                        new GroupEvent.DeleteOffsets(
-                            ticket, group, ids, validateOnly, expectedDigest)));
+        .compose(ids ->
+            delete(
+                caller,
+                AuditAction.GROUP_DELETE_OFFSETS,
+                group,
+                what,
+                validateOnly,
+                ticket ->
+                    new GroupEvent.DeleteOffsets(
+                        ticket, group, ids, validateOnly, expectedDigest)));
   }
 
   private CompletableFuture<Result<Deleted>> delete(
@@ -104,25 +103,19 @@ public final class GroupDeletion {
         change ->
             coordinator
                 .ask(event)
-                .thenApply(
-                    result ->
-                        result.map(
-                            set -> {
-                              var offsets = (GroupResult.OffsetsSet) set;
-                              var deleted = deleted(caller, what, validateOnly, offsets);
-                              if (action == AuditAction.GROUP_DELETE || !deleted.isEmpty()) {
-                                change.applied(
-                                    draft ->
-                                        deleted.forEach(
-                                            one ->
-                                                draft
-                                                    .topic(one.topic())
-                                                    .before(
-                                                        one.topic() + "-" + one.partition(),
-                                                        one.offset())));
-                              }
-                              return new Deleted(deleted, OffsetsDigest.of(offsets.previous()));
-                            })));
+                .thenApply(result ->
+                    result.map(set -> {
+                      var offsets = (GroupResult.OffsetsSet) set;
+                      var deleted = deleted(caller, what, validateOnly, offsets);
+                      if (action == AuditAction.GROUP_DELETE || !deleted.isEmpty()) {
+                        change.applied(draft ->
+                            deleted.forEach(one ->
+                                draft
+                                    .topic(one.topic())
+                                    .before(one.topic() + "-" + one.partition(), one.offset())));
+                      }
+                      return new Deleted(deleted, OffsetsDigest.of(offsets.previous()));
+                    })));
   }
 
   private List<CommittedPartition> deleted(
@@ -137,20 +130,18 @@ public final class GroupDeletion {
 
   private List<CommittedPartition> committed(GroupResult.OffsetsSet set) {
     return set.previous().stream()
-        .flatMap(
-            one -> {
-              Optional<String> topic = topics.nameOf(one.partition().topicId());
-              return one.commit()
-                  .map(
-                      commit ->
-                          Stream.of(
-                              new CommittedPartition(
-                                  topic.orElseGet(() -> one.partition().topicId().toString()),
-                                  one.partition().partition(),
-                                  commit.offset(),
-                                  commit.metadata())))
-                  .orElseGet(Stream::empty);
-            })
+        .flatMap(one -> {
+          Optional<String> topic = topics.nameOf(one.partition().topicId());
+          return one.commit()
+              .map(commit ->
+                  Stream.of(
+                      new CommittedPartition(
+                          topic.orElseGet(() -> one.partition().topicId().toString()),
+                          one.partition().partition(),
+                          commit.offset(),
+                          commit.metadata())))
+              .orElseGet(Stream::empty);
+        })
         .sorted(
             Comparator.comparing(CommittedPartition::topic)
                 .thenComparing(CommittedPartition::partition))

@@ -56,10 +56,9 @@ public record OffsetPlan(
     }
     List<PartitionReset> effects =
         partitions.stream()
-            .map(
-                one ->
-                    one.raisedTo(
-                        offsets.getOrDefault(new TopicPartition(one.topic(), one.partition()), 0L)))
+            .map(one ->
+                one.raisedTo(
+                    offsets.getOrDefault(new TopicPartition(one.topic(), one.partition()), 0L)))
             .toList();
     return new OffsetPlan(
         token, expiresAt, group, state, generation, members, effects, raised, topics, warnings);
@@ -69,10 +68,9 @@ public record OffsetPlan(
   ResetTarget.Offsets newOffsets() {
     return new ResetTarget.Offsets(
         changes.stream()
-            .map(
-                one ->
-                    new PartitionOffset(
-                        name(one.partition()).topic(), one.partition().partition(), one.offset()))
+            .map(one ->
+                new PartitionOffset(
+                    name(one.partition()).topic(), one.partition().partition(), one.offset()))
             .toList());
   }
 

@@ -100,41 +100,38 @@ public final class OffsetResets {
     }
     CompletableFuture<Result<OffsetPlan>> response = new CompletableFuture<>();
     coordinator
-        .query(
-            groups ->
-                new GroupStates(
-                    groups.nameError(group),
-                    groups.positions(group),
-                    target instanceof ResetTarget.FromGroup(String other)
-                        ? groups.positions(other)
-                        : Optional.empty()))
+        .query(groups ->
+            new GroupStates(
+                groups.nameError(group),
+                groups.positions(group),
+                target instanceof ResetTarget.FromGroup(String other)
+                    ? groups.positions(other)
+                    : Optional.empty()))
         .thenApplyAsync(
             states ->
                 states
                     .nameError()
                     .map(error -> Result.<ResetPlans.Draft>refused(Refusal.invalid("group", error)))
-                    .orElseGet(
-                        () ->
-                            planner.plan(
-                                new ResetPlanner.Request(
-                                    group,
-                                    partitions,
-                                    target,
-                                    states.at(),
-                                    states.from(),
-                                    response::isCancelled),
-                                access)),
+                    .orElseGet(() ->
+                        planner.plan(
+                            new ResetPlanner.Request(
+                                group,
+                                partitions,
+                                target,
+                                states.at(),
+                                states.from(),
+                                response::isCancelled),
+                            access)),
             worker)
         .thenApply(planned -> planned.map(plans::keep))
         .exceptionally(GroupInspection::refused)
-        .whenComplete(
-            (planned, failure) -> {
-              if (failure == null) {
-                response.complete(planned);
-              } else {
-                response.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((planned, failure) -> {
+          if (failure == null) {
+            response.complete(planned);
+          } else {
+            response.completeExceptionally(failure);
+          }
+        });
     return response;
   }
 
@@ -188,25 +185,19 @@ public final class OffsetResets {
       return Result.refusedFuture(deletedTopic.get());
     }
     return coordinator
-        .ask(
-            ticket ->
-                new AdminEvent.SetOffsets(
-                    ticket,
-                    plan.group(),
-                    plan.changes(),
-                    force,
-                    validateOnly,
-                    OptionalLong.of(plan.generation()),
-                    coordinator.logStarts(),
-                    coordinator.logEnds()))
-        .thenApply(
-            reply ->
-                applied(
-                    caller,
-                    plan,
-                    validateOnly,
-                    reply.map(GroupResult.OffsetsSet.class::cast),
-                    change));
+        .ask(ticket ->
+            new AdminEvent.SetOffsets(
+                ticket,
+                plan.group(),
+                plan.changes(),
+                force,
+                validateOnly,
+                OptionalLong.of(plan.generation()),
+                coordinator.logStarts(),
+                coordinator.logEnds()))
+        .thenApply(reply ->
+            applied(
+                caller, plan, validateOnly, reply.map(GroupResult.OffsetsSet.class::cast), change));
   }
 
   /**
@@ -218,12 +209,10 @@ public final class OffsetResets {
     return ids.stream()
         .filter(id -> topics.partition(id).isEmpty())
         .findFirst()
-        .map(
-            id ->
-                Refusal.of(
-                    BrokerError.STATE_MOVED,
-                    "the topic of %s was deleted after planning; plan again"
-                        .formatted(plan.name(id))));
+        .map(id ->
+            Refusal.of(
+                BrokerError.STATE_MOVED,
+                "the topic of %s was deleted after planning; plan again".formatted(plan.name(id))));
   }
 
   private Result<AppliedReset> applied(
@@ -291,20 +280,12 @@ public final class OffsetResets {
         validateOnly,
         change ->
             coordinator
-                .ask(
-                    ticket ->
-                        new AdminEvent.UndoReset(
-                            ticket, group, force, validateOnly, coordinator.logEnds(), resetAtMs))
-                .thenApply(
-                    reply ->
-                        reply.map(
-                            done ->
-                                undone(
-                                    caller,
-                                    group,
-                                    validateOnly,
-                                    (GroupResult.Undone) done,
-                                    change))));
+                .ask(ticket ->
+                    new AdminEvent.UndoReset(
+                        ticket, group, force, validateOnly, coordinator.logEnds(), resetAtMs))
+                .thenApply(reply ->
+                    reply.map(done ->
+                        undone(caller, group, validateOnly, (GroupResult.Undone) done, change))));
   }
 
   /**
@@ -323,24 +304,20 @@ public final class OffsetResets {
       return undo(caller, group, resetAtMs, force, validateOnly);
     }
     return undo(caller, group, resetAtMs, force, true)
-        .thenApply(
-            trial ->
-                trial.flatMap(
-                    reset ->
-                        ResetPlanner.checkRead(
-                                access, reset.partitions().stream().map(PartitionReset::topic))
-                            .map(Result::<UndoneReset>refused)
-                            .orElse(trial)))
-        .thenCompose(
-            allowed ->
-                allowed.compose(
-                    reset ->
-                        undo(
-                            caller,
-                            group,
-                            OptionalLong.of(reset.resetAt().toEpochMilli()),
-                            force,
-                            validateOnly)));
+        .thenApply(trial ->
+            trial.flatMap(reset ->
+                ResetPlanner.checkRead(
+                        access, reset.partitions().stream().map(PartitionReset::topic))
+                    .map(Result::<UndoneReset>refused)
+                    .orElse(trial)))
+        .thenCompose(allowed ->
+            allowed.compose(reset ->
+                undo(
+                    caller,
+                    group,
+                    OptionalLong.of(reset.resetAt().toEpochMilli()),
+                    force,
+                    validateOnly)));
   }
 
   private UndoneReset undone(
@@ -393,11 +370,10 @@ public final class OffsetResets {
   public Optional<Refusal> checkApply(Access access, String token) {
     return plans
         .peek(token)
-        .map(
-            plan ->
-                access
-                    .check(READ, GROUP, plan.group())
-                    .or(() -> ResetPlanner.checkRead(access, plan.topics().values().stream())))
+        .map(plan ->
+            access
+                .check(READ, GROUP, plan.group())
+                .or(() -> ResetPlanner.checkRead(access, plan.topics().values().stream())))
         .orElseGet(() -> Optional.of(unknownPlan()));
   }
 

@@ -98,11 +98,10 @@ final class ResetPlanner {
       return Result.refused(wrong.get());
     }
     return choose(request)
-        .flatMap(
-            chosen ->
-                checkRead(access, chosen.stream().map(one -> one.topic().name()))
-                    .map(Result::<ResetPlans.Draft>refused)
-                    .orElseGet(() -> plan(request, chosen)));
+        .flatMap(chosen ->
+            checkRead(access, chosen.stream().map(one -> one.topic().name()))
+                .map(Result::<ResetPlans.Draft>refused)
+                .orElseGet(() -> plan(request, chosen)));
   }
 
   private static Optional<Refusal> check(Request request) {
@@ -195,19 +194,18 @@ final class ResetPlanner {
     List<String> warnings = warnings(request, resets);
     Map<UUID, String> names = new HashMap<>();
     chosen.forEach(one -> names.put(one.id().topicId(), one.topic().name()));
-    return Result.done(
-        (token, expiresAt) ->
-            new OffsetPlan(
-                token,
-                expiresAt,
-                request.group(),
-                state,
-                generation,
-                members,
-                resets,
-                changes,
-                names,
-                warnings));
+    return Result.done((token, expiresAt) ->
+        new OffsetPlan(
+            token,
+            expiresAt,
+            request.group(),
+            state,
+            generation,
+            members,
+            resets,
+            changes,
+            names,
+            warnings));
   }
 
   private static Aim aim(Request request, ChosenPartition one, Instant now) throws IOException {
@@ -241,11 +239,9 @@ final class ResetPlanner {
               .from()
               .flatMap(from -> Optional.ofNullable(from.commits().get(one.id())))
               .map(commit -> Aim.at(commit.offset()))
-              .orElseGet(
-                  () ->
-                      Aim.leave(
-                          "group %s has no committed offset here; left unchanged"
-                              .formatted(other)));
+              .orElseGet(() ->
+                  Aim.leave(
+                      "group %s has no committed offset here; left unchanged".formatted(other)));
       case ResetTarget.Offsets offsets -> Aim.at(one.wanted().orElseThrow());
     };
   }

@@ -101,26 +101,25 @@ public final class RecordAccess {
     return locator
         .topic(search.topic())
         .flatMap(topic -> ScanRange.allOf(topic, search))
-        .flatMap(
-            ranges -> {
-              long bytes = SearchMemory.neededBytes(search, ranges.size()) + callerBytes;
-              long spare = spareBytes(search, bytes);
-              ShownRecord shown = shown(caller, search.display(), search.topic());
-              return this.<Feed<SearchPage>>admit(
-                  search.follow() ? tails : searches,
-                  caller,
-                  bytes + spare,
-                  release ->
-                      new SearchFeed(
-                          search,
-                          ranges,
-                          shown,
-                          topics,
-                          dependencies.executor,
-                          dependencies.timers,
-                          spare,
-                          release));
-            })
+        .flatMap(ranges -> {
+          long bytes = SearchMemory.neededBytes(search, ranges.size()) + callerBytes;
+          long spare = spareBytes(search, bytes);
+          ShownRecord shown = shown(caller, search.display(), search.topic());
+          return this.<Feed<SearchPage>>admit(
+              search.follow() ? tails : searches,
+              caller,
+              bytes + spare,
+              release ->
+                  new SearchFeed(
+                      search,
+                      ranges,
+                      shown,
+                      topics,
+                      dependencies.executor,
+                      dependencies.timers,
+                      spare,
+                      release));
+        })
         .map(feed -> feed.after(audit(caller, search)));
   }
 
@@ -181,30 +180,26 @@ public final class RecordAccess {
   public Result<Feed<List<Piece>>> read(Caller caller, Location at, Display display) {
     return locator
         .locate(at.topic(), at.expected(), at.partition())
-        .flatMap(
-            target ->
-                this.<Feed<List<Piece>>>admit(
-                    searches,
+        .flatMap(target ->
+            this.<Feed<List<Piece>>>admit(
+                searches,
+                caller,
+                PieceFeed.RESPONSE_BYTES,
+                release ->
+                    new PieceFeed(
+                        target,
+                        at.offset(),
+                        shown(caller, display, at.topic()),
+                        dependencies.executor,
+                        release)))
+        .map(feed ->
+            feed.after(
+                dependencies.audit.access(
                     caller,
-                    PieceFeed.RESPONSE_BYTES,
-                    release ->
-                        new PieceFeed(
-                            target,
-                            at.offset(),
-                            shown(caller, display, at.topic()),
-                            dependencies.executor,
-                            release)))
-        .map(
-            feed ->
-                feed.after(
-                    dependencies.audit.access(
-                        caller,
-                        AuditAction.RECORDS_READ,
-                        at.topic(),
-                        event ->
-                            event
-                                .detail("partition", at.partition())
-                                .detail("offset", at.offset()))));
+                    AuditAction.RECORDS_READ,
+                    at.topic(),
+                    event ->
+                        event.detail("partition", at.partition()).detail("offset", at.offset()))));
   }
 
   /** Call once, before any record is copied between schedules. */

@@ -102,16 +102,14 @@ final class Copies {
   private CompletableFuture<Outcome> write(Arena arena) {
     List<CompletableFuture<?>> appends = new ArrayList<>();
     byPartition()
-        .forEach(
-            (partition, copies) -> {
-              appends.add(
-                  target
-                      .partitions()
-                      .get(partition)
-                      .appendUnchecked(
-                          RawRecord.join(copies.stream().map(Copy::entry).toList(), arena))
-                      .thenAcceptAsync(result -> onAppended(partition, copies, result), executor));
-            });
+        .forEach((partition, copies) -> {
+          appends.add(
+              target
+                  .partitions()
+                  .get(partition)
+                  .appendUnchecked(RawRecord.join(copies.stream().map(Copy::entry).toList(), arena))
+                  .thenAcceptAsync(result -> onAppended(partition, copies, result), executor));
+        });
     return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> new Outcome(finished, problem));
   }

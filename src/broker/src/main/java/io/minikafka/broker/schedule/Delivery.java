@@ -193,11 +193,10 @@ final class Delivery {
       return Result.done(Next.AWAIT_TRANSACTION);
     }
     return RawRecord.scanCommitted(schedule, next, to, READ_BYTES, this::apply)
-        .map(
-            offset -> {
-              next = advance(next, offset);
-              return Next.READ_MORE;
-            });
+        .map(offset -> {
+          next = advance(next, offset);
+          return Next.READ_MORE;
+        });
   }
 
   private boolean apply(long offset, RawRecord record) {
@@ -262,17 +261,16 @@ final class Delivery {
     if (jobs.isEmpty()) {
       return endRound(current, due, target instanceof Result.Done<?>);
     }
-    return target.compose(
-        topic -> {
-          int permits = jobs.getFirst().bytes() > STEP_BYTES ? 1 : 0;
-          if (!dependencies.largeCopy.tryAcquire(permits)) {
-            return completedFuture(Result.done(Next.PAUSE));
-          }
-          return completedFuture(topic)
-              .thenCompose(_ -> Copies.append(schedule, jobs, topic, dependencies.executor))
-              .whenComplete((_, _) -> dependencies.largeCopy.release(permits))
-              .thenCompose(outcome -> finish(current, due, outcome));
-        });
+    return target.compose(topic -> {
+      int permits = jobs.getFirst().bytes() > STEP_BYTES ? 1 : 0;
+      if (!dependencies.largeCopy.tryAcquire(permits)) {
+        return completedFuture(Result.done(Next.PAUSE));
+      }
+      return completedFuture(topic)
+          .thenCompose(_ -> Copies.append(schedule, jobs, topic, dependencies.executor))
+          .whenComplete((_, _) -> dependencies.largeCopy.release(permits))
+          .thenCompose(outcome -> finish(current, due, outcome));
+    });
   }
 
   private CompletableFuture<Result<Next>> endRound(Round current, Position due, boolean hasTarget) {

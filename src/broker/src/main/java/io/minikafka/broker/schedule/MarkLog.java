@@ -94,11 +94,10 @@ public record MarkLog(Topics topics, InstantSource wallClock) {
         .partition(PARTITION)
         .orElseThrow()
         .appendUnchecked((CheckedBatch) BatchCheck.version1(Bytes.of(batch.version1())))
-        .thenApply(
-            result ->
-                result instanceof AppendResult.Refused(var why)
-                    ? Result.refused(why)
-                    : Result.done(true));
+        .thenApply(result ->
+            result instanceof AppendResult.Refused(var why)
+                ? Result.refused(why)
+                : Result.done(true));
   }
 
   private static <T> byte[] encode(Codec<T> codec, T value) {

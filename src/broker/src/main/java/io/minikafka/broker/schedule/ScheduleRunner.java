@@ -108,21 +108,19 @@ final class ScheduleRunner {
   /** Each step is a task of its own, so that a long scan does not delay other schedules. */
   private void continueUntil(CompletableFuture<Void> pause) {
     var _ =
-        inTurn(
-                () ->
-                    completedFuture(true)
-                        .thenCompose(_ -> step())
-                        .exceptionally(
-                            e -> Result.refused(BrokerError.INTERNAL_ERROR, "" + Futures.cause(e)))
-                        .thenApplyAsync(this::afterStep, shared.executor()))
-            .whenComplete(
-                (continues, _) -> {
-                  if (Boolean.TRUE.equals(continues)) {
-                    continueUntil(pause);
-                  } else {
-                    pause.complete(null);
-                  }
-                });
+        inTurn(() ->
+                completedFuture(true)
+                    .thenCompose(_ -> step())
+                    .exceptionally(
+                        e -> Result.refused(BrokerError.INTERNAL_ERROR, "" + Futures.cause(e)))
+                    .thenApplyAsync(this::afterStep, shared.executor()))
+            .whenComplete((continues, _) -> {
+              if (Boolean.TRUE.equals(continues)) {
+                continueUntil(pause);
+              } else {
+                pause.complete(null);
+              }
+            });
   }
 
   /** Starts work on the thread of the schedules, once the earlier work has completed. */
@@ -141,15 +139,13 @@ final class ScheduleRunner {
   /** See {@link Schedules#betweenSteps}. */
   <T> CompletableFuture<Result<T>> betweenSteps(
       Function<FinishedJobs, CompletableFuture<Result<T>>> change) {
-    return inTurn(
-        () ->
-            load()
-                .compose(
-                    loaded -> {
-                      // The next round reads what the change appends.
-                      loaded.abandonRound();
-                      return change.apply(loaded.finishedJobs());
-                    }));
+    return inTurn(() ->
+        load()
+            .compose(loaded -> {
+              // The next round reads what the change appends.
+              loaded.abandonRound();
+              return change.apply(loaded.finishedJobs());
+            }));
   }
 
   private Result<Delivery> load() {
@@ -174,11 +170,10 @@ final class ScheduleRunner {
     Result<Topic> target = target(own);
     lacksTarget = target instanceof Result.Refused<?>;
     return load()
-        .compose(
-            loaded -> {
-              loaded.setWindowCapacity(capacity);
-              return loaded.step(target);
-            });
+        .compose(loaded -> {
+          loaded.setWindowCapacity(capacity);
+          return loaded.step(target);
+        });
   }
 
   /** Returns whether the next step follows at once. */

@@ -65,11 +65,10 @@ final class RecordDeletion {
                         .map(Step::partition))
                 .map(Partition::flush)
                 .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            _ ->
-                steps.stream().anyMatch(step -> step.offset > start(step.partition))
-                    ? beforeDeletion.get()
-                    : CompletableFuture.completedFuture(null))
+        .thenCompose(_ ->
+            steps.stream().anyMatch(step -> step.offset > start(step.partition))
+                ? beforeDeletion.get()
+                : CompletableFuture.completedFuture(null))
         .thenCompose(_ -> deletions.submit(new Deletion(topic, steps)));
   }
 

@@ -38,11 +38,10 @@ record ScheduleConversion(Coordinator coordinator, Executor worker) {
         .exceptionally(failure -> Result.refused(Coordinator.RefusedException.refusal(failure)))
         .thenComposeAsync(
             found ->
-                found.compose(
-                    isConsumed ->
-                        isConsumed
-                            ? refuse(topic, "a group has committed offsets in it")
-                            : checkKeys(new Target(topic, log), start, log.lastStableOffset())),
+                found.compose(isConsumed ->
+                    isConsumed
+                        ? refuse(topic, "a group has committed offsets in it")
+                        : checkKeys(new Target(topic, log), start, log.lastStableOffset())),
             worker);
   }
 

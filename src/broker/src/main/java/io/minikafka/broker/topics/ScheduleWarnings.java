@@ -78,10 +78,9 @@ public final class ScheduleWarnings {
   public List<String> ofRepair(String name) {
     return schedule(name)
         .filter(one -> one.entry().own().deliversJobs())
-        .map(
-            _ ->
-                "a repair can remove cancellations, so it pauses the schedule; "
-                    + SchedulePauses.resumeAdvice(name))
+        .map(_ ->
+            "a repair can remove cancellations, so it pauses the schedule; "
+                + SchedulePauses.resumeAdvice(name))
         .stream()
         .toList();
   }
@@ -95,10 +94,9 @@ public final class ScheduleWarnings {
             .own()
             .scheduleTarget()
             .filter(target -> access.seesTopic(target) && topics.topic(target).isEmpty())
-            .map(
-                target ->
-                    "the jobs of schedule '%s' wait while its target '%s' does not exist"
-                        .formatted(topic.name(), target));
+            .map(target ->
+                "the jobs of schedule '%s' wait while its target '%s' does not exist"
+                    .formatted(topic.name(), target));
     return Stream.concat(
             missingTarget.stream(),
             ScheduleRules.targetError(topic).stream()
@@ -114,10 +112,9 @@ public final class ScheduleWarnings {
   private String cancellation(Topic schedule) {
     return statuses.apply(schedule.id()).filter(_ -> isVisible(schedule)).stream()
         .flatMapToLong(status -> status.nextDueMs().stream())
-        .mapToObj(
-            dueMs ->
-                "jobs wait in schedule '%s', the first until %s; deleting it cancels them"
-                    .formatted(schedule.name(), Instant.ofEpochMilli(dueMs)))
+        .mapToObj(dueMs ->
+            "jobs wait in schedule '%s', the first until %s; deleting it cancels them"
+                .formatted(schedule.name(), Instant.ofEpochMilli(dueMs)))
         .findFirst()
         .orElse(
             "'%s' is a schedule; deleting it cancels any job that waits"

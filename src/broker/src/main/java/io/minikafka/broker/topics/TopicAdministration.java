@@ -150,11 +150,10 @@ public final class TopicAdministration {
   public Result<TopicHistory> history() {
     return history
         .map(Result::done)
-        .orElseGet(
-            () ->
-                Result.refused(
-                    BrokerError.NOT_POSSIBLE,
-                    "this broker keeps no history of recovery points; that needs --bucket, and minikafka.bucket.history-ms above 0"));
+        .orElseGet(() ->
+            Result.refused(
+                BrokerError.NOT_POSSIBLE,
+                "this broker keeps no history of recovery points; that needs --bucket, and minikafka.bucket.history-ms above 0"));
   }
 
   /**
@@ -299,17 +298,15 @@ public final class TopicAdministration {
         () ->
             topics
                 .topic(name)
-                .filter(
-                    topic ->
-                        hasHistory() && !validateOnly && expected.checkId(topic.entry()).isEmpty())
+                .filter(topic ->
+                    hasHistory() && !validateOnly && expected.checkId(topic.entry()).isEmpty())
                 .map(topic -> captureAndDelete(caller, topic, warnings, change))
-                .orElseGet(
-                    () ->
-                        deleted(
-                            caller,
-                            validateOnly,
-                            change,
-                            topics.delete(name, expected, validateOnly))));
+                .orElseGet(() ->
+                    deleted(
+                        caller,
+                        validateOnly,
+                        change,
+                        topics.delete(name, expected, validateOnly))));
   }
 
   private CompletableFuture<Result<TopicDescription>> captureAndDelete(
@@ -317,16 +314,14 @@ public final class TopicAdministration {
     // Validated first, so that a refused deletion does not pause the topic.
     return topics
         .delete(topic.name(), true)
-        .thenCompose(
-            valid ->
-                valid.compose(
-                    _ ->
-                        history
-                            .orElseThrow()
-                            .aroundDeletion(
-                                topic,
-                                warnings,
-                                () -> deleted(caller, false, change, topics.delete(topic.id())))));
+        .thenCompose(valid ->
+            valid.compose(_ ->
+                history
+                    .orElseThrow()
+                    .aroundDeletion(
+                        topic,
+                        warnings,
+                        () -> deleted(caller, false, change, topics.delete(topic.id())))));
   }
 
   /** Deletes a topic by id. Internal topics are reported as unknown. */
@@ -400,19 +395,15 @@ public final class TopicAdministration {
     }
     return topics
         .alterDefaults(scope, changes, true)
-        .thenCompose(
-            valid ->
-                valid.compose(
-                    defaults -> {
-                      PartitionSettings inherited = defaults.over(topics.startupDefaults());
-                      return history
-                          .orElseThrow()
-                          .beforeSettings(
-                              topics.topics(),
-                              topic -> topic.entry().own().over(inherited),
-                              _ -> {})
-                          .thenCompose(_ -> alterDefaults(caller, scope, changes, false));
-                    }));
+        .thenCompose(valid ->
+            valid.compose(defaults -> {
+              PartitionSettings inherited = defaults.over(topics.startupDefaults());
+              return history
+                  .orElseThrow()
+                  .beforeSettings(
+                      topics.topics(), topic -> topic.entry().own().over(inherited), _ -> {})
+                  .thenCompose(_ -> alterDefaults(caller, scope, changes, false));
+            }));
   }
 
   private CompletableFuture<Result<DynamicDefaults>> alterDefaults(
@@ -429,22 +420,20 @@ public final class TopicAdministration {
         change ->
             topics
                 .alterDefaults(scope, changes, validateOnly, before::set)
-                .thenApply(
-                    result -> {
-                      if (!validateOnly
-                          && result instanceof Result.Done<DynamicDefaults>(var defaults)
-                          && isChange(before.get(), defaults)) {
-                        change.applied(
-                            event ->
-                                TopicChangeEvents.describeDefaults(
-                                    event, scope, Objects.requireNonNull(before.get()), defaults));
-                        LOG.log(
-                            System.Logger.Level.INFO,
-                            "Dynamic topic defaults were set to %s by %s at %s"
-                                .formatted(defaults, caller.principal(), caller.host()));
-                      }
-                      return result;
-                    }));
+                .thenApply(result -> {
+                  if (!validateOnly
+                      && result instanceof Result.Done<DynamicDefaults>(var defaults)
+                      && isChange(before.get(), defaults)) {
+                    change.applied(event ->
+                        TopicChangeEvents.describeDefaults(
+                            event, scope, Objects.requireNonNull(before.get()), defaults));
+                    LOG.log(
+                        System.Logger.Level.INFO,
+                        "Dynamic topic defaults were set to %s by %s at %s"
+                            .formatted(defaults, caller.principal(), caller.host()));
+                  }
+                  return result;
+                }));
   }
 
   /**
@@ -486,18 +475,15 @@ public final class TopicAdministration {
       return alter(caller, name, expected, changes, mayConvert, validateOnly);
     }
     return alter(caller, name, expected, changes, mayConvert, true)
-        .thenCompose(
-            valid ->
-                valid.compose(
-                    changed ->
-                        history
-                            .orElseThrow()
-                            .beforeSettings(
-                                topics.topic(name).stream().toList(),
-                                _ -> topics.settings(changed.entry()),
-                                warnings)
-                            .thenCompose(
-                                _ -> alter(caller, name, expected, changes, mayConvert, false))));
+        .thenCompose(valid ->
+            valid.compose(changed ->
+                history
+                    .orElseThrow()
+                    .beforeSettings(
+                        topics.topic(name).stream().toList(),
+                        _ -> topics.settings(changed.entry()),
+                        warnings)
+                    .thenCompose(_ -> alter(caller, name, expected, changes, mayConvert, false))));
   }
 
   private CompletableFuture<Result<TopicDescription>> alter(
@@ -515,12 +501,11 @@ public final class TopicAdministration {
         validateOnly,
         before ->
             checkTarget(caller, name, changes)
-                .compose(
-                    _ ->
-                        mayConvert
-                            ? alterOrConvert(name, expected, changes, validateOnly, before)
-                            : topics.alter(
-                                name, expected, changes, Optional.empty(), validateOnly, before)));
+                .compose(_ ->
+                    mayConvert
+                        ? alterOrConvert(name, expected, changes, validateOnly, before)
+                        : topics.alter(
+                            name, expected, changes, Optional.empty(), validateOnly, before)));
   }
 
   /** The configs are validated first, because the check of a conversion reads the whole log. */
@@ -537,12 +522,9 @@ public final class TopicAdministration {
     return topics
         .alter(name, expected, changes, topic.map(Topic::id), true, _ -> {})
         .thenCompose(valid -> valid.compose(_ -> conversion.orElseThrow().check(topic.get())))
-        .thenCompose(
-            checked ->
-                checked.compose(
-                    id ->
-                        topics.alter(
-                            name, expected, changes, Optional.of(id), validateOnly, before)));
+        .thenCompose(checked ->
+            checked.compose(id ->
+                topics.alter(name, expected, changes, Optional.of(id), validateOnly, before)));
   }
 
   private static boolean becomesSchedule(Topic topic, List<SettingChange> changes) {
@@ -669,19 +651,17 @@ public final class TopicAdministration {
                           .map(kept -> kept.beforeRecordDeletion(topic.get(), warnings))
                           .orElseGet(() -> CompletableFuture.completedFuture(null)));
           if (!validateOnly) {
-            answer.thenAccept(
-                outcome -> {
-                  if (outcome instanceof Result.Done<List<LogStart>>(List<LogStart> done)) {
-                    log(caller, "trimmed to " + done, topic.get().entry());
-                  }
-                });
+            answer.thenAccept(outcome -> {
+              if (outcome instanceof Result.Done<List<LogStart>>(List<LogStart> done)) {
+                log(caller, "trimmed to " + done, topic.get().entry());
+              }
+            });
           }
           // Also after a refusal, which may have trimmed some partitions.
           return change.isRecorded()
-              ? answer.whenComplete(
-                  (_, _) ->
-                      TopicChangeEvents.reportTrim(
-                          change, name, before, TopicChangeEvents.logStarts(topic.get(), starts)))
+              ? answer.whenComplete((_, _) ->
+                  TopicChangeEvents.reportTrim(
+                      change, name, before, TopicChangeEvents.logStarts(topic.get(), starts)))
               : answer;
         });
   }

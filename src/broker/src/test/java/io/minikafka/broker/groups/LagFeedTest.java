@@ -44,20 +44,19 @@ class LagFeedTest {
   private static CompletableFuture<Result<GroupPage>> page(String next, int... partitions) {
     List<GroupLag> groups =
         IntStream.range(0, partitions.length)
-            .mapToObj(
-                n ->
-                    GroupLag.of(
-                        new GroupSummary(
-                            "g" + n,
-                            GroupSummary.State.EMPTY,
-                            1,
-                            "range",
-                            0,
-                            0,
-                            GroupSummary.Kind.NATIVE,
-                            ""),
+            .mapToObj(n ->
+                GroupLag.of(
+                    new GroupSummary(
+                        "g" + n,
+                        GroupSummary.State.EMPTY,
+                        1,
+                        "range",
                         0,
-                        IntStream.range(0, partitions[n]).mapToObj(LagFeedTest::lag).toList()))
+                        0,
+                        GroupSummary.Kind.NATIVE,
+                        ""),
+                    0,
+                    IntStream.range(0, partitions[n]).mapToObj(LagFeedTest::lag).toList()))
             .toList();
     return CompletableFuture.completedFuture(Result.done(new GroupPage(groups, next)));
   }

@@ -276,17 +276,16 @@ class ReceiptSimulationTest {
           new AdminEvent.OffsetChange(id, Optional.ofNullable(commit.resultNow()), offset, 0, "");
       assertInstanceOf(
           Result.Done.class,
-          rig.ask(
-              ticket ->
-                  new AdminEvent.SetOffsets(
-                      ticket,
-                      "g",
-                      List.of(change),
-                      true,
-                      false,
-                      OptionalLong.empty(),
-                      coordinator.logStarts(),
-                      coordinator.logEnds())));
+          rig.ask(ticket ->
+              new AdminEvent.SetOffsets(
+                  ticket,
+                  "g",
+                  List.of(change),
+                  true,
+                  false,
+                  OptionalLong.empty(),
+                  coordinator.logStarts(),
+                  coordinator.logEnds())));
       for (int i = 0; i < rows.size(); i++) {
         unlock(rows.get(i), End.RESET);
         rows.get(i).finished = i < offset;

@@ -23,7 +23,8 @@ class ExpressionTest {
       {"id": 9007199254740993, "proto": "9007199254740993", "huge": 18446744073709551615,
        "total": 19.90, "exact": 12345678901234567.89, "name": "M\\u00fcller", "coupon": null,
        "paid": true, "at": "2026-01-31T13:00:00+01:00", "content-type": "a", "nan": NaN,
-       "items": [{"sku": "A-1", "count": 2}, {"sku": "B-2", "count": "10"}]}""";
+       "items": [{"sku": "A-1", "count": 2}, {"sku": "B-2", "count": "10"}]}\
+      """;
 
   private record Source(Supplier<String> text) implements RecordSource {
     @Override
@@ -80,14 +81,13 @@ class ExpressionTest {
         table
             .lines()
             .map(line -> line.split(" → ", 2))
-            .map(
-                row ->
-                    () -> {
-                      String result = evaluate(row[0], () -> value);
-                      String prefix = row[1].replace("…", "");
-                      boolean agrees = row[1].endsWith("…") && result.startsWith(prefix);
-                      assertEquals(row[1], agrees ? row[1] : result, row[0]);
-                    }));
+            .map(row ->
+                () -> {
+                  String result = evaluate(row[0], () -> value);
+                  String prefix = row[1].replace("…", "");
+                  boolean agrees = row[1].endsWith("…") && result.startsWith(prefix);
+                  assertEquals(row[1], agrees ? row[1] : result, row[0]);
+                }));
   }
 
   @Test
@@ -117,7 +117,8 @@ class ExpressionTest {
     assertResults(
         """
         {"at": ["2026-01-31T11:30:00Z", "2026-01-31T12:00:00Z", "2026-01-31T12:00:00.250Z", "2026-01-31T12:30:00Z"],
-         "local": "2026-01-31T12:00", "day": "2026-01-31", "clock": "09:30", "took": "10.500s"}""",
+         "local": "2026-01-31T12:00", "day": "2026-01-31", "clock": "09:30", "took": "10.500s"}\
+        """,
         """
         value.at.map(at, at >= "2026-01-31T12:00:00Z") → [false,true,true,true]
         value.at.map(at, at >= "2026-01-31T13:00:00+01:00") → [false,true,true,true]
@@ -144,7 +145,8 @@ class ExpressionTest {
     assertResults(
         """
         {"old": "9.50", "new": "10.50", "a": 0.1, "b": 0.2, "tiny": 1e-400, "vast": 1e400,
-         "x": 12345678901234567.890, "y": 12345678901234567.89, "byId": {"5": 1}, "max": "Infinity"}""",
+         "x": 12345678901234567.890, "y": 12345678901234567.89, "byId": {"5": 1}, "max": "Infinity"}\
+        """,
         """
         value.new > value.old && "20.00" < "100.00" && "+9" < "+10" && ".5" > "0.4" → true
         value.tiny > 0 && value.vast < "1e401" && value.max > 1 && value.x == value.y → true

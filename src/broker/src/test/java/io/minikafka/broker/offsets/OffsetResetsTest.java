@@ -166,10 +166,9 @@ class OffsetResetsTest {
     Topic log = broker.topics.topic(GroupTopics.OFFSETS_LOG.topic()).orElseThrow();
     FakeStore store = broker.store(log, 0);
     store.appendFault =
-        Optional.of(
-            () -> {
-              throw new StorageExhaustedException("full", new IOException("full"));
-            });
+        Optional.of(() -> {
+          throw new StorageExhaustedException("full", new IOException("full"));
+        });
     Refusal full = refusal(get(resets.apply(Caller.BROKER, plan.token(), false, false)));
     assertEquals(BrokerError.DISK_FULL, full.error());
 

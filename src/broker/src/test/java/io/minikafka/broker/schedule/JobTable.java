@@ -138,9 +138,8 @@ final class JobTable {
 
   boolean hasFutureJob(String key) {
     return rows.stream()
-        .anyMatch(
-            row ->
-                row.key.equals(key) && !row.isCancellation && !row.wasDue && !row.cancelledInTime);
+        .anyMatch(row ->
+            row.key.equals(key) && !row.isCancellation && !row.wasDue && !row.cancelledInTime);
   }
 
   /** A list must have every job that certainly waits, and none that certainly does not. */

@@ -77,13 +77,12 @@ class ScheduleSimulationTest {
                 });
     assertFinds(
         "lost",
-        changeStores(
-            store ->
-                after(
-                    PartitionStore.class,
-                    store,
-                    "maintenance",
-                    real -> overeager.apply((LogMaintenance) real))));
+        changeStores(store ->
+            after(
+                PartitionStore.class,
+                store,
+                "maintenance",
+                real -> overeager.apply((LogMaintenance) real))));
   }
 
   @Test

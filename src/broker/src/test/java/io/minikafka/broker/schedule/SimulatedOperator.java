@@ -188,14 +188,13 @@ final class SimulatedOperator {
 
   private CompletableFuture<Optional<List<Listed>>> read(Feed<JobPage> feed, List<Listed> jobs) {
     return feed.next()
-        .thenCompose(
-            result -> {
-              if (!(result instanceof Result.Done<Optional<JobPage>>(var page))) {
-                return completedFuture(Optional.empty());
-              }
-              page.ifPresent(it -> it.jobs().forEach(job -> jobs.add(listed(job, it))));
-              return page.isPresent() ? read(feed, jobs) : completedFuture(Optional.of(jobs));
-            });
+        .thenCompose(result -> {
+          if (!(result instanceof Result.Done<Optional<JobPage>>(var page))) {
+            return completedFuture(Optional.empty());
+          }
+          page.ifPresent(it -> it.jobs().forEach(job -> jobs.add(listed(job, it))));
+          return page.isPresent() ? read(feed, jobs) : completedFuture(Optional.of(jobs));
+        });
   }
 
   private Listed listed(RecordPreview job, JobPage page) {

@@ -141,20 +141,19 @@ final class AclSection implements Section {
           });
     }
     for (Acl acl : pruned) {
-      plan.checkPruning(
-          () -> {
-            Step step = delete(acl);
-            plan.validateAndAdd(step);
-            if (!acl.getDeny()) {
-              plan.memberships().onAllow(step, acl);
-            }
-            boolean replaced =
-                grants.stream()
-                    .anyMatch(grant -> List.of("*", acl.getHost()).contains(grant.getHost()));
-            if (!acl.getDeny() && controlsAdministration(acl, caller) && !replaced) {
-              refuseLockout(caller);
-            }
-          });
+      plan.checkPruning(() -> {
+        Step step = delete(acl);
+        plan.validateAndAdd(step);
+        if (!acl.getDeny()) {
+          plan.memberships().onAllow(step, acl);
+        }
+        boolean replaced =
+            grants.stream()
+                .anyMatch(grant -> List.of("*", acl.getHost()).contains(grant.getHost()));
+        if (!acl.getDeny() && controlsAdministration(acl, caller) && !replaced) {
+          refuseLockout(caller);
+        }
+      });
     }
   }
 

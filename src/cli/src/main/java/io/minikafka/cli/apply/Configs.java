@@ -19,12 +19,9 @@ record Configs(Map<String, String> effective, Map<String, String> own) {
 
   static Configs ofTopic(List<Setting> settings) {
     var configs = new Configs(new TreeMap<>(), new TreeMap<>());
-    settings.forEach(
-        one ->
-            configs.put(
-                one.getKey(),
-                one.getValue(),
-                one.getSource() == SettingSource.SETTING_SOURCE_TOPIC));
+    settings.forEach(one ->
+        configs.put(
+            one.getKey(), one.getValue(), one.getSource() == SettingSource.SETTING_SOURCE_TOPIC));
     return configs;
   }
 

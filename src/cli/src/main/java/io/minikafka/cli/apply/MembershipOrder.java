@@ -49,11 +49,10 @@ final class MembershipOrder {
   /** The allows that are pruned early or created late. Call it after the last {@link #add}. */
   List<Acl> movedAllows() {
     return allows.entrySet().stream()
-        .filter(
-            allow ->
-                isAllowFor(
-                    allow.getKey().action() == Step.Action.DELETE ? prunedBefore : createdAfter,
-                    allow.getKey()))
+        .filter(allow ->
+            isAllowFor(
+                allow.getKey().action() == Step.Action.DELETE ? prunedBefore : createdAfter,
+                allow.getKey()))
         .map(Map.Entry::getValue)
         .toList();
   }
@@ -68,9 +67,8 @@ final class MembershipOrder {
     boolean gainsAll =
         isNew
             || from.stream()
-                .anyMatch(
-                    group ->
-                        !to.contains(group) && principalsWithDenies.contains("Group:" + group));
+                .anyMatch(group ->
+                    !to.contains(group) && principalsWithDenies.contains("Group:" + group));
     return Stream.concat(
             gainsAll ? Stream.of("User:" + user, "User:*") : Stream.empty(),
             to.stream().filter(group -> gainsAll || !from.contains(group)).map("Group:"::concat))

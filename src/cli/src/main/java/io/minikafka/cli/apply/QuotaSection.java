@@ -54,10 +54,8 @@ final class QuotaSection implements Section {
     YamlValue value = item.get(key);
     String text = value.quantity();
     return Units.rate(text)
-        .orElseThrow(
-            () ->
-                value.error(
-                    "%s is '%s', must be a positive size such as 10MiB".formatted(key, text)));
+        .orElseThrow(() ->
+            value.error("%s is '%s', must be a positive size such as 10MiB".formatted(key, text)));
   }
 
   @Override

@@ -76,11 +76,8 @@ final class SchemaSection implements Section {
     }
     new SchemaRegistrations(client, plan, existing, changedLevels).plan(schemas);
     Set<String> named = new HashSet<>(subjects.keySet());
-    schemas.forEach(
-        one ->
-            one.schema()
-                .getReferencesList()
-                .forEach(reference -> named.add(reference.getSubject())));
+    schemas.forEach(one ->
+        one.schema().getReferencesList().forEach(reference -> named.add(reference.getSubject())));
     List<String> pruned =
         plan.toPrune(
             "schemas",
@@ -150,9 +147,8 @@ final class SchemaSection implements Section {
         }
       }
     } while (left.removeAll(deleted));
-    left.forEach(
-        subject ->
-            plan.warn("keeping subject %s, because a schema refers to it".formatted(subject)));
+    left.forEach(subject ->
+        plan.warn("keeping subject %s, because a schema refers to it".formatted(subject)));
   }
 
   private void delete(Plan plan, String subject, boolean needsNoOtherStep) throws IOException {

@@ -76,9 +76,8 @@ final class UserSection implements Section {
   private void create(Plan plan, String name, YamlValue item) throws IOException {
     YamlValue source =
         item.atMostOne(FILE, VARIABLE, INITIAL)
-            .orElseThrow(
-                () ->
-                    item.error("the new user '%s' needs %s or %s".formatted(name, FILE, VARIABLE)));
+            .orElseThrow(() ->
+                item.error("the new user '%s' needs %s or %s".formatted(name, FILE, VARIABLE)));
     var request =
         UserServiceCreateRequest.newBuilder()
             .setName(name)

@@ -24,11 +24,10 @@ final class YamlOutput {
 
   static List<String> lines(Map<String, List<Map<String, Object>>> sections) {
     List<String> lines = new ArrayList<>();
-    sections.forEach(
-        (name, items) -> {
-          lines.add(name + (items.isEmpty() ? ": []" : ":"));
-          items.forEach(item -> addMapping(lines, "  - ", item));
-        });
+    sections.forEach((name, items) -> {
+      lines.add(name + (items.isEmpty() ? ": []" : ":"));
+      items.forEach(item -> addMapping(lines, "  - ", item));
+    });
     return lines;
   }
 

@@ -218,10 +218,10 @@ final class BackupRestoreCommand extends BaseCommand {
       return "Offsets continue without a gap. Rewind consumers that have read beyond the backup, or they can skip records.";
     }
     return """
-        The next record of each partition follows a gap of %s%s%s.
-          Record counts, lag and "the last N records" include the gap.
-          sarama cannot start inside it until a record arrives.\
-        """
+    The next record of each partition follows a gap of %s%s%s.
+      Record counts, lag and "the last N records" include the gap.
+      sarama cannot start inside it until a record arrives.\
+    """
         .formatted(
             at == null ? "" : "at least ",
             Counted.grouped(size, "offset"),

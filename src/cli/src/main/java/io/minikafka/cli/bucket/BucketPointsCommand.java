@@ -62,15 +62,14 @@ final class BucketPointsCommand extends AdminCommand {
       table.print(out());
     } else {
       Table table = new Table("TIME", "STATE", "DELETED", "OFFSETS", "EXPIRED", "BEFORE");
-      points.forEach(
-          point ->
-              table.row(
-                  point.time(),
-                  state(point),
-                  point.deleted().map(deleted -> deleted ? "yes" : "no").orElse("-"),
-                  point.offsets(),
-                  point.expiredOffsets(),
-                  events(point)));
+      points.forEach(point ->
+          table.row(
+              point.time(),
+              state(point),
+              point.deleted().map(deleted -> deleted ? "yes" : "no").orElse("-"),
+              point.offsets(),
+              point.expiredOffsets(),
+              events(point)));
       table.print(out());
     }
     return 0;

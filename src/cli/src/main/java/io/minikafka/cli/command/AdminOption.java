@@ -260,18 +260,17 @@ public final class AdminOption {
     AtomicBoolean answered = new AtomicBoolean();
     try {
       var _ =
-          atLeader(
-              channel -> {
-                // The iterator only queues each response, which needs no thread of its own.
-                S stub = service.apply(channel).withExecutor(MoreExecutors.directExecutor());
-                Iterator<T> parts = request.apply(bounded ? inTime(stub) : stub);
-                boolean wanted = true;
-                while (wanted && parts.hasNext()) {
-                  answered.set(true);
-                  wanted = each.test(parts.next());
-                }
-                return wanted;
-              });
+          atLeader(channel -> {
+            // The iterator only queues each response, which needs no thread of its own.
+            S stub = service.apply(channel).withExecutor(MoreExecutors.directExecutor());
+            Iterator<T> parts = request.apply(bounded ? inTime(stub) : stub);
+            boolean wanted = true;
+            while (wanted && parts.hasNext()) {
+              answered.set(true);
+              wanted = each.test(parts.next());
+            }
+            return wanted;
+          });
     } catch (StatusRuntimeException e) {
       throw failure(e, answered.get());
     }

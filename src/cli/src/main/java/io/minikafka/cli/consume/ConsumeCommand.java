@@ -148,10 +148,8 @@ public final class ConsumeCommand implements Callable<Integer> {
     try (Admin admin = Admin.open(client)) {
       List<String> names = matching.isPresent() ? matched(admin, matching.get()) : topics;
       existing = selected(consumer, names);
-      member.ifPresent(
-          settings ->
-              names.forEach(
-                  name -> committed.putAll(admin.committedOffsets(settings.group(), name))));
+      member.ifPresent(settings ->
+          names.forEach(name -> committed.putAll(admin.committedOffsets(settings.group(), name))));
     }
     ConsumeRange range = new ConsumeRange(consumer, existing, committed);
     ConsumeLoop loop =

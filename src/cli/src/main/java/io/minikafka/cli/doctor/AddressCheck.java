@@ -127,20 +127,18 @@ record AddressCheck(Optional<Tls> tls, Connections connections, boolean atConnec
 
   private CompletableFuture<Outcome> probe(AdvertisedListener listener, boolean mayHaveTlsProxy) {
     return probe(() -> connect(listener, listener.getAddress(), false))
-        .thenCompose(
-            direct ->
-                mayHaveTlsProxy && direct.equals(NO_HELLO)
-                    ? probeTlsProxy(listener)
-                    : probeLoopback(listener, direct));
+        .thenCompose(direct ->
+            mayHaveTlsProxy && direct.equals(NO_HELLO)
+                ? probeTlsProxy(listener)
+                : probeLoopback(listener, direct));
   }
 
   private CompletableFuture<Outcome> probeTlsProxy(AdvertisedListener listener) {
     return probe(() -> connect(listener, listener.getAddress(), true))
-        .thenCompose(
-            outcome ->
-                outcome.equals(NO_HELLO)
-                    ? probeLoopback(listener, outcome)
-                    : CompletableFuture.completedFuture(outcome));
+        .thenCompose(outcome ->
+            outcome.equals(NO_HELLO)
+                ? probeLoopback(listener, outcome)
+                : CompletableFuture.completedFuture(outcome));
   }
 
   /** A failure of the advertised address does not affect clients that are sent to loopback. */

@@ -44,13 +44,12 @@ abstract class GroupDeletion extends ChangeCommand {
     for (Offsets preview : previews) {
       output
           .forPeople(spec, !dryRun && !consent.yes)
-          .ifPresent(
-              to -> {
-                if (previews.size() > 1) {
-                  to.println("group %s:".formatted(preview.group));
-                }
-                ResetOutput.committed(to, preview.list);
-              });
+          .ifPresent(to -> {
+            if (previews.size() > 1) {
+              to.println("group %s:".formatted(preview.group));
+            }
+            ResetOutput.committed(to, preview.list);
+          });
       if (dryRun) {
         tell(preview);
       }

@@ -113,12 +113,11 @@ final class GroupListCommand extends AdminCommand {
   /** One look at the lag of all groups knows their partitions; a list does not. */
   private List<Group> concernedWith(String topic) throws IOException {
     SequencedMap<String, Group> found = new LinkedHashMap<>();
-    forEachLag(
-        group -> {
-          if (group.getPartitionsList().stream().anyMatch(lag -> lag.getTopic().equals(topic))) {
-            found.put(group.getGroup().getName(), group.getGroup());
-          }
-        });
+    forEachLag(group -> {
+      if (group.getPartitionsList().stream().anyMatch(lag -> lag.getTopic().equals(topic))) {
+        found.put(group.getGroup().getName(), group.getGroup());
+      }
+    });
     if (found.isEmpty()) {
       // Or there is no such topic: that is for the broker to say.
       admin.describeTopic(topic);

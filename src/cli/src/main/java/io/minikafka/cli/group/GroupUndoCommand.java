@@ -45,12 +45,10 @@ final class GroupUndoCommand extends ChangeCommand {
 
     output
         .forPeople(spec, !dryRun && !consent.yes)
-        .ifPresent(
-            to -> {
-              to.println(
-                  "group %s was reset at %s".formatted(group, Formats.time(trial.getResetAt())));
-              ResetOutput.table(to, trial.getPartitionsList(), List.of());
-            });
+        .ifPresent(to -> {
+          to.println("group %s was reset at %s".formatted(group, Formats.time(trial.getResetAt())));
+          ResetOutput.table(to, trial.getPartitionsList(), List.of());
+        });
     if (dryRun) {
       printResult(json(trial), "no changes made");
       return 0;

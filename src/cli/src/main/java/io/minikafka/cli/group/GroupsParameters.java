@@ -72,10 +72,9 @@ final class GroupsParameters {
   private boolean wants(PartitionLag lag) {
     return topics.stream()
         .filter(wanted -> wanted.getTopic().equals(lag.getTopic()))
-        .anyMatch(
-            wanted ->
-                wanted.getPartitionsCount() == 0
-                    || wanted.getPartitionsList().contains(lag.getPartition()));
+        .anyMatch(wanted ->
+            wanted.getPartitionsCount() == 0
+                || wanted.getPartitionsList().contains(lag.getPartition()));
   }
 
   /** The group as if it had only the wanted partitions. */

@@ -39,10 +39,9 @@ final class GrpcJson {
     return array.isArray()
         && array
             .valueStream()
-            .allMatch(
-                object ->
-                    object.has("topic")
-                        && object.properties().stream().allMatch(field -> isField(type, field)));
+            .allMatch(object ->
+                object.has("topic")
+                    && object.properties().stream().allMatch(field -> isField(type, field)));
   }
 
   /** A field has its declared or its camel-case name, and a 64-bit number is a string. */

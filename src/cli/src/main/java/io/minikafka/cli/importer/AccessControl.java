@@ -106,9 +106,8 @@ record AccessControl(Cluster source, Cluster target, Scope scope, Report report)
     List<Quota> quotas = new ArrayList<>();
     var entities = cluster.admin().describeClientQuotas(ClientQuotaFilter.all()).entities();
     list(cluster, Part.QUOTAS, entities, Map.of())
-        .forEach(
-            (entity, values) ->
-                values.forEach((key, value) -> quotas.add(new Quota(entity, key, value))));
+        .forEach((entity, values) ->
+            values.forEach((key, value) -> quotas.add(new Quota(entity, key, value))));
     quotas.sort(Comparator.comparing(Quota::toString));
     return quotas;
   }

@@ -226,12 +226,11 @@ final class Cluster implements AutoCloseable {
     var ends = offsets(starts.keySet(), OffsetSpec.latest(), READ_UNCOMMITTED, steps);
     Map<TopicPartition, Extent> extents = new HashMap<>();
     offsets(ends.keySet(), OffsetSpec.latest(), READ_COMMITTED, steps)
-        .forEach(
-            (partition, stable) -> {
-              long start = Objects.requireNonNull(starts.get(partition));
-              long end = Math.max(stable, Objects.requireNonNull(ends.get(partition)));
-              extents.put(partition, new Extent(start, stable, end));
-            });
+        .forEach((partition, stable) -> {
+          long start = Objects.requireNonNull(starts.get(partition));
+          long end = Math.max(stable, Objects.requireNonNull(ends.get(partition)));
+          extents.put(partition, new Extent(start, stable, end));
+        });
     return extents;
   }
 

@@ -138,23 +138,22 @@ record GroupConfigs(Cluster source, Cluster target, Scope scope, Report report) 
   private void align(String group, Map<String, String> wanted, Config current, Mode mode)
       throws IOException {
     SortedMap<String, String> changes = new TreeMap<>();
-    wanted.forEach(
-        (name, value) -> {
-          ConfigEntry present = current.get(name);
-          if (present == null) {
-            if (!value.equals(NEWER_DEFAULTS.get(name))) {
-              report.failGroup(group, "the target does not support its config " + name);
-            }
-          } else if (!isSame(value.strip(), present)) {
-            changes.put(name, value.strip());
-            if (mode == Mode.VERIFY) {
-              report.failGroup(
-                  group,
-                  "%s is %s on the target, but %s on the source"
-                      .formatted(name, present.value(), value));
-            }
-          }
-        });
+    wanted.forEach((name, value) -> {
+      ConfigEntry present = current.get(name);
+      if (present == null) {
+        if (!value.equals(NEWER_DEFAULTS.get(name))) {
+          report.failGroup(group, "the target does not support its config " + name);
+        }
+      } else if (!isSame(value.strip(), present)) {
+        changes.put(name, value.strip());
+        if (mode == Mode.VERIFY) {
+          report.failGroup(
+              group,
+              "%s is %s on the target, but %s on the source"
+                  .formatted(name, present.value(), value));
+        }
+      }
+    });
     if (changes.isEmpty() || mode == Mode.VERIFY) {
       return;
     }

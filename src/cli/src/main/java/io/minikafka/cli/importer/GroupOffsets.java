@@ -142,13 +142,12 @@ final class GroupOffsets {
               Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
               cluster
                   .get("cannot read its offsets", result.partitionsToOffsetAndMetadata(group))
-                  .forEach(
-                      (partition, commit) -> {
-                        if (commit != null && topics.test(partition.topic())) {
-                          offsets.put(
-                              partition, new OffsetAndMetadata(commit.offset(), commit.metadata()));
-                        }
-                      });
+                  .forEach((partition, commit) -> {
+                    if (commit != null && topics.test(partition.topic())) {
+                      offsets.put(
+                          partition, new OffsetAndMetadata(commit.offset(), commit.metadata()));
+                    }
+                  });
               all.put(group, offsets);
             });
       }
@@ -161,10 +160,9 @@ final class GroupOffsets {
       Map<String, Map<TopicPartition, OffsetAndMetadata>> groups, Map<TopicPartition, Long> ends) {
     for (var offsets : groups.values()) {
       offsets.keySet().removeIf(partition -> !ends.containsKey(partition));
-      offsets.replaceAll(
-          (partition, commit) ->
-              new OffsetAndMetadata(
-                  Math.min(commit.offset(), ends.getOrDefault(partition, 0L)), commit.metadata()));
+      offsets.replaceAll((partition, commit) ->
+          new OffsetAndMetadata(
+              Math.min(commit.offset(), ends.getOrDefault(partition, 0L)), commit.metadata()));
     }
     groups.values().removeIf(Map::isEmpty);
   }

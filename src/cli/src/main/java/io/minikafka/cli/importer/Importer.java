@@ -204,20 +204,18 @@ final class Importer {
     }
     configs.putAll(read);
     Map<String, List<String>> ignored = new TreeMap<>();
-    read.forEach(
-        (topic, config) ->
-            config
-                .ignored()
-                .forEach(name -> ignored.computeIfAbsent(name, _ -> new ArrayList<>()).add(topic)));
-    ignored.forEach(
-        (name, users) ->
-            report.note(
-                (name.equals("remote.storage.enable")
-                        ? "%s is not copied: all records stay on the target's disk unless it has a bucket (%s)"
-                        : TopicConfig.VALIDATIONS.contains(name)
-                            ? "%s is not copied: it needs --from-registry and TopicNameStrategy (%s)"
-                            : "%s has no effect here and is not copied (%s)")
-                    .formatted(name, Listing.of(users, 3))));
+    read.forEach((topic, config) ->
+        config
+            .ignored()
+            .forEach(name -> ignored.computeIfAbsent(name, _ -> new ArrayList<>()).add(topic)));
+    ignored.forEach((name, users) ->
+        report.note(
+            (name.equals("remote.storage.enable")
+                    ? "%s is not copied: all records stay on the target's disk unless it has a bucket (%s)"
+                    : TopicConfig.VALIDATIONS.contains(name)
+                        ? "%s is not copied: it needs --from-registry and TopicNameStrategy (%s)"
+                        : "%s has no effect here and is not copied (%s)")
+                .formatted(name, Listing.of(users, 3))));
   }
 
   private void check(

@@ -59,12 +59,11 @@ final class RegistryEndpoint {
   /** Frameworks put their own prefixes before these names. */
   private Optional<String> property(String name) {
     return Optional.ofNullable(properties.get(name))
-        .or(
-            () ->
-                properties.entrySet().stream()
-                    .filter(one -> one.getKey().endsWith("." + name))
-                    .map(Map.Entry::getValue)
-                    .findFirst())
+        .or(() ->
+            properties.entrySet().stream()
+                .filter(one -> one.getKey().endsWith("." + name))
+                .map(Map.Entry::getValue)
+                .findFirst())
         .map(String::strip)
         .filter(value -> !value.isEmpty());
   }
@@ -80,9 +79,8 @@ final class RegistryEndpoint {
             .orElseGet(Tls::system);
     String password = ssl("keystore.password").orElse("");
     return ssl("keystore.location")
-        .map(
-            store ->
-                trust.withKeyStore(Path.of(store), password, ssl("key.password").orElse(password)))
+        .map(store ->
+            trust.withKeyStore(Path.of(store), password, ssl("key.password").orElse(password)))
         .orElse(trust);
   }
 

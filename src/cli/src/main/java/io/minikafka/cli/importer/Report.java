@@ -273,9 +273,8 @@ final class Report {
       }
     }
     Table table = new Table("TOPIC", "PARTITIONS", "RECORDS", "LAG");
-    rows.forEach(
-        (topic, row) ->
-            table.row(topic, row.partitions, row.records, Formats.orDash(row.lag >= 0, row.lag)));
+    rows.forEach((topic, row) ->
+        table.row(topic, row.partitions, row.records, Formats.orDash(row.lag >= 0, row.lag)));
     table.print(out);
     out.println(
         "%s; %s; %s"
@@ -305,12 +304,11 @@ final class Report {
     schemaProblems.forEach(
         problem -> new JsonObject().put("finding", "schema").put("problem", problem).print());
     var summary = new JsonObject();
-    schemas.ifPresent(
-        counts ->
-            summary
-                .put("schemaCount", counts.onSource)
-                .put("copiedSchemaCount", counts.copied)
-                .put("missingSchemaCount", counts.missing));
+    schemas.ifPresent(counts ->
+        summary
+            .put("schemaCount", counts.onSource)
+            .put("copiedSchemaCount", counts.copied)
+            .put("missingSchemaCount", counts.missing));
     summary
         .put("recordCount", records)
         .put("sizeBytes", bytes)

@@ -49,14 +49,13 @@ final class SchemaDifferences {
     for (SchemaVersion original : VersionKey.withReferences(originals.values(), originals)) {
       compare(original);
     }
-    copies.forEach(
-        (key, copy) -> {
-          if (!copy.getDeleted()
-              && source.configs.containsKey(key.subject())
-              && !originals.containsKey(key)) {
-            compareExtra(key, copy.getId());
-          }
-        });
+    copies.forEach((key, copy) -> {
+      if (!copy.getDeleted()
+          && source.configs.containsKey(key.subject())
+          && !originals.containsKey(key)) {
+        compareExtra(key, copy.getId());
+      }
+    });
     for (var config : source.configs.entrySet()) {
       compareConfig(config.getKey(), config.getValue());
     }

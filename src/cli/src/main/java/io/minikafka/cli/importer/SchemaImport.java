@@ -139,11 +139,10 @@ final class SchemaImport implements Closeable {
     differences
         .toConfigure
         .keySet()
-        .forEach(
-            subject ->
-                report.failSchemas(
-                    "the configs of %s differ"
-                        .formatted(subject.isEmpty() ? "the registry" : subject)));
+        .forEach(subject ->
+            report.failSchemas(
+                "the configs of %s differ"
+                    .formatted(subject.isEmpty() ? "the registry" : subject)));
     unlessSkipped(
             Part.SCHEMA_GUIDS,
             "records that carry a GUID instead of an ID will not find",

@@ -66,12 +66,10 @@ final class SourceSchemas {
   private void dropInheritedValidation() {
     SchemaConfig defaults = configs.getOrDefault("", SchemaConfig.getDefaultInstance());
     if (defaults.hasValidateNewSchemas()) {
-      configs.replaceAll(
-          (subject, config) ->
-              !subject.isEmpty()
-                      && config.getValidateNewSchemas() == defaults.getValidateNewSchemas()
-                  ? config.toBuilder().clearValidateNewSchemas().build()
-                  : config);
+      configs.replaceAll((subject, config) ->
+          !subject.isEmpty() && config.getValidateNewSchemas() == defaults.getValidateNewSchemas()
+              ? config.toBuilder().clearValidateNewSchemas().build()
+              : config);
     }
   }
 
@@ -143,12 +141,11 @@ final class SourceSchemas {
       config.setMode("READONLY");
     }
     configs.put(subject, config.build());
-    found.forEachEntry(
-        (name, value) -> {
-          if (!COPIED_CONFIGS.contains(name) && hasEffect(value)) {
-            rules.add("%s of %s".formatted(name, subject.isEmpty() ? "the registry" : subject));
-          }
-        });
+    found.forEachEntry((name, value) -> {
+      if (!COPIED_CONFIGS.contains(name) && hasEffect(value)) {
+        rules.add("%s of %s".formatted(name, subject.isEmpty() ? "the registry" : subject));
+      }
+    });
   }
 
   private void readVersions(String subject, String path) throws IOException {

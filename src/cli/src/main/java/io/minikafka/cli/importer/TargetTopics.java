@@ -124,9 +124,8 @@ final class TargetTopics {
 
   private void configure(Map<String, Applied> changed) throws IOException {
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-    changed.forEach(
-        (topic, wanted) ->
-            changes.put(TopicConfig.resource(topic), TopicConfig.operations(wanted.config)));
+    changed.forEach((topic, wanted) ->
+        changes.put(TopicConfig.resource(topic), TopicConfig.operations(wanted.config)));
     var options = new AlterConfigsOptions().validateOnly(dryRun);
     for (var result :
         target.admin().incrementalAlterConfigs(changes, options).values().entrySet()) {

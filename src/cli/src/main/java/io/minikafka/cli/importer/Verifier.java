@@ -43,9 +43,8 @@ final class Verifier {
     offsetsLeft = 0;
     sides
         .extents(sides.source, Sides.partitions(all.values()))
-        .forEach(
-            (partition, extent) ->
-                offsetsLeft += ends.containsKey(partition) ? 0 : extent.end() - extent.start());
+        .forEach((partition, extent) ->
+            offsetsLeft += ends.containsKey(partition) ? 0 : extent.end() - extent.start());
     SizeRetention retention = new SizeRetention(sides.target);
     for (Topic topic : all.values()) {
       if (!topics.contains(topic.name())) {

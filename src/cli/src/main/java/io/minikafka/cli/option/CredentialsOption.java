@@ -114,11 +114,10 @@ public final class CredentialsOption {
       throw new UncheckedIOException(e);
     }
     return prompt("Password for " + user)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no password for user '%s': set --password-file or MINIKAFKA_PASSWORD"
-                        .formatted(user)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no password for user '%s': set --password-file or MINIKAFKA_PASSWORD"
+                    .formatted(user)));
   }
 
   /** Reads a password without echo; empty without a terminal. */

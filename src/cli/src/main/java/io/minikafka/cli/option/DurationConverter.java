@@ -13,12 +13,10 @@ public final class DurationConverter implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {
     return Units.duration(text.matches("\\d{1,9}(\\.\\d+)?") ? text + "s" : text)
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "'%s' is not a duration; use seconds (10, 2.5), units (500ms, 90s,"
-                            .formatted(text)
-                        + " 1h30m, 7d) or ISO 8601 (PT1H)"));
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "'%s' is not a duration; use seconds (10, 2.5), units (500ms, 90s,".formatted(text)
+                    + " 1h30m, 7d) or ISO 8601 (PT1H)"));
   }
 
   public static String inWords(Duration duration) {

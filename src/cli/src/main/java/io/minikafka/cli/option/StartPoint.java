@@ -57,11 +57,10 @@ public sealed interface StartPoint {
       }
       return TimeConverter.read(text)
           .map(time -> new Time(time.toEpochMilli()))
-          .orElseThrow(
-              () ->
-                  new TypeConversionException(
-                      "'%s' is neither beginning, end, an offset, -N for the newest N, nor a time; %s"
-                          .formatted(text, TimeConverter.ACCEPTED)));
+          .orElseThrow(() ->
+              new TypeConversionException(
+                  "'%s' is neither beginning, end, an offset, -N for the newest N, nor a time; %s"
+                      .formatted(text, TimeConverter.ACCEPTED)));
     }
   }
 }

@@ -60,11 +60,10 @@ final class SchemaOptions {
   /** Another broker's registry would give wrong ids, so the port is never guessed from --broker. */
   Optional<ServerAddress> admin(BrokerOption broker) {
     return Optional.ofNullable(admin)
-        .or(
-            () ->
-                broker.address.equals(new ServerAddress("localhost", 9092))
-                    ? Optional.of(new ServerAddress("localhost", 8080))
-                    : Optional.empty());
+        .or(() ->
+            broker.address.equals(new ServerAddress("localhost", 9092))
+                ? Optional.of(new ServerAddress("localhost", 8080))
+                : Optional.empty());
   }
 
   Optional<SchemaSelector> keySchema() {

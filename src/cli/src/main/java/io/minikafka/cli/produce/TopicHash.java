@@ -57,9 +57,8 @@ final class TopicHash {
             .findFirst()
             .orElseThrow(() -> refusal("this command does not have the hash " + keys.hash()));
     doubt(topic, keys)
-        .ifPresent(
-            doubt ->
-                err.println("warning: %s; using %s. %s".formatted(doubt, keys.hash(), ADVICE)));
+        .ifPresent(doubt ->
+            err.println("warning: %s; using %s. %s".formatted(doubt, keys.hash(), ADVICE)));
     return hash;
   }
 

@@ -58,13 +58,12 @@ final class SchemaListCommand extends AdminCommand {
 
   private static Table versionTable(List<SchemaVersion> all) {
     var table = new Table("SUBJECT", "VERSION", "ID", "STATE");
-    all.forEach(
-        one ->
-            table.row(
-                one.getSubject(),
-                one.getVersion(),
-                one.getId(),
-                one.getDeleted() ? "deleted" : "active"));
+    all.forEach(one ->
+        table.row(
+            one.getSubject(),
+            one.getVersion(),
+            one.getId(),
+            one.getDeleted() ? "deleted" : "active"));
     return table;
   }
 }

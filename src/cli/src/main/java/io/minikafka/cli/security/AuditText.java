@@ -30,12 +30,11 @@ public final class AuditText {
     }
     event
         .getDetailsMap()
-        .forEach(
-            (name, value) -> {
-              if (!name.equals("id")) {
-                parts.add(name + ": " + value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (!name.equals("id")) {
+            parts.add(name + ": " + value);
+          }
+        });
     return String.join(", ", parts);
   }
 }

@@ -27,10 +27,9 @@ final class NewPasswordOption {
     }
     String password =
         CredentialsOption.prompt("New password")
-            .orElseThrow(
-                () ->
-                    new ParameterException(
-                        command, "cannot prompt without a terminal; pass --new-password-file"));
+            .orElseThrow(() ->
+                new ParameterException(
+                    command, "cannot prompt without a terminal; pass --new-password-file"));
     if (!CredentialsOption.prompt("Repeat it").equals(Optional.of(password))) {
       throw new IOException("no changes made: the passwords differ");
     }

@@ -30,14 +30,13 @@ final class QuotaDeleteCommand extends QuotaChangeCommand {
       return true;
     }
     shown = current();
-    shown.ifPresent(
-        quota ->
-            out()
-                .println(
-                    "would remove: produce %s, fetch %s"
-                        .formatted(
-                            QuotaListCommand.rate(quota.getProduceBytesPerSecond()),
-                            QuotaListCommand.rate(quota.getFetchBytesPerSecond()))));
+    shown.ifPresent(quota ->
+        out()
+            .println(
+                "would remove: produce %s, fetch %s"
+                    .formatted(
+                        QuotaListCommand.rate(quota.getProduceBytesPerSecond()),
+                        QuotaListCommand.rate(quota.getFetchBytesPerSecond()))));
     return consent.isGiven(
         spec, isDefault ? "delete the default quota" : "delete the quota of " + user);
   }

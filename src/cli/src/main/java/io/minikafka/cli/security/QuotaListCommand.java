@@ -54,12 +54,11 @@ final class QuotaListCommand extends AdminCommand {
 
   private static Table table(List<Quota> quotas) {
     Table table = new Table("USER", "PRODUCE", "FETCH");
-    quotas.forEach(
-        quota ->
-            table.row(
-                quota.getIsDefault() ? DEFAULT : quota.getUser(),
-                rate(quota.getProduceBytesPerSecond()),
-                rate(quota.getFetchBytesPerSecond())));
+    quotas.forEach(quota ->
+        table.row(
+            quota.getIsDefault() ? DEFAULT : quota.getUser(),
+            rate(quota.getProduceBytesPerSecond()),
+            rate(quota.getFetchBytesPerSecond())));
     return table;
   }
 }

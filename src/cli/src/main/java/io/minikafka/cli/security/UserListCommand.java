@@ -37,13 +37,12 @@ final class UserListCommand extends AdminCommand {
 
   private static Table table(List<User> users) {
     Table table = new Table("USER", "SUPERUSER", "MECHANISMS", "GROUPS");
-    users.forEach(
-        user ->
-            table.row(
-                user.getName(),
-                user.getSuperuser() ? "yes" : "no",
-                String.join(",", user.getMechanismsList()),
-                user.getGroupsCount() == 0 ? "-" : String.join(",", user.getGroupsList())));
+    users.forEach(user ->
+        table.row(
+            user.getName(),
+            user.getSuperuser() ? "yes" : "no",
+            String.join(",", user.getMechanismsList()),
+            user.getGroupsCount() == 0 ? "-" : String.join(",", user.getGroupsList())));
     return table;
   }
 }

@@ -101,16 +101,15 @@ public final class OffsetsCommand extends BaseCommand {
       Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
       rows =
           partitions.stream()
-              .map(
-                  partition ->
-                      new Row(
-                          partition.partition(),
-                          starts.getOrDefault(partition, 0L),
-                          ends.getOrDefault(partition, 0L),
-                          time != null
-                              ? consumer.offsetForTime(partition, time.toEpochMilli())
-                              : OptionalLong.empty(),
-                          offset(committed.get(partition))))
+              .map(partition ->
+                  new Row(
+                      partition.partition(),
+                      starts.getOrDefault(partition, 0L),
+                      ends.getOrDefault(partition, 0L),
+                      time != null
+                          ? consumer.offsetForTime(partition, time.toEpochMilli())
+                          : OptionalLong.empty(),
+                      offset(committed.get(partition))))
               .toList();
     }
     if (output.isJson()) {

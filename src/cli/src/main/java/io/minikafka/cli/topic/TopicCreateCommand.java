@@ -64,10 +64,9 @@ final class TopicCreateCommand extends ChangeCommand {
   @Override
   public Integer call() throws IOException {
     Names.topicNameError(topic)
-        .ifPresent(
-            wrong -> {
-              throw usageError(wrong);
-            });
+        .ifPresent(wrong -> {
+          throw usageError(wrong);
+        });
     TopicServiceCreateRequest request =
         TopicServiceCreateRequest.newBuilder()
             .setName(topic)
@@ -109,17 +108,16 @@ final class TopicCreateCommand extends ChangeCommand {
         existing.getSettingsList().stream()
             .collect(Collectors.toMap(Setting::getKey, Setting::getValue));
     new TreeMap<>(wanted.getSettingsMap())
-        .forEach(
-            (key, value) -> {
-              String now = actual.get(key);
-              if (now == null) {
-                differences.add("%s does not have %s=%s".formatted(topic, key, value));
-              } else if (!canonical(key, now).equals(canonical(key, value))) {
-                differences.add(
-                    "%s has %s=%s, not %s"
-                        .formatted(topic, key, Units.format(key, now), Units.format(key, value)));
-              }
-            });
+        .forEach((key, value) -> {
+          String now = actual.get(key);
+          if (now == null) {
+            differences.add("%s does not have %s=%s".formatted(topic, key, value));
+          } else if (!canonical(key, now).equals(canonical(key, value))) {
+            differences.add(
+                "%s has %s=%s, not %s"
+                    .formatted(topic, key, Units.format(key, now), Units.format(key, value)));
+          }
+        });
     return differences;
   }
 

@@ -95,9 +95,8 @@ final class TopicDescribeCommand extends AdminCommand {
     for (Partition partition : answer.getPartitionsList()) {
       partition
           .getDamageList()
-          .forEach(
-              range ->
-                  out.println("%s: %s".formatted(name(answer, partition), Formats.damage(range))));
+          .forEach(range ->
+              out.println("%s: %s".formatted(name(answer, partition), Formats.damage(range))));
       int more = partition.getDamagedRangeCount() - partition.getDamageCount();
       if (more > 0) {
         out.println("%s: %d more corrupt ranges".formatted(name(answer, partition), more));
@@ -105,11 +104,10 @@ final class TopicDescribeCommand extends AdminCommand {
     }
     answer.getPartitionsList().stream()
         .filter(partition -> !partition.getOfflineReason().isEmpty())
-        .forEach(
-            partition ->
-                out.println(
-                    "%s is offline: %s"
-                        .formatted(name(answer, partition), partition.getOfflineReason())));
+        .forEach(partition ->
+            out.println(
+                "%s is offline: %s"
+                    .formatted(name(answer, partition), partition.getOfflineReason())));
   }
 
   private static void printSchedule(Schedule schedule, PrintWriter out) {

@@ -59,18 +59,17 @@ final class TopicPointsCommand extends AdminCommand {
 
   private static Table table(List<TopicPoint> points) {
     Table table = new Table("TOPIC", "TIME", "PARTITIONS", "OFFSETS", "STATE", "DELETED", "ID");
-    points.forEach(
-        point ->
-            table.row(
-                point.getTopic().getName(),
-                Formats.instant(point.getTime()),
-                point.getTopic().getPartitionCount(),
-                point.getOffsetCount(),
-                Formats.orDash(
-                    point.hasProblemCount(),
-                    Formats.pointState(point.getProblemCount(), point.getLacksObjects())),
-                deleted(point),
-                point.getTopic().getId()));
+    points.forEach(point ->
+        table.row(
+            point.getTopic().getName(),
+            Formats.instant(point.getTime()),
+            point.getTopic().getPartitionCount(),
+            point.getOffsetCount(),
+            Formats.orDash(
+                point.hasProblemCount(),
+                Formats.pointState(point.getProblemCount(), point.getLacksObjects())),
+            deleted(point),
+            point.getTopic().getId()));
     return table;
   }
 }

@@ -14,26 +14,26 @@ class DataLossTest {
       delimiter = '|',
       textBlock =
           """
-      retention.ms=200 | retention.ms=199 | true
-      retention.ms=200 | '' | true
-      retention.ms=50 | '' | false
-      '' | retention.ms=99 | true
-      '' | retention.ms=-1 | false
-      retention.ms=-1 | retention.ms=999999 | true
-      '' | retention.bytes=1000 | true
-      '' | retention.bytes=-5 | false
-      '' | cleanup.policy=compact | true
-      cleanup.policy=compact | '' | true
-      cleanup.policy= | '' | true
-      cleanup.policy=compact | retention.ms=-1 | false
-      cleanup.policy=compact,delete | cleanup.policy=delete,compact | false
-      cleanup.policy=compact,delete | cleanup.policy=compact | false
-      cleanup.policy=compact | cleanup.policy=compact retention.ms=1 | false
-      cleanup.policy=compact | cleanup.policy=compact delete.retention.ms=1 | true
-      cleanup.policy=compact min.compaction.lag.ms=9 | cleanup.policy=compact | true
-      deletion.protection.enable=true | '' | true
-      deletion.protection.enable=true | deletion.protection.enable=false | false
-      """)
+          retention.ms=200 | retention.ms=199 | true
+          retention.ms=200 | '' | true
+          retention.ms=50 | '' | false
+          '' | retention.ms=99 | true
+          '' | retention.ms=-1 | false
+          retention.ms=-1 | retention.ms=999999 | true
+          '' | retention.bytes=1000 | true
+          '' | retention.bytes=-5 | false
+          '' | cleanup.policy=compact | true
+          cleanup.policy=compact | '' | true
+          cleanup.policy= | '' | true
+          cleanup.policy=compact | retention.ms=-1 | false
+          cleanup.policy=compact,delete | cleanup.policy=delete,compact | false
+          cleanup.policy=compact,delete | cleanup.policy=compact | false
+          cleanup.policy=compact | cleanup.policy=compact retention.ms=1 | false
+          cleanup.policy=compact | cleanup.policy=compact delete.retention.ms=1 | true
+          cleanup.policy=compact min.compaction.lag.ms=9 | cleanup.policy=compact | true
+          deletion.protection.enable=true | '' | true
+          deletion.protection.enable=true | deletion.protection.enable=false | false
+          """)
   void comparesEffectiveValues(String before, String after, boolean deletes) {
     assertEquals(deletes, !DataLoss.between(configs(before), configs(after)).isEmpty());
   }

@@ -63,9 +63,8 @@ class TopicSectionTest {
     try (FakeAdmin broker = broker(listed)) {
       assertEquals(
           NAMES.stream()
-              .map(
-                  name ->
-                      Map.of("name", name, "partitions", 1, "config", Map.of("retention.ms", "1s")))
+              .map(name ->
+                  Map.of("name", name, "partitions", 1, "config", Map.of("retention.ms", "1s")))
               .toList(),
           new TopicSection(broker.option()).export(_ -> {}));
     }

@@ -68,11 +68,10 @@ class BucketChecksTest {
   @CsvSource({"2200, 50, YES YES", "700, 700, YES YES", "1300, 1300, YES YES latency WARNING"})
   void aBucketThatIsTooSlowForTheLeaseGetsOnlyAWarning(long putMs, long otherMs, String expected)
       throws IOException {
-    server.hook(
-        (operation, _) -> {
-          nanos.addAndGet((operation == Operation.PUT ? putMs : otherMs) * 1_000_000);
-          return Fault.NONE;
-        });
+    server.hook((operation, _) -> {
+      nanos.addAndGet((operation == Operation.PUT ? putMs : otherMs) * 1_000_000);
+      return Fault.NONE;
+    });
     assertFinds(expected);
   }
 
@@ -88,13 +87,12 @@ class BucketChecksTest {
     "PUT, missing, YES YES replace-missing WARNING"
   })
   void anIgnoredIfMatchIsNoticed(Operation from, String name, String expected) throws IOException {
-    server.hook(
-        (operation, key) -> {
-          if (operation == from && key.endsWith(name)) {
-            server.ignoreConditions();
-          }
-          return Fault.NONE;
-        });
+    server.hook((operation, key) -> {
+      if (operation == from && key.endsWith(name)) {
+        server.ignoreConditions();
+      }
+      return Fault.NONE;
+    });
     assertFinds(expected);
   }
 
@@ -118,14 +116,13 @@ class BucketChecksTest {
   @ParameterizedTest
   @CsvSource({"GET, large, ranges", "LIST, listed/, listing"})
   void wrongDataIsNoticed(Operation before, String name, String check) throws IOException {
-    server.hook(
-        (operation, key) -> {
-          if (operation == before && key.endsWith(name)) {
-            server.objects().computeIfPresent(key, (_, old) -> new byte[old.length]);
-            server.objects().remove(key + "11002/object");
-          }
-          return Fault.NONE;
-        });
+    server.hook((operation, key) -> {
+      if (operation == before && key.endsWith(name)) {
+        server.objects().computeIfPresent(key, (_, old) -> new byte[old.length]);
+        server.objects().remove(key + "11002/object");
+      }
+      return Fault.NONE;
+    });
     assertFinds("NO NO " + check + " FAILED");
   }
 
@@ -140,13 +137,12 @@ class BucketChecksTest {
 
   @Test
   void anInterruptedTestProvesNothingAndLeavesNothing() throws IOException {
-    server.hook(
-        (_, key) -> {
-          if (key.contains("listed/10500")) {
-            scratch.stop();
-          }
-          return Fault.NONE;
-        });
+    server.hook((_, key) -> {
+      if (key.contains("listed/10500")) {
+        scratch.stop();
+      }
+      return Fault.NONE;
+    });
     assertFinds("UNKNOWN UNKNOWN listing UNKNOWN");
   }
 }

@@ -116,11 +116,10 @@ final class BucketScrubStore implements ScrubStore {
         out -> {
           out.putLong(state.version).putLong(at.completedMs());
           out.putLong(at.ledger()).putLong(at.entry()).putLong(at.lastLedger());
-          state.marks.forEach(
-              (ledger, problem) -> {
-                byte[] text = problem.getBytes(UTF_8);
-                out.putLong(ledger).putInt(text.length).put(text);
-              });
+          state.marks.forEach((ledger, problem) -> {
+            byte[] text = problem.getBytes(UTF_8);
+            out.putLong(ledger).putInt(text.length).put(text);
+          });
         });
   }
 }

@@ -95,10 +95,8 @@ public final class ArchivedFiles {
           (directory, name, file) -> {
             if (lost.isIncomplete(file) || lost.wasSalvaged(file)) {
               LogFiles.baseOffset(name, LogFiles.LOG)
-                  .ifPresent(
-                      base ->
-                          partition(directory)
-                              .ifPresent(id -> segments.add(new Segment(id, base))));
+                  .ifPresent(base ->
+                      partition(directory).ifPresent(id -> segments.add(new Segment(id, base))));
             }
           });
     }
@@ -120,15 +118,14 @@ public final class ArchivedFiles {
   private void forEachFile(Predicate<String> directories, Visitor visitor) {
     synchronized (tree) {
       tree.names()
-          .forEachDirectory(
-              (path, directory) -> {
-                int count = directories.test(path) ? directory.nodes.size() : 0;
-                for (int i = 0; i < count; i++) {
-                  if (directory.nodes.get(i) instanceof FileNode file) {
-                    visitor.visit(path, directory.names.get(i), file);
-                  }
-                }
-              });
+          .forEachDirectory((path, directory) -> {
+            int count = directories.test(path) ? directory.nodes.size() : 0;
+            for (int i = 0; i < count; i++) {
+              if (directory.nodes.get(i) instanceof FileNode file) {
+                visitor.visit(path, directory.names.get(i), file);
+              }
+            }
+          });
     }
   }
 }

@@ -64,12 +64,11 @@ public final class FileSelector {
     synchronized (tree) {
       Set<FileNode> files = new LinkedHashSet<>();
       tree.names()
-          .forEachDirectory(
-              (_, directory) -> {
-                if (oldestSegment(directory).filter(oldestSegment).isPresent()) {
-                  addSegments(directory, withActive, files);
-                }
-              });
+          .forEachDirectory((_, directory) -> {
+            if (oldestSegment(directory).filter(oldestSegment).isPresent()) {
+              addSegments(directory, withActive, files);
+            }
+          });
       return files.stream().map(file -> new FileCopy(store, file)).toList();
     }
   }
@@ -116,12 +115,11 @@ public final class FileSelector {
       Map<Archive, FileCopy> copies =
           new TreeMap<>(
               Comparator.comparingLong(Archive::ledger).thenComparingLong(Archive::position));
-      forEachArchived(
-          (file, archive) -> {
-            if (chosen.contains(archive.ledger())) {
-              copies.put(archive, new FileCopy(store, file));
-            }
-          });
+      forEachArchived((file, archive) -> {
+        if (chosen.contains(archive.ledger())) {
+          copies.put(archive, new FileCopy(store, file));
+        }
+      });
       return List.copyOf(copies.values());
     }
   }
@@ -138,12 +136,11 @@ public final class FileSelector {
 
   private Collection<Usage> usage() {
     Map<Long, Usage> byLedger = new HashMap<>();
-    forEachArchived(
-        (file, archive) ->
-            byLedger.merge(
-                archive.ledger(),
-                new Usage(archive.ledger(), file.length, archive.ledgerBytes()),
-                Usage::plus));
+    forEachArchived((file, archive) ->
+        byLedger.merge(
+            archive.ledger(),
+            new Usage(archive.ledger(), file.length, archive.ledgerBytes()),
+            Usage::plus));
     return byLedger.values();
   }
 
@@ -175,17 +172,16 @@ public final class FileSelector {
   private void forEachArchived(BiConsumer<FileNode, Archive> visitor) {
     Set<FileNode> linked = new HashSet<>();
     tree.names()
-        .forEachDirectory(
-            (_, directory) -> {
-              for (Node node : directory.nodes) {
-                if (node instanceof FileNode file
-                    && file.archive != null
-                    && !store.lostBytes().isIncomplete(file)
-                    && (file.links == 1 || linked.add(file))) {
-                  visitor.accept(file, file.archive);
-                }
-              }
-            });
+        .forEachDirectory((_, directory) -> {
+          for (Node node : directory.nodes) {
+            if (node instanceof FileNode file
+                && file.archive != null
+                && !store.lostBytes().isIncomplete(file)
+                && (file.links == 1 || linked.add(file))) {
+              visitor.accept(file, file.archive);
+            }
+          }
+        });
   }
 
   /** The archive ledgers of deleted files that are still open. No snapshot lists them. */

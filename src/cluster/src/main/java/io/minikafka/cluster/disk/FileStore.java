@@ -136,12 +136,11 @@ public final class FileStore {
     List<String> found = new ArrayList<>();
     synchronized (tree) {
       tree.names()
-          .forEachDirectory(
-              (path, entries) -> {
-                if (Collections.binarySearch(entries.names, name) >= 0) {
-                  found.add(path);
-                }
-              });
+          .forEachDirectory((path, entries) -> {
+            if (Collections.binarySearch(entries.names, name) >= 0) {
+              found.add(path);
+            }
+          });
     }
     return found;
   }

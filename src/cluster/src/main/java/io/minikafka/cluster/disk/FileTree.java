@@ -254,14 +254,13 @@ final class FileTree {
   /** The archive ledgers that a broker reads if it replays the log to its end and serves. */
   synchronized Set<Long> neededArchives() {
     Set<Long> ledgers = new HashSet<>(changedArchives);
-    names.forEachDirectory(
-        (_, directory) -> {
-          for (Node node : directory.nodes) {
-            if (node instanceof FileNode file && file.archive != null) {
-              ledgers.add(file.archive.ledger());
-            }
-          }
-        });
+    names.forEachDirectory((_, directory) -> {
+      for (Node node : directory.nodes) {
+        if (node instanceof FileNode file && file.archive != null) {
+          ledgers.add(file.archive.ledger());
+        }
+      }
+    });
     return ledgers;
   }
 

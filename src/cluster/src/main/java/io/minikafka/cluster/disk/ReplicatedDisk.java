@@ -157,12 +157,11 @@ public final class ReplicatedDisk implements Disk, Replication {
   @Override
   public void createDirectory(Path directory) throws IOException {
     String name = relative(directory);
-    change(
-        () -> {
-          if (!(tree.find(name) instanceof Directory)) {
-            tree.changeNames(new Operation.CreateDirectory(name));
-          }
-        });
+    change(() -> {
+      if (!(tree.find(name) instanceof Directory)) {
+        tree.changeNames(new Operation.CreateDirectory(name));
+      }
+    });
   }
 
   @Override
@@ -174,12 +173,11 @@ public final class ReplicatedDisk implements Disk, Replication {
   @Override
   public void delete(Path path) throws IOException {
     String name = relative(path);
-    change(
-        () -> {
-          if (tree.find(name) != null) {
-            tree.changeNames(new Operation.Delete(name));
-          }
-        });
+    change(() -> {
+      if (tree.find(name) != null) {
+        tree.changeNames(new Operation.Delete(name));
+      }
+    });
   }
 
   @Override

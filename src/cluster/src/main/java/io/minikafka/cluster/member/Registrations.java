@@ -29,9 +29,8 @@ public final class Registrations {
   public static List<BrokerStatus> brokers(
       Map<String, NodeReport.Entry> entries, Optional<String> elected, Optional<Long> nowMs) {
     List<BrokerStatus> brokers = new ArrayList<>();
-    entries.forEach(
-        (address, entry) ->
-            brokers.add(parse(address, entry, elected.equals(Optional.of(address)), nowMs)));
+    entries.forEach((address, entry) ->
+        brokers.add(parse(address, entry, elected.equals(Optional.of(address)), nowMs)));
     brokers.sort(Comparator.comparing(BrokerStatus::role).thenComparing(BrokerStatus::address));
     return brokers;
   }

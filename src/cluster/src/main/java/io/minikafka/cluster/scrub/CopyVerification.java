@@ -70,12 +70,11 @@ final class CopyVerification implements StoredCopies.Verification {
 
   private Step outcomes(Map<Long, String> failures) {
     List<Finding> found = new ArrayList<>();
-    problems.forEach(
-        (ledger, problem) ->
-            found.add(
-                failures.containsKey(ledger)
-                    ? new Finding(ledger, Outcome.UNREPAIRED, problem + "; " + failures.get(ledger))
-                    : new Finding(ledger, Outcome.REPAIRED, problem)));
+    problems.forEach((ledger, problem) ->
+        found.add(
+            failures.containsKey(ledger)
+                ? new Finding(ledger, Outcome.UNREPAIRED, problem + "; " + failures.get(ledger))
+                : new Finding(ledger, Outcome.REPAIRED, problem)));
     return new Step(0, found, true);
   }
 }

@@ -60,24 +60,22 @@ public final class LedgerScrub implements StoredCopies {
   private void poll() {
     var _ =
         repairSoon()
-            .whenComplete(
-                (failures, _) ->
-                    pollAfter(failures == null || failures.isEmpty() ? POLL_NANOS : RETRY_NANOS));
+            .whenComplete((failures, _) ->
+                pollAfter(failures == null || failures.isEmpty() ? POLL_NANOS : RETRY_NANOS));
   }
 
   private CompletableFuture<Map<Long, String>> repairSoon() {
     CompletableFuture<Map<Long, String>> failures = new CompletableFuture<>();
-    maintenance.execute(
-        () -> {
-          try {
-            failures.complete(repair.run());
-          } catch (IOException e) {
-            failures.completeExceptionally(e);
-          } catch (RuntimeException e) {
-            failures.completeExceptionally(replica.lifecycle().fail("a ledger repair failed", e));
-            throw e;
-          }
-        });
+    maintenance.execute(() -> {
+      try {
+        failures.complete(repair.run());
+      } catch (IOException e) {
+        failures.completeExceptionally(e);
+      } catch (RuntimeException e) {
+        failures.completeExceptionally(replica.lifecycle().fail("a ledger repair failed", e));
+        throw e;
+      }
+    });
     return failures;
   }
 

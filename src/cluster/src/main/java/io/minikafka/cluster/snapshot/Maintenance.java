@@ -125,11 +125,10 @@ public final class Maintenance implements LedgerRepair.Writer {
   public void shrinkCache() throws IOException {
     if (parts.store.needsArchiving()) {
       FutureTask<@Nullable Void> archiving =
-          new FutureTask<>(
-              () -> {
-                archiveForSpace();
-                return null;
-              });
+          new FutureTask<>(() -> {
+            archiveForSpace();
+            return null;
+          });
       executor.execute(archiving);
       try {
         archiving.get();

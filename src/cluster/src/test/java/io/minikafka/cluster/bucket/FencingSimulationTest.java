@@ -161,15 +161,14 @@ class FencingSimulationTest {
       Deque<Object> inFlight = writersUploads();
       wasWindowFull |= inFlight.size() == window;
       Object batch = inFlight.peekLast();
-      uploads.add(
-          () -> {
-            // The broken writer takes this upload for its oldest, and confirms it despite a gap.
-            if (mistake == Mistake.CONFIRMS_OUT_OF_ORDER && inFlight.remove(batch)) {
-              inFlight.addFirst(batch);
-            }
-            upload.run();
-            uploaded = Math.max(uploaded, entries);
-          });
+      uploads.add(() -> {
+        // The broken writer takes this upload for its oldest, and confirms it despite a gap.
+        if (mistake == Mistake.CONFIRMS_OUT_OF_ORDER && inFlight.remove(batch)) {
+          inFlight.addFirst(batch);
+        }
+        upload.run();
+        uploaded = Math.max(uploaded, entries);
+      });
     }
 
     @SuppressWarnings("unchecked")

@@ -32,9 +32,8 @@ class LatePutTest {
 
   @Test
   void everyKindOfWriteIsSentAgain() throws Exception {
-    bucket.hook(
-        (operation, _) ->
-            operation == Operation.PUT && puts.incrementAndGet() % 2 == 1 ? hang() : Fault.NONE);
+    bucket.hook((operation, _) ->
+        operation == Operation.PUT && puts.incrementAndGet() % 2 == 1 ? hang() : Fault.NONE);
     assertTrue(storage.rootStore().compareAndSet(RootStore.ABSENT, new byte[1]));
     LedgerWriter writer = storage.ledgers().create();
     append(writer).get();
@@ -47,13 +46,12 @@ class LatePutTest {
   @Test
   void aConflictWithTheFirstAttemptLeadsToAThird() throws Exception {
     LedgerWriter writer = storage.ledgers().create();
-    bucket.hook(
-        (operation, _) ->
-            switch (operation == Operation.PUT ? puts.incrementAndGet() : 0) {
-              case 1 -> hang();
-              case 2 -> Fault.UNAVAILABLE;
-              default -> Fault.NONE;
-            });
+    bucket.hook((operation, _) ->
+        switch (operation == Operation.PUT ? puts.incrementAndGet() : 0) {
+          case 1 -> hang();
+          case 2 -> Fault.UNAVAILABLE;
+          default -> Fault.NONE;
+        });
     append(writer).get();
     assertEquals(3, puts.get());
   }
@@ -115,11 +113,10 @@ class LatePutTest {
   }
 
   private void countPutsThatTake(Duration delay) {
-    bucket.hook(
-        (_, _) -> {
-          puts.incrementAndGet();
-          return respondAfter(delay);
-        });
+    bucket.hook((_, _) -> {
+      puts.incrementAndGet();
+      return respondAfter(delay);
+    });
   }
 
   private static CompletableFuture<Void> append(LedgerWriter writer) {

@@ -82,13 +82,12 @@ public final class MemoryStorage {
   /** An independent copy, as a crash of every broker would leave it now. */
   public synchronized MemoryStorage copy() {
     MemoryStorage copy = new MemoryStorage();
-    ledgers.forEach(
-        (id, ledger) -> {
-          Ledger same = new Ledger();
-          same.entries.addAll(ledger.entries);
-          same.closed = ledger.closed;
-          copy.ledgers.put(id, same);
-        });
+    ledgers.forEach((id, ledger) -> {
+      Ledger same = new Ledger();
+      same.entries.addAll(ledger.entries);
+      same.closed = ledger.closed;
+      copy.ledgers.put(id, same);
+    });
     copy.root = root;
     copy.created = created;
     copy.usedBytes = usedBytes;

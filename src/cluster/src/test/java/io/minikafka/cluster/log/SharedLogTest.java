@@ -128,12 +128,11 @@ class SharedLogTest {
     FutureTask<Void> roll = blocked(() -> log.roll(next, LongSupplier::getAsLong));
     FutureTask<Void> later = fsync();
     assertEquals(1, client.heldAppends());
-    client.observe(
-        step -> {
-          if (step.endsWith("compareAndSet") && !storage.entries(next.id()).isEmpty()) {
-            fatal.add("written before the root record names it");
-          }
-        });
+    client.observe(step -> {
+      if (step.endsWith("compareAndSet") && !storage.entries(next.id()).isEmpty()) {
+        fatal.add("written before the root record names it");
+      }
+    });
     client.releaseAppends();
     roll.get();
     later.get();
@@ -162,11 +161,10 @@ class SharedLogTest {
   /** Starts a call on a thread of its own, and returns once it waits. */
   static FutureTask<Void> blocked(Blocking call) throws InterruptedException {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              call.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          call.run();
+          return null;
+        });
     Thread thread = Thread.ofPlatform().daemon().start(task);
     long deadline = System.nanoTime() + SECONDS.toNanos(20);
     while (thread.getState() != Thread.State.WAITING) {

@@ -39,12 +39,11 @@ public final class ProcessOutput {
 
   /** On another thread, because the queue's own would wait for itself. */
   private static void report(long lines) {
-    Thread.startVirtualThread(
-        () ->
-            System.getLogger(ProcessOutput.class.getName())
-                .log(
-                    Level.WARNING,
-                    "Dropped " + lines + " lines of this log while its output stalled or failed"));
+    Thread.startVirtualThread(() ->
+        System.getLogger(ProcessOutput.class.getName())
+            .log(
+                Level.WARNING,
+                "Dropped " + lines + " lines of this log while its output stalled or failed"));
   }
 
   /**

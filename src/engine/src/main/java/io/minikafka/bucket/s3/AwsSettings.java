@@ -122,11 +122,10 @@ final class AwsSettings extends Environment {
     Optional<Path> file =
         variable(variable)
             .map(Environment::path)
-            .or(
-                () ->
-                    variable("HOME")
-                        .map(home -> Path.of(home, ".aws", defaultName))
-                        .filter(Files::isReadable));
+            .or(() ->
+                variable("HOME")
+                    .map(home -> Path.of(home, ".aws", defaultName))
+                    .filter(Files::isReadable));
     if (file.isEmpty()) {
       return false;
     }

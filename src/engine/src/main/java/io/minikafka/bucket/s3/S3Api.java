@@ -109,26 +109,24 @@ public final class S3Api implements StorageApi<Keys> {
     request.headers().forEach(unsigned::putHeader);
     SdkHttpRequest signed =
         signer
-            .sign(
-                signing ->
-                    signing
-                        .identity(keys.identity())
-                        .request(unsigned.build())
-                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
-                        .putProperty(AwsV4HttpSigner.REGION_NAME, endpoint.region())
-                        .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, clock)
-                        .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
-                        .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)
-                        .putProperty(AwsV4HttpSigner.PAYLOAD_SIGNING_ENABLED, false))
+            .sign(signing ->
+                signing
+                    .identity(keys.identity())
+                    .request(unsigned.build())
+                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                    .putProperty(AwsV4HttpSigner.REGION_NAME, endpoint.region())
+                    .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, clock)
+                    .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
+                    .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)
+                    .putProperty(AwsV4HttpSigner.PAYLOAD_SIGNING_ENABLED, false))
             .request();
     Map<String, String> headers = new HashMap<>();
-    signed.forEachHeader(
-        (name, values) -> {
-          // The client sets it, to the same value.
-          if (!name.equalsIgnoreCase("Host")) {
-            headers.put(name, String.join(",", values));
-          }
-        });
+    signed.forEachHeader((name, values) -> {
+      // The client sets it, to the same value.
+      if (!name.equalsIgnoreCase("Host")) {
+        headers.put(name, String.join(",", values));
+      }
+    });
     return new Request(request.method(), request.uri(), headers);
   }
 

@@ -47,9 +47,8 @@ final class WebIdentity {
     this.role =
         settings
             .get(ROLE)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(TOKEN_FILE + " is set, but " + ROLE + " is not"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(TOKEN_FILE + " is set, but " + ROLE + " is not"));
     this.session = settings.get("AWS_ROLE_SESSION_NAME").orElse("minikafka");
     readToken();
   }

@@ -196,13 +196,12 @@ final class ResetRules {
     group
         .offsets
         .resets()
-        .forEach(
-            (partition, reset) ->
-                undone.add(
-                    new UndoneOffset(
-                        partition,
-                        reset.offset(),
-                        reset.previous().filter(CommittedOffset::isPosition))));
+        .forEach((partition, reset) ->
+            undone.add(
+                new UndoneOffset(
+                    partition,
+                    reset.offset(),
+                    reset.previous().filter(CommittedOffset::isPosition))));
     long resetAtMs = resetAtMs(group);
     long generation = generationAfter(group, 1);
     boolean deleted = deletesGroup(group);
@@ -251,13 +250,10 @@ final class ResetRules {
       Optional<Refused> refusal =
           reset
               .previous()
-              .flatMap(
-                  commit ->
-                      checkLogEnd(partition, commit.offset(), undo.ends())
-                          .or(
-                              () ->
-                                  offsets.offline(
-                                      group.name, partition, commit.offset(), undo.ends())));
+              .flatMap(commit ->
+                  checkLogEnd(partition, commit.offset(), undo.ends())
+                      .or(() ->
+                          offsets.offline(group.name, partition, commit.offset(), undo.ends())));
       if (refusal.isPresent()) {
         return refusal;
       }
@@ -309,9 +305,8 @@ final class ResetRules {
 
   private static String describe(Optional<CommittedOffset> commit) {
     return commit
-        .map(
-            one ->
-                "at " + one.offset() + (one.deliveries().isEmpty() ? "" : " with later deliveries"))
+        .map(one ->
+            "at " + one.offset() + (one.deliveries().isEmpty() ? "" : " with later deliveries"))
         .orElse("not committed");
   }
 

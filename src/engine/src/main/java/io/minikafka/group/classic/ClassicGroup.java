@@ -231,9 +231,8 @@ final class ClassicGroup extends Group {
     }
     return (int)
         membership.members().stream()
-            .flatMap(
-                member ->
-                    assigned(member).stream().filter(id -> !member.id().equals(before.get(id))))
+            .flatMap(member ->
+                assigned(member).stream().filter(id -> !member.id().equals(before.get(id))))
             .count();
   }
 

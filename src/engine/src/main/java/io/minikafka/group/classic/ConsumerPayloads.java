@@ -75,21 +75,19 @@ public final class ConsumerPayloads {
     Map<String, Set<Integer>> byTopic = new TreeMap<>();
     partitions.stream()
         .filter(view::hasPartition)
-        .forEach(
-            id ->
-                byTopic.computeIfAbsent(view.nameOf(id), _ -> new TreeSet<>()).add(id.partition()));
+        .forEach(id ->
+            byTopic.computeIfAbsent(view.nameOf(id), _ -> new TreeSet<>()).add(id.partition()));
     int size = Short.BYTES + 2 * Integer.BYTES;
     for (var topic : byTopic.entrySet()) {
       // Topic names are ASCII.
       size += Short.BYTES + topic.getKey().length() + Integer.BYTES * (1 + topic.getValue().size());
     }
     ByteBuffer out = ByteBuffer.allocate(size).putShort((short) 0).putInt(byTopic.size());
-    byTopic.forEach(
-        (topic, indexes) -> {
-          out.putShort((short) topic.length()).put(topic.getBytes(StandardCharsets.US_ASCII));
-          out.putInt(indexes.size());
-          indexes.forEach(out::putInt);
-        });
+    byTopic.forEach((topic, indexes) -> {
+      out.putShort((short) topic.length()).put(topic.getBytes(StandardCharsets.US_ASCII));
+      out.putInt(indexes.size());
+      indexes.forEach(out::putInt);
+    });
     return Bytes.of(out.putInt(-1).array()); // No user data.
   }
 

@@ -221,9 +221,8 @@ final class ConsumerGroup extends Group implements ClassicMemberHost {
   private int assign() {
     var subscribers =
         membership.members().stream()
-            .map(
-                member ->
-                    new Assignor.Subscriber(member.stableId(), member.subscription().topics()))
+            .map(member ->
+                new Assignor.Subscriber(member.stableId(), member.subscription().topics()))
             .sorted(Comparator.comparing(Assignor.Subscriber::stableId))
             .toList();
     Map<PartitionId, String> holders = membership.holders();

@@ -141,9 +141,8 @@ final class ConsumerMembership {
 
   boolean isStable(int groupEpoch) {
     return members().stream()
-        .allMatch(
-            member ->
-                (member.epoch() == groupEpoch || member.isAway()) && hasReachedTarget(member));
+        .allMatch(member ->
+            (member.epoch() == groupEpoch || member.isAway()) && hasReachedTarget(member));
   }
 
   /** Makes each member's next heartbeat match its regex again, with that caller's permissions. */
@@ -174,9 +173,8 @@ final class ConsumerMembership {
 
   long nextDeadlineMs() {
     return sessions.values().stream()
-        .mapToLong(
-            session ->
-                Math.min(session.sessionEndMs, Math.min(session.revokeByMs, session.rejoinByMs)))
+        .mapToLong(session ->
+            Math.min(session.sessionEndMs, Math.min(session.revokeByMs, session.rejoinByMs)))
         .min()
         .orElse(Long.MAX_VALUE);
   }

@@ -162,9 +162,8 @@ final class NativeMember extends Timed {
   MemberView describe(long nowMs) {
     List<OwnedView> views =
         owned.values().stream()
-            .map(
-                holding ->
-                    new OwnedView(holding.partition, holding.grant, holding.timeToRelease(nowMs)))
+            .map(holding ->
+                new OwnedView(holding.partition, holding.grant, holding.timeToRelease(nowMs)))
             .toList();
     List<PartitionId> pending =
         target.stream().filter(partition -> !owned.containsKey(partition)).toList();

@@ -302,9 +302,8 @@ final class Rebalancer {
         owned.add(grant == null ? one : new Owned(one.partition(), grant));
       }
       context.write(member.saved.owning(owned));
-      grants.forEach(
-          (partition, grant) ->
-              context.tell(new GroupNews.Granted(group.name, partition, member.id(), grant)));
+      grants.forEach((partition, grant) ->
+          context.tell(new GroupNews.Granted(group.name, partition, member.id(), grant)));
       member.listChanged = true;
       group.touched.add(member);
     }

@@ -27,12 +27,11 @@ final class TopicRules {
         subscribed.addAll(member.saved.topics());
       }
     }
-    changes.forEach(
-        (topic, change) -> {
-          if (subscribed.contains(topic)) {
-            context.begin(group).reasons.add(change);
-          }
-        });
+    changes.forEach((topic, change) -> {
+      if (subscribed.contains(topic)) {
+        context.begin(group).reasons.add(change);
+      }
+    });
     reserveOrEvict(group);
   }
 

@@ -72,13 +72,12 @@ final class HeartbeatRules {
     var join =
         new Heartbeat(member, Heartbeat.JOIN, null, ShareMember.HTTP_CLIENT, "", List.of(topic));
     return Checks.groupName(table, name)
-        .or(
-            () ->
-                on(join) instanceof ShareResponse.Failed failed
-                    ? Checks.refuse(
-                        isOtherKind() ? BrokerError.NOT_POSSIBLE : BrokerError.LIMIT_REACHED,
-                        failed.message())
-                    : Optional.empty());
+        .or(() ->
+            on(join) instanceof ShareResponse.Failed failed
+                ? Checks.refuse(
+                    isOtherKind() ? BrokerError.NOT_POSSIBLE : BrokerError.LIMIT_REACHED,
+                    failed.message())
+                : Optional.empty());
   }
 
   ShareResponse create() {

@@ -34,13 +34,12 @@ public record PartitionFailures(PartitionId partition, List<FailedRange> ranges,
         .collect(
             Collectors.groupingBy(
                 page -> page.key().partition(), LinkedHashMap::new, Collectors.toList()))
-        .forEach(
-            (partition, own) -> {
-              CommittedOffset commit = commits.get(partition);
-              if (commit != null) {
-                all.add(of(partition, own, commit));
-              }
-            });
+        .forEach((partition, own) -> {
+          CommittedOffset commit = commits.get(partition);
+          if (commit != null) {
+            all.add(of(partition, own, commit));
+          }
+        });
     return all;
   }
 

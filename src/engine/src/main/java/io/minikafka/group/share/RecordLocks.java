@@ -89,9 +89,8 @@ final class RecordLocks extends Timed {
 
   Map<PartitionId, Long> counts() {
     Map<PartitionId, Long> counts = new HashMap<>();
-    byPartition.forEach(
-        (id, ranges) ->
-            counts.put(id, ranges.stream().mapToLong(one -> one.end - one.first).sum()));
+    byPartition.forEach((id, ranges) ->
+        counts.put(id, ranges.stream().mapToLong(one -> one.end - one.first).sum()));
     return counts;
   }
 
@@ -110,11 +109,10 @@ final class RecordLocks extends Timed {
   }
 
   private void replace(UnaryOperator<Lock> change) {
-    byPartition.replaceAll(
-        (_, ranges) ->
-            ranges.stream()
-                .map(one -> new LockedRange(one.first, one.end, change.apply(one.lock)))
-                .toList());
+    byPartition.replaceAll((_, ranges) ->
+        ranges.stream()
+            .map(one -> new LockedRange(one.first, one.end, change.apply(one.lock)))
+            .toList());
   }
 
   @Override
@@ -133,11 +131,10 @@ final class RecordLocks extends Timed {
     // A lock's timeout counts from when the records were sent. If the broker delayed the response,
     // extend the lock, provided that its member is still in the group.
     int lockMs = context.table.config(group.name).shareLockMs();
-    replace(
-        lock ->
-            lock.deadlineMs <= context.nowMs && group.member(lock.worker.member()) != null
-                ? lock.until(lock.send.lockStartMs(context.nowMs) + lockMs)
-                : lock);
+    replace(lock ->
+        lock.deadlineMs <= context.nowMs && group.member(lock.worker.member()) != null
+            ? lock.until(lock.send.lockStartMs(context.nowMs) + lockMs)
+            : lock);
     new DeliveryRules(context, group).release(lock -> lock.deadlineMs <= context.nowMs);
     deadlines.watch(this);
   }

@@ -52,12 +52,11 @@ final class RedriveRules {
     var delivery = new DeliveryRules(context, group);
     request
         .records()
-        .forEach(
-            (id, ranges) ->
-                delivery.change(
-                    id,
-                    partition ->
-                        ranges.forEach(range -> partition.reopen(range.first(), range.end()))));
+        .forEach((id, ranges) ->
+            delivery.change(
+                id,
+                partition ->
+                    ranges.forEach(range -> partition.reopen(range.first(), range.end()))));
     return new GroupResult.Done();
   }
 

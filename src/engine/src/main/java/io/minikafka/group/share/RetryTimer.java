@@ -34,12 +34,11 @@ final class RetryTimer extends Timed {
   @Override
   protected void expire(EventContext context) {
     context.begin(group);
-    dueAtMs.forEach(
-        (partition, atMs) -> {
-          if (atMs <= context.nowMs) {
-            group.changed.add(partition);
-          }
-        });
+    dueAtMs.forEach((partition, atMs) -> {
+      if (atMs <= context.nowMs) {
+        group.changed.add(partition);
+      }
+    });
     dueAtMs.values().removeIf(atMs -> atMs <= context.nowMs);
     nextMs = dueAtMs.values().stream().reduce(Long.MAX_VALUE, Math::min);
     context.table.deadlines.watch(this);

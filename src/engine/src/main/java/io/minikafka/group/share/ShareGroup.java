@@ -163,12 +163,11 @@ final class ShareGroup extends Group {
         .filter(changes::containsKey)
         .findFirst()
         .map(changes::get)
-        .ifPresent(
-            reason -> {
-              nextEpoch(context, reason);
-              // These workers get no assignment. They look up their topic for each fetch.
-              new DeliveryRules(context, this).stopWaiting(Worker::hasToken);
-            });
+        .ifPresent(reason -> {
+          nextEpoch(context, reason);
+          // These workers get no assignment. They look up their topic for each fetch.
+          new DeliveryRules(context, this).stopWaiting(Worker::hasToken);
+        });
   }
 
   /**

@@ -179,13 +179,12 @@ final class SharePartition {
 
   /** Releases the matching locks. If the records were never sent, their delivery does not count. */
   void release(Predicate<Lock> which) {
-    states.replaceAll(
-        (_, old) -> {
-          if (old.lock == null || !which.test(old.lock)) {
-            return old;
-          }
-          return old.lock.send().isSent() ? released(old) : new State(old.count - 1, null);
-        });
+    states.replaceAll((_, old) -> {
+      if (old.lock == null || !which.test(old.lock)) {
+        return old;
+      }
+      return old.lock.send().isSent() ? released(old) : new State(old.count - 1, null);
+    });
   }
 
   /** Unlocks the worker's records that the response left out. Their delivery does not count. */

@@ -52,16 +52,14 @@ public enum ShareProtocol implements GroupProtocol {
     return groups
         .findAll(ShareGroup.class)
         .filter(group -> !groups.config(group.name).deadLetterTopic().isEmpty())
-        .flatMap(
-            group ->
-                group.offsets.fetchAll().stream()
-                    .map(
-                        one ->
-                            new Failures(
-                                group.name,
-                                groups.config(group.name),
-                                one.partition(),
-                                one.commit().orElseThrow())))
+        .flatMap(group ->
+            group.offsets.fetchAll().stream()
+                .map(one ->
+                    new Failures(
+                        group.name,
+                        groups.config(group.name),
+                        one.partition(),
+                        one.commit().orElseThrow())))
         .filter(failures -> failures.count() > 0)
         .toList();
   }

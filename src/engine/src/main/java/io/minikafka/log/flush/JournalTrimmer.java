@@ -197,13 +197,12 @@ final class JournalTrimmer {
           context.schedule(delayMs, this);
           return;
         }
-        attempt(
-            () -> {
-              // The frames may be the only evidence of their logs' durable offsets.
-              context.checkpoints().writeDurably();
-              journal.trim(endSequence);
-              olderBytes = 0;
-            });
+        attempt(() -> {
+          // The frames may be the only evidence of their logs' durable offsets.
+          context.checkpoints().writeDurably();
+          journal.trim(endSequence);
+          olderBytes = 0;
+        });
       }
       if (retry && isRunning()) {
         context.schedule(RETRY_MS, this);

@@ -163,12 +163,11 @@ public final class ProducerRegistry {
     inUse = true;
     Map<ProducerStates, ProducerStates.Snapshot> taken = new HashMap<>();
     List<Entry> content = new ArrayList<>();
-    partitions.forEach(
-        (id, states) -> {
-          ProducerStates.Snapshot snapshot = states.snapshot();
-          taken.put(states, snapshot);
-          content.add(new Entry(id, snapshot.end(), snapshot.producers()));
-        });
+    partitions.forEach((id, states) -> {
+      ProducerStates.Snapshot snapshot = states.snapshot();
+      taken.put(states, snapshot);
+      content.add(new Entry(id, snapshot.end(), snapshot.producers()));
+    });
     try {
       file.write(content);
     } catch (FsyncFailedException e) {
@@ -186,22 +185,20 @@ public final class ProducerRegistry {
   }
 
   public void forgetTopics(Predicate<UUID> deleted) {
-    partitions.forEach(
-        (id, states) -> {
-          if (deleted.test(id.topicId())) {
-            partitions.remove(id);
-            states.removeIf(_ -> true);
-          }
-        });
+    partitions.forEach((id, states) -> {
+      if (deleted.test(id.topicId())) {
+        partitions.remove(id);
+        states.removeIf(_ -> true);
+      }
+    });
   }
 
   /** Called periodically. */
   public void expire(long nowMs, EngineObserver observer) {
     if (evictedActive.getAndSet(false)) {
       Map<UUID, Long> byTopic = new HashMap<>();
-      partitions.forEach(
-          (id, states) ->
-              byTopic.merge(id.topicId(), (long) states.snapshot().producers().size(), Long::sum));
+      partitions.forEach((id, states) ->
+          byTopic.merge(id.topicId(), (long) states.snapshot().producers().size(), Long::sum));
       byTopic.entrySet().stream()
           .max(Map.Entry.comparingByValue())
           .ifPresent(
@@ -216,11 +213,10 @@ public final class ProducerRegistry {
       timers.after(
           0,
           () ->
-              worker.execute(
-                  () -> {
-                    evicting.set(false);
-                    evictIfFull();
-                  }));
+              worker.execute(() -> {
+                evicting.set(false);
+                evictIfFull();
+              }));
     }
     changed();
   }

@@ -237,14 +237,13 @@ public final class TransactionTracker {
         Stream.concat(ending.stream().map(Ending::transaction), open.values().stream())
             .filter(one -> one.firstOffset() < durable)
             .sorted(Comparator.comparingLong(OpenTransaction::firstOffset))
-            .map(
-                one ->
-                    new OpenTransaction(
-                        one.producerId(),
-                        one.epoch(),
-                        one.firstOffset(),
-                        one.startedMs(),
-                        Math.min(one.nextOffset(), durable)))
+            .map(one ->
+                new OpenTransaction(
+                    one.producerId(),
+                    one.epoch(),
+                    one.firstOffset(),
+                    one.startedMs(),
+                    Math.min(one.nextOffset(), durable)))
             .toList();
     return new Pending(
         new Snapshot(durable, Math.min(committedRecordsEnd, durable), unstable, chunks, inDoubt()),

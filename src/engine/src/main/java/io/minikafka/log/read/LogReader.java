@@ -62,9 +62,8 @@ public final class LogReader {
       throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return log.withCurrentState(
-            state ->
-                read(state, new Answer(state, offset, maxBytes, true), atLeastOne, limitOffset));
+        return log.withCurrentState(state ->
+            read(state, new Answer(state, offset, maxBytes, true), atLeastOne, limitOffset));
       } catch (SuspectSegmentException | BadEntryException e) {
         if (e instanceof SuspectSegmentException suspect) {
           if (suspect.inEntry) {

@@ -37,19 +37,18 @@ public final class LogTimes {
 
   /** See {@link io.minikafka.partition.PartitionStore#latestTimestamp}. */
   public TimeLookup latest(long limitOffset) throws IOException {
-    return retrying(
-        state -> {
-          long largest = Long.MIN_VALUE;
-          for (int i = state.viewCount() - 1; i >= 0; i--) {
-            LogState.View view = state.view(i);
-            if (mayReach(view, largest)) {
-              largest = Math.max(largest, largestIn(state, view, limitOffset));
-            }
-          }
-          return largest == Long.MIN_VALUE
-              ? TimeLookup.NONE
-              : firstAtOrAfter(state, largest, limitOffset);
-        });
+    return retrying(state -> {
+      long largest = Long.MIN_VALUE;
+      for (int i = state.viewCount() - 1; i >= 0; i--) {
+        LogState.View view = state.view(i);
+        if (mayReach(view, largest)) {
+          largest = Math.max(largest, largestIn(state, view, limitOffset));
+        }
+      }
+      return largest == Long.MIN_VALUE
+          ? TimeLookup.NONE
+          : firstAtOrAfter(state, largest, limitOffset);
+    });
   }
 
   /** See {@link io.minikafka.partition.PartitionStore#appendTime}. */

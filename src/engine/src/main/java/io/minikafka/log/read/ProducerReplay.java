@@ -47,11 +47,10 @@ public final class ProducerReplay {
       }
       TimeIndex times = view.segment().indexes().times();
       try (TimeScan scan = new TimeScan(log, state, view, times, times.floorByOffset(from))) {
-        scan.forEachBatch(
-            header -> {
-              log.producers().apply(header);
-              log.context().producers().evictIfFull();
-            });
+        scan.forEachBatch(header -> {
+          log.producers().apply(header);
+          log.context().producers().evictIfFull();
+        });
       }
     } catch (IOException e) {
       // An unreadable segment must not take the partition offline. Its batches count as missing, so

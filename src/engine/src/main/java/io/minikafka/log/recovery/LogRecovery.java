@@ -452,12 +452,11 @@ public final class LogRecovery {
           id,
           remote.segments(),
           sealed,
-          last.map(
-              segment ->
-                  new RecoveredLog.Active(
-                      segment.baseOffset(),
-                      segment.readableBytes(damage.in(segment.baseOffset())),
-                      segment.indexes().orElseThrow())),
+          last.map(segment ->
+              new RecoveredLog.Active(
+                  segment.baseOffset(),
+                  segment.readableBytes(damage.in(segment.baseOffset())),
+                  segment.indexes().orElseThrow())),
           Math.addExact(Math.max(epoch, remote.logEpoch()), 1),
           start(verdict),
           verdict.end(),

@@ -277,11 +277,9 @@ final class RecoveryScan {
           .filter(tail -> tail.endOffset() == left.end())
           .filter(tail -> tail.lastMarkerCrc() == left.lastMarkerCrc())
           .filter(tail -> tail.isLastOf(times.get()))
-          .map(
-              tail ->
-                  SegmentReport.unread(base, bytes, tail)
-                      .withIndexes(
-                          new SegmentIndexes(offsets.get(), times.get(), indexIntervalBytes)));
+          .map(tail ->
+              SegmentReport.unread(base, bytes, tail)
+                  .withIndexes(new SegmentIndexes(offsets.get(), times.get(), indexIntervalBytes)));
     }
   }
 

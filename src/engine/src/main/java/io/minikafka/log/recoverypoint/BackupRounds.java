@@ -148,21 +148,20 @@ final class BackupRounds {
 
   /** Writes a point that shares no object with deleted data, and drops all others. */
   void eraseHistory() throws IOException {
-    request(
-        () -> {
-          points.store();
-          points.replacePartlyUsedPacks();
-          points.replaceLostPacks();
-          points.store();
-          PointHistory history = points.history();
-          if (history.latest().problems() > 0 || lacksPartsNow()) {
-            throw new IOException(BucketBackup.HISTORY_NEEDED);
-          }
-          points.setLacksParts(false);
-          points.setHistory(history.withEntries(List.of(history.latest().lackingObjects(false))));
-          points.setHistoryBytes(0);
-          collector = newCollector();
-        });
+    request(() -> {
+      points.store();
+      points.replacePartlyUsedPacks();
+      points.replaceLostPacks();
+      points.store();
+      PointHistory history = points.history();
+      if (history.latest().problems() > 0 || lacksPartsNow()) {
+        throw new IOException(BucketBackup.HISTORY_NEEDED);
+      }
+      points.setLacksParts(false);
+      points.setHistory(history.withEntries(List.of(history.latest().lackingObjects(false))));
+      points.setHistoryBytes(0);
+      collector = newCollector();
+    });
   }
 
   /** The hourly check may be out of date. */
@@ -176,21 +175,20 @@ final class BackupRounds {
    * Stops reporting the records that the directory has lost, and the points that the bucket has.
    */
   void acceptLoss() throws IOException {
-    request(
-        () -> {
-          points.acceptLosses();
-          points.store();
-          if (points.lacksParts()) {
-            // Points that share this loss still restore other topics, or have some of its records.
-            return;
-          }
-          PointHistory history = points.history();
-          points.setHistory(
-              history.withEntries(
-                  history.entries().stream()
-                      .filter(entry -> !entry.lacksObjects() || entry.equals(history.latest()))
-                      .toList()));
-        });
+    request(() -> {
+      points.acceptLosses();
+      points.store();
+      if (points.lacksParts()) {
+        // Points that share this loss still restore other topics, or have some of its records.
+        return;
+      }
+      PointHistory history = points.history();
+      points.setHistory(
+          history.withEntries(
+              history.entries().stream()
+                  .filter(entry -> !entry.lacksObjects() || entry.equals(history.latest()))
+                  .toList()));
+    });
   }
 
   private void request(Requests.Task storePoint) throws IOException {
@@ -423,12 +421,11 @@ final class BackupRounds {
                 .orElseThrow(
                     () -> new IOException("a partition's list of remote segments is unreadable")));
     Set<UUID> foreign = new HashSet<>();
-    prefix.forEachSegment(
-        id -> {
-          if (!missing.remove(id)) {
-            foreign.add(id);
-          }
-        });
+    prefix.forEachSegment(id -> {
+      if (!missing.remove(id)) {
+        foreign.add(id);
+      }
+    });
     return new Claim(false, pointMs, foreign.size(), missing.size());
   }
 

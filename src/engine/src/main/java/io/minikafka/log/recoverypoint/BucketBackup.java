@@ -234,21 +234,20 @@ public final class BucketBackup {
     CompletableFuture<Claim> result = new CompletableFuture<>();
     dependencies
         .executor()
-        .execute(
-            () -> {
-              synchronized (rounds) {
-                try {
-                  Claim claim = rounds.previewClaim();
-                  if (!validateOnly && !claim.alreadyOwner) {
-                    rounds.claim();
-                    report("");
-                  }
-                  result.complete(claim);
-                } catch (IOException | RuntimeException e) {
-                  result.completeExceptionally(e);
-                }
+        .execute(() -> {
+          synchronized (rounds) {
+            try {
+              Claim claim = rounds.previewClaim();
+              if (!validateOnly && !claim.alreadyOwner) {
+                rounds.claim();
+                report("");
               }
-            });
+              result.complete(claim);
+            } catch (IOException | RuntimeException e) {
+              result.completeExceptionally(e);
+            }
+          }
+        });
     return result;
   }
 
@@ -333,22 +332,21 @@ public final class BucketBackup {
     waitingRequests.incrementAndGet();
     dependencies
         .executor()
-        .execute(
-            () -> {
+        .execute(() -> {
+          try {
+            synchronized (rounds) {
               try {
-                synchronized (rounds) {
-                  try {
-                    round.run();
-                  } finally {
-                    waitingRequests.decrementAndGet();
-                  }
-                  report("");
-                }
-                result.complete(null);
-              } catch (IOException | RuntimeException e) {
-                result.completeExceptionally(e);
+                round.run();
+              } finally {
+                waitingRequests.decrementAndGet();
               }
-            });
+              report("");
+            }
+            result.complete(null);
+          } catch (IOException | RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
     return result;
   }
 
@@ -447,12 +445,11 @@ public final class BucketBackup {
     report("");
     // Deletion gets some time even if uploads take all of the interval.
     long untilNanos = nowNanos + Math.max(nextNanos - nowNanos, (nowNanos - startNanos) / 4);
-    rounds.deleteUnused(
-        () ->
-            !stopping
-                && pins.get() == 0
-                && waitingRequests.get() == 0
-                && untilNanos - dependencies.timers().nanoTime() > 0);
+    rounds.deleteUnused(() ->
+        !stopping
+            && pins.get() == 0
+            && waitingRequests.get() == 0
+            && untilNanos - dependencies.timers().nanoTime() > 0);
     return nextNanos;
   }
 

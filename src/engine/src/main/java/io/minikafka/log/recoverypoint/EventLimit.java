@@ -49,9 +49,8 @@ public final class EventLimit {
   /** The kinds of event that are at their limit or near it. Any thread. */
   public static Stream<LimitUse> highUse(PointHistory history) {
     return byKind(history).stream()
-        .flatMap(
-            events ->
-                LimitUse.ifHigh((double) events.size() / MAX_EVENTS, () -> holder(family(events))));
+        .flatMap(events ->
+            LimitUse.ifHigh((double) events.size() / MAX_EVENTS, () -> holder(family(events))));
   }
 
   /** Notes which deleted topics were empty, from the index of the point before these events. */

@@ -195,20 +195,17 @@ final class FileUpload implements Closeable {
   }
 
   private long checksum(long position, int length) throws IOException {
-    return reading(
-        () -> {
-          ExtentChecksum checksum = new ExtentChecksum();
-          for (int done = 0; done < length; done += block.limit()) {
-            snapshot.read(
-                file,
-                block.clear().limit(Math.min(block.capacity(), length - done)),
-                position + done);
-            checksum.update(block.flip());
-            // In step, because a cluster keeps only the last few blocks of an archive.
-            check.advanceTo(position + done + block.limit());
-          }
-          return checksum.value();
-        });
+    return reading(() -> {
+      ExtentChecksum checksum = new ExtentChecksum();
+      for (int done = 0; done < length; done += block.limit()) {
+        snapshot.read(
+            file, block.clear().limit(Math.min(block.capacity(), length - done)), position + done);
+        checksum.update(block.flip());
+        // In step, because a cluster keeps only the last few blocks of an archive.
+        check.advanceTo(position + done + block.limit());
+      }
+      return checksum.value();
+    });
   }
 
   private <T> T reading(IoSupplier<T> read) throws IOException {

@@ -74,13 +74,12 @@ final class PointChanges {
    */
   List<LogSummary> logsToIndex() {
     return logs.stream()
-        .map(
-            log ->
-                before
-                    .partition(log.id())
-                    .filter(old -> old.durable() > log.durable() && log.sinceOpen().offline())
-                    .map(old -> log.withDurable(old.durable()))
-                    .orElse(log))
+        .map(log ->
+            before
+                .partition(log.id())
+                .filter(old -> old.durable() > log.durable() && log.sinceOpen().offline())
+                .map(old -> log.withDurable(old.durable()))
+                .orElse(log))
         .toList();
   }
 

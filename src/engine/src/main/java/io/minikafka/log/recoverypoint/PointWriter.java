@@ -265,10 +265,8 @@ final class PointWriter {
   void replaceLostPacks() throws IOException {
     Map<String, Pack> lost = new HashMap<>();
     index.allPacks().forEach(pack -> lost.put(Prefix.recoveryKey(pack.id()), pack));
-    prefix.forEachRecoveryItem(
-        item ->
-            lost.computeIfPresent(
-                item.key(), (_, pack) -> item.size() < pack.bytes() ? pack : null));
+    prefix.forEachRecoveryItem(item ->
+        lost.computeIfPresent(item.key(), (_, pack) -> item.size() < pack.bytes() ? pack : null));
     uploadAgain(id -> lost.containsKey(Prefix.recoveryKey(id)));
   }
 

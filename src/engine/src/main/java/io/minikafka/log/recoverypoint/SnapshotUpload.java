@@ -71,11 +71,10 @@ final class SnapshotUpload {
             log -> lifetimes.put(log.id().topicId(), HistoryRules.lifetimeClass(log.retention())));
     return snapshot.files().stream()
         .collect(
-            Collectors.groupingBy(
-                file ->
-                    PointIndex.segmentOwner(file.path())
-                        .map(id -> lifetimes.get(id.topicId()))
-                        .orElse(0)))
+            Collectors.groupingBy(file ->
+                PointIndex.segmentOwner(file.path())
+                    .map(id -> lifetimes.get(id.topicId()))
+                    .orElse(0)))
         .values();
   }
 }

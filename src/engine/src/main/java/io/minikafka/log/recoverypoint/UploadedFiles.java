@@ -68,14 +68,13 @@ final class UploadedFiles implements IncrementalSnapshot.Baseline {
     }
     retired.clear();
     Set<Pack> small = new HashSet<>();
-    usedBytes.forEach(
-        (pack, used) -> {
-          if (used < pack.bytes() / 4) {
-            retired.add(pack);
-          } else if (used < Pack.MAX_BYTES / 4) {
-            small.add(pack);
-          }
-        });
+    usedBytes.forEach((pack, used) -> {
+      if (used < pack.bytes() / 4) {
+        retired.add(pack);
+      } else if (used < Pack.MAX_BYTES / 4) {
+        small.add(pack);
+      }
+    });
     if (small.size() > MAX_SMALL_PACKS) {
       retired.addAll(small);
     }

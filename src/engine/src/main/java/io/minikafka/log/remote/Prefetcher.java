@@ -454,14 +454,13 @@ public final class Prefetcher {
           callbacks.add(request.scope.onDownload());
         }
       }
-      holds.forEach(
-          (range, hold) -> {
-            if (hold.client.isClosed()
-                || nowNanos - hold.reader.progressNanos >= READER_IDLE_NANOS
-                || nowNanos - hold.usedNanos >= PART_IDLE_NANOS) {
-              unhold(range);
-            }
-          });
+      holds.forEach((range, hold) -> {
+        if (hold.client.isClosed()
+            || nowNanos - hold.reader.progressNanos >= READER_IDLE_NANOS
+            || nowNanos - hold.usedNanos >= PART_IDLE_NANOS) {
+          unhold(range);
+        }
+      });
       releasePausedParts(nowNanos, callbacks);
       readers.clear();
       requests.values().forEach(request -> readers.put(request.scope.reader(), request.reader));
@@ -485,12 +484,11 @@ public final class Prefetcher {
     }
     long withoutParts = waiting.keySet().stream().filter(reader -> reader.parts == 0).count();
     long targetBytes = heldBytes - withoutParts * partBytes;
-    holds.forEach(
-        (range, hold) -> {
-          if (waiting.containsKey(hold.reader) && hold.reader.skipsItsParts(nowNanos)) {
-            unhold(range);
-          }
-        });
+    holds.forEach((range, hold) -> {
+      if (waiting.containsKey(hold.reader) && hold.reader.skipsItsParts(nowNanos)) {
+        unhold(range);
+      }
+    });
     if (heldBytes > targetBytes) {
       releaseUnusedTo(targetBytes, nowNanos);
     }

@@ -213,14 +213,13 @@ public final class LogRepair {
     try (var _ = log.locks().changeSegments();
         var _ = log.locks().changeEnd()) {
       result =
-          flusher.afterFlush(
-              () -> {
-                // Plan again, now that the locks keep the log from changing.
-                return switch (planner.plan(action, offset)) {
-                  case Outcome.Refused(RepairResult.Refused why) -> why;
-                  case Outcome.Planned(RepairPlan plan) -> replaceTail(window, plan);
-                };
-              });
+          flusher.afterFlush(() -> {
+            // Plan again, now that the locks keep the log from changing.
+            return switch (planner.plan(action, offset)) {
+              case Outcome.Refused(RepairResult.Refused why) -> why;
+              case Outcome.Planned(RepairPlan plan) -> replaceTail(window, plan);
+            };
+          });
       onNewEnd.run();
     } catch (DiskFullException | OpenFileLimitException e) {
       return noRoom(e);

@@ -172,13 +172,12 @@ final class NewEnd {
 
   private LogState publish(Optional<Last> last) {
     Optional<ActiveSegment> active =
-        last.map(
-            l -> {
-              ActiveSegment made =
-                  log.segments().active(plan.rewrittenBase(), l.file, l.check.indexes());
-              made.hotBlocks().touch(0, l.bytes);
-              return made;
-            });
+        last.map(l -> {
+          ActiveSegment made =
+              log.segments().active(plan.rewrittenBase(), l.file, l.check.indexes());
+          made.hotBlocks().touch(0, l.bytes);
+          return made;
+        });
     LogState now = log.state();
     List<SealedSegment> sealed =
         now.content().sealed().stream()

@@ -21,10 +21,9 @@ final class Sampling {
     }
     int shift = Long.SIZE - Long.numberOfLeadingZeros(values.applyAsLong(count - 1) / (limit - 1));
     return IntStream.range(0, count)
-        .filter(
-            i ->
-                i == 0
-                    || i == count - 1
-                    || (values.applyAsLong(i) >> shift) != (values.applyAsLong(i - 1) >> shift));
+        .filter(i ->
+            i == 0
+                || i == count - 1
+                || (values.applyAsLong(i) >> shift) != (values.applyAsLong(i - 1) >> shift));
   }
 }

@@ -120,22 +120,21 @@ public final class KnownDamage {
     }
     List<DamageRange> fresh = new ArrayList<>();
     AtomicBoolean narrowed = new AtomicBoolean();
-    log.changeDamage(
-        now -> {
-          fresh.clear();
-          narrowed.set(false);
-          if (!counts.test(now)) {
-            return now.damage();
-          }
-          DamageRanges left = narrowing.apply(now.damage());
-          narrowed.set(left != now.damage());
-          for (DamageRange range : found) {
-            if (now.damage().widened(List.of(range), nowMs) != now.damage()) {
-              fresh.add(range);
-            }
-          }
-          return left.widened(found, nowMs);
-        });
+    log.changeDamage(now -> {
+      fresh.clear();
+      narrowed.set(false);
+      if (!counts.test(now)) {
+        return now.damage();
+      }
+      DamageRanges left = narrowing.apply(now.damage());
+      narrowed.set(left != now.damage());
+      for (DamageRange range : found) {
+        if (now.damage().widened(List.of(range), nowMs) != now.damage()) {
+          fresh.add(range);
+        }
+      }
+      return left.widened(found, nowMs);
+    });
     for (DamageRange range : fresh) {
       log.context().observer().onDamage(log.id(), range.from(), range.to(), range.what());
     }

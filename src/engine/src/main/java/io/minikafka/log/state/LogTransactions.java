@@ -138,13 +138,11 @@ public final class LogTransactions implements TransactionIndex {
         LogState now = log.state();
         log.context()
             .reserve()
-            .runMakingRoom(
-                () ->
-                    log.forcing(
-                        () -> {
-                          files().createFlag();
-                          files().write(Snapshot.empty(now.durable()));
-                        }));
+            .runMakingRoom(() ->
+                log.forcing(() -> {
+                  files().createFlag();
+                  files().write(Snapshot.empty(now.durable()));
+                }));
         files().markKafkaFlag();
         state =
             new TransactionTracker(
@@ -186,13 +184,12 @@ public final class LogTransactions implements TransactionIndex {
 
   /** Saves a snapshot if it can. Blocks. */
   public void save() {
-    whileOpen(
-        () -> {
-          TransactionTracker now = state;
-          if (now != null && now.savedEnd() < log.state().durable()) {
-            save(now, 0);
-          }
-        });
+    whileOpen(() -> {
+      TransactionTracker now = state;
+      if (now != null && now.savedEnd() < log.state().durable()) {
+        save(now, 0);
+      }
+    });
   }
 
   private void save(TransactionTracker from, long cleanedTo) {
@@ -229,16 +226,15 @@ public final class LogTransactions implements TransactionIndex {
    * load every abort in the log's history. Blocks.
    */
   public void pruneBelow(long cleanedTo) {
-    whileOpen(
-        () -> {
-          TransactionTracker now = state;
-          if (now != null && now.hasChunkBelow(cleanedTo)) {
-            // Increment the counter before deleting chunks. A concurrent reader that still needs
-            // those chunks then sees the change, and repeats its read.
-            generation.incrementAndGet();
-            save(now, cleanedTo);
-          }
-        });
+    whileOpen(() -> {
+      TransactionTracker now = state;
+      if (now != null && now.hasChunkBelow(cleanedTo)) {
+        // Increment the counter before deleting chunks. A concurrent reader that still needs
+        // those chunks then sees the change, and repeats its read.
+        generation.incrementAndGet();
+        save(now, cleanedTo);
+      }
+    });
   }
 
   @Override
@@ -405,10 +401,9 @@ public final class LogTransactions implements TransactionIndex {
     return now == null
         ? Optional.empty()
         : now.inDoubt().stream()
-            .filter(
-                doubt ->
-                    offset < doubt.corruptFrom()
-                        && log.state().damage().at(doubt.corruptFrom()).isPresent())
+            .filter(doubt ->
+                offset < doubt.corruptFrom()
+                    && log.state().damage().at(doubt.corruptFrom()).isPresent())
             .findFirst();
   }
 

@@ -109,9 +109,8 @@ public final class RetentionHolds {
   private void countDown(long elapsedMs) {
     holds =
         holds.stream()
-            .map(
-                hold ->
-                    hold.cause() != Cause.HISTORY || historyMeasured ? hold.after(elapsedMs) : hold)
+            .map(hold ->
+                hold.cause() != Cause.HISTORY || historyMeasured ? hold.after(elapsedMs) : hold)
             .filter(hold -> hold.remainingMs() > 0)
             .toList();
   }

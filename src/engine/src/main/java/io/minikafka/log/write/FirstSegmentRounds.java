@@ -104,14 +104,13 @@ public final class FirstSegmentRounds {
     round.forEach(request -> request.segment.log().checkpoint().include());
     List<FirstSegment> created = new ArrayList<>();
     for (Request request : round) {
-      attempt(
-          () -> {
-            // Check free space first, so that no reserved disk space goes to directories for a
-            // batch that will be refused.
-            context.freeSpace().claim(request.batchBytes);
-            request.segment.createDirectory();
-            created.add(request.segment);
-          });
+      attempt(() -> {
+        // Check free space first, so that no reserved disk space goes to directories for a
+        // batch that will be refused.
+        context.freeSpace().claim(request.batchBytes);
+        request.segment.createDirectory();
+        created.add(request.segment);
+      });
     }
     return created;
   }
@@ -124,11 +123,10 @@ public final class FirstSegmentRounds {
   private List<FirstSegment> createFiles(List<FirstSegment> segments) {
     List<FirstSegment> created = new ArrayList<>();
     for (FirstSegment segment : segments) {
-      attempt(
-          () -> {
-            segment.createFile();
-            created.add(segment);
-          });
+      attempt(() -> {
+        segment.createFile();
+        created.add(segment);
+      });
     }
     return created;
   }
@@ -144,11 +142,10 @@ public final class FirstSegmentRounds {
         context.worker(),
         threads - 1,
         directory ->
-            attempt(
-                () -> {
-                  context.orderNames(directory, "new partitions");
-                  durable.add(directory);
-                }));
+            attempt(() -> {
+              context.orderNames(directory, "new partitions");
+              durable.add(directory);
+            }));
     return durable;
   }
 

@@ -113,11 +113,10 @@ class GcsBucketTest {
 
   @Test
   void anUploadThatIsCorruptedInTransitIsRejectedAndRepeated() throws IOException {
-    server.http.next.add(
-        request -> {
-          request.body()[request.body().length - 500] ^= 1;
-          return server.handle(request);
-        });
+    server.http.next.add(request -> {
+      request.body()[request.body().length - 500] ^= 1;
+      return server.handle(request);
+    });
     bucket.put("key", new byte[1000]);
     assertEquals(2, server.http.requests.get());
     assertArrayEquals(new byte[1000], bucket.get("key", 2000));
@@ -126,11 +125,10 @@ class GcsBucketTest {
   @Test
   void contentOfAnyLengthFitsBetweenTheBoundaries() throws IOException {
     AtomicInteger start = new AtomicInteger();
-    server.http.next.add(
-        request -> {
-          start.set(new String(request.body(), ISO_8859_1).indexOf("content"));
-          return server.handle(request);
-        });
+    server.http.next.add(request -> {
+      start.set(new String(request.body(), ISO_8859_1).indexOf("content"));
+      return server.handle(request);
+    });
     bucket.put("key", "content".getBytes(ISO_8859_1));
     // The closing boundary starts before, at and after the end of the first block of 64 KiB.
     for (int excess : new int[] {-100, -10, -1, 0, 1}) {
@@ -202,13 +200,12 @@ class GcsBucketTest {
             "delete", () -> bucket.delete("key"),
             "get", () -> bucket.read("key", 9),
             "list", () -> bucket.list("", true, null));
-    calls.forEach(
-        (action, call) -> {
-          server.denied.add("storage.objects." + action);
-          var e = assertFails(REFUSED, "needs storage.objects." + action, call);
-          assertTrue(e.getMessage().contains(GoogleTokenServer.ACCOUNT), e.getMessage());
-          assertFalse(e.mayBeOutage());
-        });
+    calls.forEach((action, call) -> {
+      server.denied.add("storage.objects." + action);
+      var e = assertFails(REFUSED, "needs storage.objects." + action, call);
+      assertTrue(e.getMessage().contains(GoogleTokenServer.ACCOUNT), e.getMessage());
+      assertFalse(e.mayBeOutage());
+    });
   }
 
   @ParameterizedTest

@@ -88,11 +88,10 @@ final class MockServer implements AutoCloseable {
   /** Gives this response to every further request. */
   void always(Response response) {
     next.clear();
-    next.add(
-        _ -> {
-          always(response);
-          return response;
-        });
+    next.add(_ -> {
+      always(response);
+      return response;
+    });
   }
 
   String authority() {

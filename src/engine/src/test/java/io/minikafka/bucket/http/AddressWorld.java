@@ -160,11 +160,10 @@ final class AddressWorld {
         connect(List.of(Objects.requireNonNull(attempt.trial)));
         return;
       }
-      pool.removeIf(
-          idle ->
-              MILLISECONDS.toNanos(nowMs - idle.openedMs) > maxAgeNanos
-                  || behavior(idle.address) == Behavior.REFUSES_CONNECTIONS
-                  || behavior(idle.address) == Behavior.STALLS_HANDSHAKES);
+      pool.removeIf(idle ->
+          MILLISECONDS.toNanos(nowMs - idle.openedMs) > maxAgeNanos
+              || behavior(idle.address) == Behavior.REFUSES_CONNECTIONS
+              || behavior(idle.address) == Behavior.STALLS_HANDSHAKES);
       for (Pooled idle : List.copyOf(pool)) {
         if (Objects.equals(idle.trial, attempt.trial)) {
           pool.remove(idle);

@@ -129,12 +129,11 @@ class FailingAddressTest {
   void leavesAnAddressThatTruncatesResponses() throws IOException {
     serve(TWO_ADDRESSES);
     assertWrites();
-    assertLeaves(
-        request -> {
-          request.skipBody();
-          request.write("HTTP/1.1 200 X\r\nETag: 1\r\nContent-Length: 9\r\n\r\n");
-          request.socket().close();
-        });
+    assertLeaves(request -> {
+      request.skipBody();
+      request.write("HTTP/1.1 200 X\r\nETag: 1\r\nContent-Length: 9\r\n\r\n");
+      request.socket().close();
+    });
   }
 
   @Test
@@ -244,13 +243,12 @@ class FailingAddressTest {
   void aReadOnlyPolicyCausesNoFurtherReconnects() throws Exception {
     serve(TWO_ADDRESSES);
     assertWrites();
-    awaitNoReconnects(
-        () -> {
-          servers.forEach(server -> server.handler = error(403, "AccessDenied"));
-          assertWriteFails();
-          servers.forEach(server -> server.handler = error(404, "NoSuchKey"));
-          assertTrue(assertDoesNotThrow(() -> bucket.read("key", 1)).isEmpty());
-        });
+    awaitNoReconnects(() -> {
+      servers.forEach(server -> server.handler = error(403, "AccessDenied"));
+      assertWriteFails();
+      servers.forEach(server -> server.handler = error(404, "NoSuchKey"));
+      assertTrue(assertDoesNotThrow(() -> bucket.read("key", 1)).isEmpty());
+    });
     servers.getLast().handler = Received::succeed;
     awaitSuccessfulRepetition();
   }
@@ -281,12 +279,11 @@ class FailingAddressTest {
     leaveFirstAddress(addresses);
     SocketServer first = servers.getFirst();
     first.handler = FailingAddressTest::listOrStore;
-    Poll.await(
-        () -> {
-          skippedNanos.addAndGet(AddressChoice.FORGET_NANOS);
-          assertWrites();
-          return first.received.stream().anyMatch(one -> one.head().startsWith("PUT"));
-        });
+    Poll.await(() -> {
+      skippedNanos.addAndGet(AddressChoice.FORGET_NANOS);
+      assertWrites();
+      return first.received.stream().anyMatch(one -> one.head().startsWith("PUT"));
+    });
     assertTrue(first.received.getFirst().head().startsWith("GET"));
   }
 
@@ -305,11 +302,10 @@ class FailingAddressTest {
     for (int round = 1; round <= 3; round++) {
       int rechecks = round;
       skippedNanos.addAndGet(AddressChoice.FORGET_NANOS);
-      Poll.await(
-          () -> {
-            assertWrites();
-            return first.received.size() == rechecks;
-          });
+      Poll.await(() -> {
+        assertWrites();
+        return first.received.size() == rechecks;
+      });
     }
     assertTrue(first.received.stream().allMatch(one -> one.head().startsWith("GET")));
     assertEquals(0, bucket.requests().failures(Operation.LIST));
@@ -368,14 +364,13 @@ class FailingAddressTest {
   }
 
   private void awaitNoReconnects(Runnable request) throws Exception {
-    Poll.await(
-        () -> {
-          int before = connections();
-          for (int i = 0; i < 12; i++) {
-            request.run();
-          }
-          return connections() == before;
-        });
+    Poll.await(() -> {
+      int before = connections();
+      for (int i = 0; i < 12; i++) {
+        request.run();
+      }
+      return connections() == before;
+    });
   }
 
   private int connections() {

@@ -412,16 +412,15 @@ class S3BucketTest {
 
   @Test
   void theDeadlineCoversABodyThatTrickles() {
-    server.script(
-        exchange -> {
-          String range = exchange.getRequestHeaders().getFirst("Range").replace('=', ' ');
-          begin(exchange, 206, 50_000, "a", "ETag", "1", "Content-Range", range);
-          while (!Thread.interrupted()) {
-            exchange.getResponseBody().write('a');
-            exchange.getResponseBody().flush();
-            LockSupport.parkNanos(10_000_000);
-          }
-        });
+    server.script(exchange -> {
+      String range = exchange.getRequestHeaders().getFirst("Range").replace('=', ' ');
+      begin(exchange, 206, 50_000, "a", "ETag", "1", "Content-Range", range);
+      while (!Thread.interrupted()) {
+        exchange.getResponseBody().write('a');
+        exchange.getResponseBody().flush();
+        LockSupport.parkNanos(10_000_000);
+      }
+    });
     try (Bucket hasty =
         Buckets.open(
             "s3://logs", new ClientOptions(server.environment(), Clock.systemUTC(), IMPATIENT))) {

@@ -61,111 +61,105 @@ class AssignorTest {
 
   @Test
   void everySubscribedPartitionIsAssignedToOneSubscriber() {
-    forSeeds(
-        random -> {
-          List<Subscriber> subscribers = someSubscribers(random, false);
-          for (Assignor assignor : Assignor.values()) {
-            List<List<PartitionId>> shares =
-                assignor.assign(subscribers, TOPICS, partition -> someSeat(random, subscribers));
-            Set<PartitionId> given = new HashSet<>();
-            for (int i = 0; i < shares.size(); i++) {
-              for (PartitionId partition : shares.get(i)) {
-                assertTrue(given.add(partition), "twice " + partition);
-                assertTrue(
-                    subscribers.get(i).topics().contains(TOPICS.nameOf(partition)),
-                    "unwanted " + partition);
-              }
-            }
-            int wanted =
-                TOPICS.all().stream()
-                    .filter(
-                        topic ->
-                            subscribers.stream().anyMatch(s -> s.topics().contains(topic.name())))
-                    .mapToInt(TopicView::partitions)
-                    .sum();
-            assertEquals(wanted, given.size());
+    forSeeds(random -> {
+      List<Subscriber> subscribers = someSubscribers(random, false);
+      for (Assignor assignor : Assignor.values()) {
+        List<List<PartitionId>> shares =
+            assignor.assign(subscribers, TOPICS, partition -> someSeat(random, subscribers));
+        Set<PartitionId> given = new HashSet<>();
+        for (int i = 0; i < shares.size(); i++) {
+          for (PartitionId partition : shares.get(i)) {
+            assertTrue(given.add(partition), "twice " + partition);
+            assertTrue(
+                subscribers.get(i).topics().contains(TOPICS.nameOf(partition)),
+                "unwanted " + partition);
           }
-        });
+        }
+        int wanted =
+            TOPICS.all().stream()
+                .filter(
+                    topic -> subscribers.stream().anyMatch(s -> s.topics().contains(topic.name())))
+                .mapToInt(TopicView::partitions)
+                .sum();
+        assertEquals(wanted, given.size());
+      }
+    });
   }
 
   @Test
   void sizesDifferByAtMostOneWithEqualSubscriptions() {
-    forSeeds(
-        random -> {
-          List<Subscriber> subscribers = someSubscribers(random, true);
-          for (Assignor assignor : List.of(Assignor.ROUND_ROBIN, Assignor.STICKY)) {
-            IntSummaryStatistics sizes =
-                assignor
-                    .assign(subscribers, TOPICS, partition -> someSeat(random, subscribers))
-                    .stream()
-                    .mapToInt(List::size)
-                    .summaryStatistics();
-            assertTrue(sizes.getMax() - sizes.getMin() <= 1, assignor + ": " + sizes);
-          }
-        });
+    forSeeds(random -> {
+      List<Subscriber> subscribers = someSubscribers(random, true);
+      for (Assignor assignor : List.of(Assignor.ROUND_ROBIN, Assignor.STICKY)) {
+        IntSummaryStatistics sizes =
+            assignor
+                .assign(subscribers, TOPICS, partition -> someSeat(random, subscribers))
+                .stream()
+                .mapToInt(List::size)
+                .summaryStatistics();
+        assertTrue(sizes.getMax() - sizes.getMin() <= 1, assignor + ": " + sizes);
+      }
+    });
   }
 
   /** With all wanting the same, each keeps what fits into even shares: nobody can do with less. */
   @Test
   void stickyMovesAsFewPartitionsAsPossible() {
-    forSeeds(
-        random -> {
-          List<Subscriber> subscribers = someSubscribers(random, true);
-          Map<PartitionId, String> current = new HashMap<>();
-          Map<String, Integer> sizes = new HashMap<>();
-          List<PartitionId> all = new ArrayList<>();
-          for (TopicView topic : TOPICS.all()) {
-            for (int i = 0; i < topic.partitions(); i++) {
-              all.add(new PartitionId(topic.id(), i));
-            }
-          }
-          List<String> wants = subscribers.getFirst().topics();
-          all.removeIf(partition -> !wants.contains(TOPICS.nameOf(partition)));
-          for (PartitionId partition : all) {
-            String stableId = someSeat(random, subscribers);
-            current.put(partition, stableId);
-            sizes.merge(stableId, 1, Integer::sum);
-          }
-          sizes.remove("");
-          int least = all.size() / subscribers.size();
-          int withOneMore = all.size() % subscribers.size();
-          long overLeast = sizes.values().stream().filter(size -> size > least).count();
-          long mostKept =
-              sizes.values().stream().mapToInt(size -> Math.min(size, least)).sum()
-                  + Math.min(overLeast, withOneMore);
+    forSeeds(random -> {
+      List<Subscriber> subscribers = someSubscribers(random, true);
+      Map<PartitionId, String> current = new HashMap<>();
+      Map<String, Integer> sizes = new HashMap<>();
+      List<PartitionId> all = new ArrayList<>();
+      for (TopicView topic : TOPICS.all()) {
+        for (int i = 0; i < topic.partitions(); i++) {
+          all.add(new PartitionId(topic.id(), i));
+        }
+      }
+      List<String> wants = subscribers.getFirst().topics();
+      all.removeIf(partition -> !wants.contains(TOPICS.nameOf(partition)));
+      for (PartitionId partition : all) {
+        String stableId = someSeat(random, subscribers);
+        current.put(partition, stableId);
+        sizes.merge(stableId, 1, Integer::sum);
+      }
+      sizes.remove("");
+      int least = all.size() / subscribers.size();
+      int withOneMore = all.size() % subscribers.size();
+      long overLeast = sizes.values().stream().filter(size -> size > least).count();
+      long mostKept =
+          sizes.values().stream().mapToInt(size -> Math.min(size, least)).sum()
+              + Math.min(overLeast, withOneMore);
 
-          List<List<PartitionId>> shares =
-              Assignor.STICKY.assign(
-                  subscribers, TOPICS, partition -> current.getOrDefault(partition, ""));
+      List<List<PartitionId>> shares =
+          Assignor.STICKY.assign(
+              subscribers, TOPICS, partition -> current.getOrDefault(partition, ""));
 
-          long kept = 0;
-          for (int i = 0; i < shares.size(); i++) {
-            String stableId = subscribers.get(i).stableId();
-            kept += shares.get(i).stream().filter(one -> stableId.equals(current.get(one))).count();
-          }
-          assertEquals(mostKept, kept);
-        });
+      long kept = 0;
+      for (int i = 0; i < shares.size(); i++) {
+        String stableId = subscribers.get(i).stableId();
+        kept += shares.get(i).stream().filter(one -> stableId.equals(current.get(one))).count();
+      }
+      assertEquals(mostKept, kept);
+    });
   }
 
   @Test
   void noSingleMoveImprovesTheBalanceOfSticky() {
-    forSeeds(
-        random -> {
-          List<Subscriber> subscribers = someSubscribers(random, false);
-          List<List<PartitionId>> shares =
-              Assignor.STICKY.assign(
-                  subscribers, TOPICS, partition -> someSeat(random, subscribers));
-          for (int from = 0; from < shares.size(); from++) {
-            for (PartitionId partition : shares.get(from)) {
-              for (int to = 0; to < shares.size(); to++) {
-                boolean wants = subscribers.get(to).topics().contains(TOPICS.nameOf(partition));
-                assertTrue(
-                    !wants || shares.get(from).size() - shares.get(to).size() < 2,
-                    () -> partition + " in " + shares);
-              }
-            }
+    forSeeds(random -> {
+      List<Subscriber> subscribers = someSubscribers(random, false);
+      List<List<PartitionId>> shares =
+          Assignor.STICKY.assign(subscribers, TOPICS, partition -> someSeat(random, subscribers));
+      for (int from = 0; from < shares.size(); from++) {
+        for (PartitionId partition : shares.get(from)) {
+          for (int to = 0; to < shares.size(); to++) {
+            boolean wants = subscribers.get(to).topics().contains(TOPICS.nameOf(partition));
+            assertTrue(
+                !wants || shares.get(from).size() - shares.get(to).size() < 2,
+                () -> partition + " in " + shares);
           }
-        });
+        }
+      }
+    });
   }
 
   private interface Property {
@@ -218,11 +212,10 @@ class AssignorTest {
 
   private static String said(List<List<PartitionId>> shares) {
     return shares.stream()
-        .map(
-            share ->
-                share.stream()
-                    .map(one -> TOPICS.nameOf(one) + "-" + one.partition())
-                    .collect(Collectors.joining(" ")))
+        .map(share ->
+            share.stream()
+                .map(one -> TOPICS.nameOf(one) + "-" + one.partition())
+                .collect(Collectors.joining(" ")))
         .toList()
         .toString();
   }

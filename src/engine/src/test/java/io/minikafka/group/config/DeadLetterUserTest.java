@@ -11,11 +11,10 @@ class DeadLetterUserTest {
   @Test
   void storedTextIsStable() {
     Map.of("a@b;c@::1", UserGroups.LOCAL, "a@b;c@::1;?", UserGroups.UNKNOWN)
-        .forEach(
-            (text, groups) -> {
-              var caller = new Caller(0, "a@b;c", "", "::1", groups);
-              assertEquals(text, DeadLetterUser.format(caller));
-              assertEquals(caller, DeadLetterUser.parse(text));
-            });
+        .forEach((text, groups) -> {
+          var caller = new Caller(0, "a@b;c", "", "::1", groups);
+          assertEquals(text, DeadLetterUser.format(caller));
+          assertEquals(caller, DeadLetterUser.parse(text));
+        });
   }
 }

@@ -86,14 +86,13 @@ class IncrementalSnapshotTest {
   void appendsAndRetentionContinueDuringAnUploadAndDoNotChangeThePoint() throws IOException {
     append(10);
     List<String> atTheCut = records(store);
-    bucket.hook(
-        (operation, key) -> {
-          if (operation == Operation.PUT) {
-            append(5);
-            disk.delete(bench.logFile(bench.bases().getFirst()));
-          }
-          return Fault.NONE;
-        });
+    bucket.hook((operation, key) -> {
+      if (operation == Operation.PUT) {
+        append(5);
+        disk.delete(bench.logFile(bench.bases().getFirst()));
+      }
+      return Fault.NONE;
+    });
 
     clock.advance(MINUTE);
 

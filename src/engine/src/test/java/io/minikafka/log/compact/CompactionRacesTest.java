@@ -77,16 +77,15 @@ class CompactionRacesTest {
     for (int i = 0; i < 3; i++) {
       readers.add(
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      while (!stop.get()) {
-                        readAll(log.store);
-                      }
-                    } catch (Throwable e) {
-                      failed.compareAndSet(null, e);
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  while (!stop.get()) {
+                    readAll(log.store);
+                  }
+                } catch (Throwable e) {
+                  failed.compareAndSet(null, e);
+                }
+              }));
     }
 
     int batches = 0;

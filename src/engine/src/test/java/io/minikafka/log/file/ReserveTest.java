@@ -33,25 +33,23 @@ class ReserveTest {
     AtomicBoolean appended = new AtomicBoolean();
     Thread appender =
         Thread.ofPlatform()
-            .unstarted(
-                () -> {
-                  long stamp = reserve.beginAppend();
-                  appended.set(true);
-                  reserve.endAppend(stamp);
-                });
+            .unstarted(() -> {
+              long stamp = reserve.beginAppend();
+              appended.set(true);
+              reserve.endAppend(stamp);
+            });
     List<Boolean> seen = new ArrayList<>();
 
-    reserve.runMakingRoom(
-        () -> {
-          if (disk.exists(FILE)) {
-            throw new DiskFullException("No space left on device");
-          }
-          appender.start();
-          while (appender.getState() != Thread.State.WAITING && appender.isAlive()) {
-            Thread.onSpinWait();
-          }
-          seen.add(appended.get());
-        });
+    reserve.runMakingRoom(() -> {
+      if (disk.exists(FILE)) {
+        throw new DiskFullException("No space left on device");
+      }
+      appender.start();
+      while (appender.getState() != Thread.State.WAITING && appender.isAlive()) {
+        Thread.onSpinWait();
+      }
+      seen.add(appended.get());
+    });
     appender.join();
 
     assertEquals(List.of(false), seen);

@@ -292,14 +292,13 @@ class RecoveryCorruptionTest {
                 (long) batch.position(),
                 (long) batch.end())),
         recovered.damage().ranges().stream()
-            .map(
-                r ->
-                    List.of(
-                        r.from(),
-                        r.to(),
-                        r.segmentBase(),
-                        (long) r.fromPosition(),
-                        (long) r.toPosition()))
+            .map(r ->
+                List.of(
+                    r.from(),
+                    r.to(),
+                    r.segmentBase(),
+                    (long) r.fromPosition(),
+                    (long) r.toPosition()))
             .toList());
   }
 }

@@ -52,32 +52,31 @@ class RestartDurabilityTest {
 
   @Test
   void recordsLeftByAFailedFsyncAreDurableBeforeTheNextProcessServesThem() throws IOException {
-    onManyDisks(
-        disk -> {
-          LogBench first = new LogBench(DATA, disk);
-          PartitionStore store = first.open(LogBench.segments(2000));
-          for (int i = 0; i < 3; i++) {
-            first.append(store, 4, 100);
-          }
-          store.flush(1);
-          for (int i = 0; i < 6; i++) {
-            first.append(store, 4, 100);
-          }
-          disk.failNextForce("12.log");
-          store.flush(1);
-          assertEquals(1, first.fatal.size());
-          List<String> written = LogBench.readAll(store, 0, 1000);
-          disk.processKill();
+    onManyDisks(disk -> {
+      LogBench first = new LogBench(DATA, disk);
+      PartitionStore store = first.open(LogBench.segments(2000));
+      for (int i = 0; i < 3; i++) {
+        first.append(store, 4, 100);
+      }
+      store.flush(1);
+      for (int i = 0; i < 6; i++) {
+        first.append(store, 4, 100);
+      }
+      disk.failNextForce("12.log");
+      store.flush(1);
+      assertEquals(1, first.fatal.size());
+      List<String> written = LogBench.readAll(store, 0, 1000);
+      disk.processKill();
 
-          PartitionStore served = new LogBench(DATA, disk).open(LogBench.segments(2000));
-          assertEquals(36, served.snapshot().durable());
-          disk.powerLoss();
+      PartitionStore served = new LogBench(DATA, disk).open(LogBench.segments(2000));
+      assertEquals(36, served.snapshot().durable());
+      disk.powerLoss();
 
-          PartitionStore after = new LogBench(DATA, disk).open(LogBench.segments(2000));
-          assertEquals("", after.snapshot().offline());
-          assertEquals(36, after.snapshot().end());
-          assertEquals(written, LogBench.readAll(after, 0, 1000));
-        });
+      PartitionStore after = new LogBench(DATA, disk).open(LogBench.segments(2000));
+      assertEquals("", after.snapshot().offline());
+      assertEquals(36, after.snapshot().end());
+      assertEquals(written, LogBench.readAll(after, 0, 1000));
+    });
   }
 
   @Test
@@ -106,24 +105,23 @@ class RestartDurabilityTest {
 
   @Test
   void aCheckpointWhoseFsyncFailedIsDurableBeforeTheNextProcessUsesIt() throws IOException {
-    onManyDisks(
-        disk -> {
-          disk.createDirectories(DATA);
-          CheckpointFile first = new CheckpointFile(disk, DATA);
-          first.load();
-          first.write(List.of(entry(1)), false);
-          disk.failNextForce("checkpoint.tmp");
-          assertThrows(IOException.class, () -> first.write(List.of(entry(2)), false));
-          disk.processKill();
+    onManyDisks(disk -> {
+      disk.createDirectories(DATA);
+      CheckpointFile first = new CheckpointFile(disk, DATA);
+      first.load();
+      first.write(List.of(entry(1)), false);
+      disk.failNextForce("checkpoint.tmp");
+      assertThrows(IOException.class, () -> first.write(List.of(entry(2)), false));
+      disk.processKill();
 
-          CheckpointFile.Loaded believed = new CheckpointFile(disk, DATA).load();
-          assertEquals(entry(2), believed.entry(LogBench.ID).orElseThrow());
-          disk.powerLoss();
+      CheckpointFile.Loaded believed = new CheckpointFile(disk, DATA).load();
+      assertEquals(entry(2), believed.entry(LogBench.ID).orElseThrow());
+      disk.powerLoss();
 
-          CheckpointFile.Loaded after = new CheckpointFile(disk, DATA).load();
-          assertEquals(List.of(), after.problems());
-          assertEquals(believed, after);
-        });
+      CheckpointFile.Loaded after = new CheckpointFile(disk, DATA).load();
+      assertEquals(List.of(), after.problems());
+      assertEquals(believed, after);
+    });
   }
 
   private static CheckpointEntry entry(long durable) {
@@ -132,20 +130,19 @@ class RestartDurabilityTest {
 
   @Test
   void aValueWhoseRenameAKilledProcessDidNotFsyncSurvivesAPowerLoss() throws IOException {
-    onManyDisks(
-        disk -> {
-          MetaStore first = new LogBench(DATA, disk).directory.meta();
-          assertTrue(first.replace("topics", value("one"), 0));
-          // Created, written, forced, renamed; then the directory is due.
-          disk.stopBefore(disk.operations() + 4);
-          assertThrows(PowerOff.class, () -> first.replace("topics", value("two"), 1));
-          disk.processKill();
+    onManyDisks(disk -> {
+      MetaStore first = new LogBench(DATA, disk).directory.meta();
+      assertTrue(first.replace("topics", value("one"), 0));
+      // Created, written, forced, renamed; then the directory is due.
+      disk.stopBefore(disk.operations() + 4);
+      assertThrows(PowerOff.class, () -> first.replace("topics", value("two"), 1));
+      disk.processKill();
 
-          assertEquals(value("two"), topics(new LogBench(DATA, disk)));
-          disk.powerLoss();
+      assertEquals(value("two"), topics(new LogBench(DATA, disk)));
+      disk.powerLoss();
 
-          assertEquals(value("two"), topics(new LogBench(DATA, disk)));
-        });
+      assertEquals(value("two"), topics(new LogBench(DATA, disk)));
+    });
   }
 
   private static ByteBuffer value(String text) {
@@ -159,32 +156,31 @@ class RestartDurabilityTest {
   @Test
   void removingSegmentsKeepsTheLogTogetherWhileTheNewestSegmentsNameIsNotDurable()
       throws IOException {
-    onManyDisks(
-        disk -> {
-          LogBench first = new LogBench(DATA, disk);
-          PartitionStore store = first.open(LogBench.segments(2000));
-          for (int i = 0; i < 12; i++) {
-            first.append(store, 4, 100);
-            store.flush(1);
-          }
-          first.append(store, 4, 100);
-          assertEquals(List.of(0L, 12L, 24L, 36L, 48L), first.bases());
-          // Without descriptors the segment that is sealed here can be forced, the new name not.
-          first.disk.fault =
-              (action, path) -> {
-                if (action.equals("force") && path.equals(first.partition())) {
-                  throw new OpenFileLimitException("Too many open files", new IOException());
-                }
-              };
-          store.flush(1);
-          first.disk.fault = (action, path) -> {};
-          store.trimTo(48);
-          assertEquals(List.of(48L), first.bases());
-          disk.powerLoss();
+    onManyDisks(disk -> {
+      LogBench first = new LogBench(DATA, disk);
+      PartitionStore store = first.open(LogBench.segments(2000));
+      for (int i = 0; i < 12; i++) {
+        first.append(store, 4, 100);
+        store.flush(1);
+      }
+      first.append(store, 4, 100);
+      assertEquals(List.of(0L, 12L, 24L, 36L, 48L), first.bases());
+      // Without descriptors the segment that is sealed here can be forced, the new name not.
+      first.disk.fault =
+          (action, path) -> {
+            if (action.equals("force") && path.equals(first.partition())) {
+              throw new OpenFileLimitException("Too many open files", new IOException());
+            }
+          };
+      store.flush(1);
+      first.disk.fault = (action, path) -> {};
+      store.trimTo(48);
+      assertEquals(List.of(48L), first.bases());
+      disk.powerLoss();
 
-          PartitionStore after = new LogBench(DATA, disk).open(LogBench.segments(2000));
-          assertEquals("", after.snapshot().offline());
-          assertEquals(48, after.snapshot().start());
-        });
+      PartitionStore after = new LogBench(DATA, disk).open(LogBench.segments(2000));
+      assertEquals("", after.snapshot().offline());
+      assertEquals(48, after.snapshot().start());
+    });
   }
 }

@@ -65,11 +65,10 @@ class BucketBackupTest {
     BucketBackup backup = start(directory, bucket);
     clock.advance(MINUTE);
     Set<Boolean> awaited = new HashSet<>();
-    bucket.hook(
-        (_, _) -> {
-          awaited.add(backup.isAwaited());
-          return Fault.NONE;
-        });
+    bucket.hook((_, _) -> {
+      awaited.add(backup.isAwaited());
+      return Fault.NONE;
+    });
     directory.append("0.log", 100, random);
     backup.capture().join();
     assertEquals(Set.of(true), awaited);
@@ -164,9 +163,8 @@ class BucketBackupTest {
       directory.append(i + ".log", 3 * MIB, random);
     }
     AtomicInteger puts = new AtomicInteger();
-    bucket.hook(
-        (op, _) ->
-            op == Operation.PUT && puts.incrementAndGet() == 3 ? Fault.UNAVAILABLE : Fault.NONE);
+    bucket.hook((op, _) ->
+        op == Operation.PUT && puts.incrementAndGet() == 3 ? Fault.UNAVAILABLE : Fault.NONE);
     BucketBackup backup = start(directory, bucket);
     assertEquals(State.UNKNOWN, backup.status().state());
     assertTrue(backup.status().error().contains("UNAVAILABLE"));

@@ -322,10 +322,9 @@ class HistoryTest {
   void aClusterKeepsAHistoryBeforeTheUpgradeIsFinalized() throws IOException {
     BackupRig cluster = new BackupRig(2, new MemoryBucket());
     cluster.start();
-    cluster.bench.directory.gateFormats(
-        (_, _) -> {
-          throw new IOException("an older broker runs");
-        });
+    cluster.bench.directory.gateFormats((_, _) -> {
+      throw new IOException("an older broker runs");
+    });
     cluster.configure("t", LogBench.storeSettings());
     cluster.append("t", "x");
     cluster.passHours(4);

@@ -88,11 +88,10 @@ final class HistoryWorld {
     this.bug = bug;
     this.rig = new BackupRig(seed, new MemoryBucket().pageSize(20));
     Random faulty = new Random(seed);
-    rig.bucket.hook(
-        (_, _) ->
-            faults && faulty.nextInt(40) == 0
-                ? List.of(Fault.values()).get(faulty.nextInt(Fault.values().length))
-                : Fault.NONE);
+    rig.bucket.hook((_, _) ->
+        faults && faulty.nextInt(40) == 0
+            ? List.of(Fault.values()).get(faulty.nextInt(Fault.values().length))
+            : Fault.NONE);
     rig.onSnapshot = this::onSnapshot;
     if (bug == Bug.AGES_BY_WALL_CLOCK) {
       rig.timers =
@@ -246,15 +245,14 @@ final class HistoryWorld {
 
   private IncrementalSnapshot onSnapshot(IncrementalSnapshot snapshot) {
     Map<String, Content> topics = new TreeMap<>();
-    written.forEach(
-        (topic, records) -> {
-          StoreSettings settings = rig.topics.get(topic);
-          long start = rig.stores.get(topic).snapshot().start();
-          if (!settings.removesRecords()) {
-            start = Math.min(start, damaged.getOrDefault(topic, start));
-          }
-          topics.put(topic, new Content((int) start, List.copyOf(records), settings));
-        });
+    written.forEach((topic, records) -> {
+      StoreSettings settings = rig.topics.get(topic);
+      long start = rig.stores.get(topic).snapshot().start();
+      if (!settings.removesRecords()) {
+        start = Math.min(start, damaged.getOrDefault(topic, start));
+      }
+      topics.put(topic, new Content((int) start, List.copyOf(records), settings));
+    });
     snapshots.put(snapshot.manifest().createdMs(), new Taken(elapsedMs, topics));
     return new IncrementalSnapshot(
         snapshot.disk(),

@@ -108,14 +108,13 @@ final class ModelDirectory {
   CompletableFuture<Result<IncrementalSnapshot>> snapshot(
       IncrementalSnapshot.Baseline baseline, long nowMs) {
     List<IncrementalSnapshot.File> list = new ArrayList<>();
-    files.forEach(
-        (path, bytes) -> {
-          ByteBuffer content = ByteBuffer.wrap(bytes);
-          boolean unchanged = baseline.hasContent(path, content);
-          list.add(
-              new IncrementalSnapshot.File(
-                  path, bytes.length, null, null, unchanged ? null : content, null));
-        });
+    files.forEach((path, bytes) -> {
+      ByteBuffer content = ByteBuffer.wrap(bytes);
+      boolean unchanged = baseline.hasContent(path, content);
+      list.add(
+          new IncrementalSnapshot.File(
+              path, bytes.length, null, null, unchanged ? null : content, null));
+    });
     long bytes = files.values().stream().mapToLong(one -> one.length).sum();
     var manifest = new Backup.Manifest(1, nowMs, 1, 1, bytes);
     return CompletableFuture.completedFuture(

@@ -305,14 +305,13 @@ class RepairTest {
   /** Somebody closes the log when the repair does that; it goes on when the log says it is. */
   private Thread closedAtTheFirst(String deed, String nameEnd, PartitionStore store) {
     Thread closing =
-        new Thread(
-            () -> {
-              try {
-                store.close();
-              } catch (IOException e) {
-                throw new java.io.UncheckedIOException(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            store.close();
+          } catch (IOException e) {
+            throw new java.io.UncheckedIOException(e);
+          }
+        });
     rig.bench.disk.fault =
         (action, path) -> {
           if (action.equals(deed) && path.toString().endsWith(nameEnd)) {
@@ -354,15 +353,14 @@ class RepairTest {
     PartitionStore store = rig.reopened(rig.written());
     rig.flip(10);
     Thread deleting =
-        new Thread(
-            () -> {
-              try {
-                store.close();
-                rig.bench.directory.deleteTopic(LogBench.ID.topicId());
-              } catch (IOException e) {
-                throw new java.io.UncheckedIOException(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            store.close();
+            rig.bench.directory.deleteTopic(LogBench.ID.topicId());
+          } catch (IOException e) {
+            throw new java.io.UncheckedIOException(e);
+          }
+        });
     rig.bench.disk.fault =
         (action, path) -> {
           if (action.equals("create") && path.endsWith("damage.tmp")) {

@@ -285,16 +285,15 @@ class RetentionTest {
     Thread[] readers = new Thread[3];
     for (int t = 0; t < readers.length; t++) {
       readers[t] =
-          new Thread(
-              () -> {
-                try {
-                  while (!stop.get()) {
-                    readOnce(store);
-                  }
-                } catch (Throwable e) {
-                  failed.compareAndSet(null, e);
-                }
-              });
+          new Thread(() -> {
+            try {
+              while (!stop.get()) {
+                readOnce(store);
+              }
+            } catch (Throwable e) {
+              failed.compareAndSet(null, e);
+            }
+          });
       readers[t].start();
     }
 

@@ -55,14 +55,13 @@ class TrimRacesTest {
             bench.disk.fault = (other, name) -> {};
             Thread thread =
                 Thread.ofPlatform()
-                    .start(
-                        () -> {
-                          try {
-                            work.run(store);
-                          } catch (IOException | RuntimeException e) {
-                            failures.add(e);
-                          }
-                        });
+                    .start(() -> {
+                      try {
+                        work.run(store);
+                      } catch (IOException | RuntimeException e) {
+                        failures.add(e);
+                      }
+                    });
             while (thread.getState() != Thread.State.WAITING && thread.isAlive()) {
               Thread.onSpinWait();
             }

@@ -47,13 +47,12 @@ final class AvroUnions {
         .max(
             Comparator.comparingLong(
                 record -> record.getFields().stream().filter(f -> json.has(f.name())).count()))
-        .orElseThrow(
-            () ->
-                MismatchException.expected(
-                    union.getTypes().stream()
-                        .map(Schema::getFullName)
-                        .collect(Collectors.joining(" or ")),
-                    json));
+        .orElseThrow(() ->
+            MismatchException.expected(
+                union.getTypes().stream()
+                    .map(Schema::getFullName)
+                    .collect(Collectors.joining(" or ")),
+                json));
   }
 
   private static @Nullable Schema bareBranch(Schema union, JsonNode json) throws IOException {

@@ -20,11 +20,10 @@ record DecodeFilter(BuiltInRegistry registry, SubjectAccess who) {
   boolean has(SchemaId id) {
     return registry
         .visibility(who)
-        .filter(
-            visible ->
-                id.kind().equals("id")
-                    ? visible.hasId(Integer.parseInt(id.value()))
-                    : visible.hasGuid(UUID.fromString(id.value())))
+        .filter(visible ->
+            id.kind().equals("id")
+                ? visible.hasId(Integer.parseInt(id.value()))
+                : visible.hasGuid(UUID.fromString(id.value())))
         .isPresent();
   }
 }

@@ -70,11 +70,10 @@ final class JsonSchemaWriter implements PayloadWriter {
   private static InputStreamSource find(List<SchemaText> references, AbsoluteIri iri) {
     SchemaText found =
         SchemaText.forUri(references, iri.toString())
-            .orElseThrow(
-                () ->
-                    new SchemaException(
-                        "the schema refers to '%s', which is not one of its references in the registry"
-                            .formatted(iri.toString().replace(BASE, ""))));
+            .orElseThrow(() ->
+                new SchemaException(
+                    "the schema refers to '%s', which is not one of its references in the registry"
+                        .formatted(iri.toString().replace(BASE, ""))));
     return () -> new ByteArrayInputStream(found.text().getBytes(UTF_8));
   }
 

@@ -136,11 +136,10 @@ final class ProtobufEdit {
   private static List<String> identities(FieldDescriptor field, List<Message> elements) {
     FieldDescriptor key = field.getMessageType().findFieldByName("key");
     return elements.stream()
-        .map(
-            one ->
-                field.isMapField()
-                    ? one.getField(key).toString()
-                    : one.toByteString().toString(ISO_8859_1))
+        .map(one ->
+            field.isMapField()
+                ? one.getField(key).toString()
+                : one.toByteString().toString(ISO_8859_1))
         .toList();
   }
 

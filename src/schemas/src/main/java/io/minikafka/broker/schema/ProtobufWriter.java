@@ -42,18 +42,15 @@ final class ProtobufWriter implements PayloadWriter {
   private static Descriptor find(ProtobufSchema schema, String name) throws MismatchException {
     List<Descriptor> all = schema.messages();
     return all.stream()
-        .filter(
-            one ->
-                name.isEmpty()
-                    || one.getFullName().equals(name)
-                    || one.getFullName().equals(one.getFile().getPackage() + "." + name))
+        .filter(one ->
+            name.isEmpty()
+                || one.getFullName().equals(name)
+                || one.getFullName().equals(one.getFile().getPackage() + "." + name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new MismatchException(
-                    "there is no message type '%s' among %s"
-                        .formatted(
-                            Echo.of(name), all.stream().map(Descriptor::getFullName).toList())));
+        .orElseThrow(() ->
+            new MismatchException(
+                "there is no message type '%s' among %s"
+                    .formatted(Echo.of(name), all.stream().map(Descriptor::getFullName).toList())));
   }
 
   @Override
@@ -120,10 +117,8 @@ final class ProtobufWriter implements PayloadWriter {
               .filter(field -> field.getName().equals(name) || field.getJsonName().equals(name))
               .findFirst()
               .map(field -> locate(field, given.getValue()))
-              .orElseGet(
-                  () ->
-                      Optional.of(
-                          new MismatchException(message.getFullName() + " has no such field")));
+              .orElseGet(() ->
+                  Optional.of(new MismatchException(message.getFullName() + " has no such field")));
       if (failure.isPresent()) {
         return Optional.of(failure.get().inField(name));
       }

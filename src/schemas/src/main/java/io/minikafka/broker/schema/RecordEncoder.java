@@ -87,16 +87,14 @@ public final class RecordEncoder {
    */
   public CompletableFuture<Result<Encoded>> encode(
       Target target, Selector selector, List<String> inputs, List<Bytes> originals) {
-    return registry.submit(
-        loader -> {
-          try {
-            return new EncodeCall(
-                    loader, target, selector, new Deadline(timers::nanoTime), maxBytes)
-                .run(inputs, originals);
-          } catch (MismatchException e) {
-            return Result.refused(Refusal.invalid("schema", e.describe()));
-          }
-        });
+    return registry.submit(loader -> {
+      try {
+        return new EncodeCall(loader, target, selector, new Deadline(timers::nanoTime), maxBytes)
+            .run(inputs, originals);
+      } catch (MismatchException e) {
+        return Result.refused(Refusal.invalid("schema", e.describe()));
+      }
+    });
   }
 
   /**

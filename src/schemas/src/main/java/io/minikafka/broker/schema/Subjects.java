@@ -59,37 +59,35 @@ public final class Subjects {
 
   /** The subjects of all contexts, sorted. */
   public CompletableFuture<Result<List<String>>> list() {
-    return registry.submit(
-        loader -> {
-          JsonNode names =
-              loader
-                  .get("/subjects")
-                  .filter(JsonNode::isArray)
-                  .orElseThrow(RegistryClient::notARegistry);
-          return Result.done(names.valueStream().map(JsonNode::asText).sorted().toList());
-        });
+    return registry.submit(loader -> {
+      JsonNode names =
+          loader
+              .get("/subjects")
+              .filter(JsonNode::isArray)
+              .orElseThrow(RegistryClient::notARegistry);
+      return Result.done(names.valueStream().map(JsonNode::asText).sorted().toList());
+    });
   }
 
   /**
    * @param version 0 for the latest
    */
   public CompletableFuture<Result<Description>> describe(String subject, int version) {
-    return registry.submit(
-        loader -> {
-          RegisteredSchema schema = loader.find(subject, version).orElse(null);
-          if (schema == null) {
-            return Result.refused(unknown(subject, version));
-          }
-          List<Integer> versions =
-              loader.get("/subjects/" + escape(schema.subject()) + "/versions").stream()
-                  .flatMap(JsonNode::valueStream)
-                  .map(JsonNode::asInt)
-                  .sorted()
-                  .toList();
-          return Result.done(
-              new Description(
-                  schema, versions, compatibility(loader, schema), messageTypes(loader, schema)));
-        });
+    return registry.submit(loader -> {
+      RegisteredSchema schema = loader.find(subject, version).orElse(null);
+      if (schema == null) {
+        return Result.refused(unknown(subject, version));
+      }
+      List<Integer> versions =
+          loader.get("/subjects/" + escape(schema.subject()) + "/versions").stream()
+              .flatMap(JsonNode::valueStream)
+              .map(JsonNode::asInt)
+              .sorted()
+              .toList();
+      return Result.done(
+          new Description(
+              schema, versions, compatibility(loader, schema), messageTypes(loader, schema)));
+    });
   }
 
   static Refusal unknown(String subject, int version) {
@@ -128,18 +126,17 @@ public final class Subjects {
       return CompletableFuture.completedFuture(false);
     }
     return registry
-        .submit(
-            loader -> {
-              Presence known = recent.remove(subject);
-              if (known == null || timers.nanoTime() - known.atNanos > SchemaCache.RETRY_NANOS) {
-                known = new Presence(isRegistered(loader, subject), timers.nanoTime());
-              }
-              recent.put(subject, known);
-              if (recent.size() > MAX_REMEMBERED) {
-                recent.pollFirstEntry();
-              }
-              return Result.done(known.exists);
-            })
+        .submit(loader -> {
+          Presence known = recent.remove(subject);
+          if (known == null || timers.nanoTime() - known.atNanos > SchemaCache.RETRY_NANOS) {
+            known = new Presence(isRegistered(loader, subject), timers.nanoTime());
+          }
+          recent.put(subject, known);
+          if (recent.size() > MAX_REMEMBERED) {
+            recent.pollFirstEntry();
+          }
+          return Result.done(known.exists);
+        })
         .thenApply(Result.done(true)::equals);
   }
 

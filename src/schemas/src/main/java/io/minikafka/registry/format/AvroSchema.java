@@ -90,12 +90,11 @@ final class AvroSchema implements ParsedSchema {
   }
 
   private void checkNames() throws InvalidSchemaException {
-    InvalidSchemaException.guard(
-        () -> {
-          Schema.Parser strict = new Schema.Parser().setValidateDefaults(false);
-          references.forEach(one -> strict.parse(one.text()));
-          return strict.parse(canonical);
-        });
+    InvalidSchemaException.guard(() -> {
+      Schema.Parser strict = new Schema.Parser().setValidateDefaults(false);
+      references.forEach(one -> strict.parse(one.text()));
+      return strict.parse(canonical);
+    });
   }
 
   private void checkDefaults() throws InvalidSchemaException {

@@ -93,16 +93,15 @@ final class DescriptorSource {
         field(label(field), field, nested);
       }
     }
-    oneOfs.forEach(
-        (index, fields) -> {
-          Limits.require(
-              index >= 0 && index < type.getOneofDeclCount(),
-              "'%s' has a field in an undefined oneof",
-              type.getName());
-          line("oneof " + type.getOneofDecl(index).getName() + " {");
-          fields.forEach(field -> field("", field, nested));
-          line("}");
-        });
+    oneOfs.forEach((index, fields) -> {
+      Limits.require(
+          index >= 0 && index < type.getOneofDeclCount(),
+          "'%s' has a field in an undefined oneof",
+          type.getName());
+      line("oneof " + type.getOneofDecl(index).getName() + " {");
+      fields.forEach(field -> field("", field, nested));
+      line("}");
+    });
     extensions(type.getExtensionList());
     nested.forEach((name, one) -> message("message " + name, one));
     type.getEnumTypeList().forEach(this::enumeration);
@@ -172,12 +171,11 @@ final class DescriptorSource {
         .collect(
             Collectors.groupingBy(
                 FieldDescriptorProto::getExtendee, LinkedHashMap::new, Collectors.toList()))
-        .forEach(
-            (type, fields) -> {
-              line("extend " + type + " {");
-              fields.forEach(field -> field(label(field), field, new HashMap<>()));
-              line("}");
-            });
+        .forEach((type, fields) -> {
+          line("extend " + type + " {");
+          fields.forEach(field -> field(label(field), field, new HashMap<>()));
+          line("}");
+        });
   }
 
   private void service(ServiceDescriptorProto service) {
@@ -204,11 +202,10 @@ final class DescriptorSource {
   private static List<String> options(Message options) {
     return options.getAllFields().keySet().stream()
         .sorted(Comparator.comparingInt(DescriptorSource::rank))
-        .map(
-            field ->
-                (field.isExtension() ? "(" + field.getFullName() + ")" : field.getName())
-                    + " = "
-                    + value(options.getField(field)))
+        .map(field ->
+            (field.isExtension() ? "(" + field.getFullName() + ")" : field.getName())
+                + " = "
+                + value(options.getField(field)))
         .toList();
   }
 

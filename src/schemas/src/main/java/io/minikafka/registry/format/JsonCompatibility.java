@@ -25,16 +25,15 @@ final class JsonCompatibility {
   }
 
   private List<Incompatibility> attempt(String path, Subschema reader, Subschema writer) {
-    return comparison.attempt(
-        () -> {
-          if (reader.kind() == Kind.REF || writer.kind() == Kind.REF) {
-            Subschema read = reader.resolve();
-            Subschema written = writer.resolve();
-            comparison.once(List.of(read, written), () -> compareResolved(path, read, written));
-          } else {
-            compareResolved(path, reader, writer);
-          }
-        });
+    return comparison.attempt(() -> {
+      if (reader.kind() == Kind.REF || writer.kind() == Kind.REF) {
+        Subschema read = reader.resolve();
+        Subschema written = writer.resolve();
+        comparison.once(List.of(read, written), () -> compareResolved(path, read, written));
+      } else {
+        compareResolved(path, reader, writer);
+      }
+    });
   }
 
   private void compareResolved(String path, Subschema reader, Subschema writer) {

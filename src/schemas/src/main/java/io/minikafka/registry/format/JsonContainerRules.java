@@ -40,31 +40,26 @@ final class JsonContainerRules {
     comparison.step(read.size() + written.size());
     Set<String> required = names(reader.get("required"));
     Set<String> present = names(writer.get("required"));
-    read.forEachEntry(
-        (name, schema) -> {
-          String at = Comparison.child(path, name);
-          Subschema property = reader.child(schema);
-          if (written.has(name)) {
-            members.compare(at, property, writer.child(written.path(name)));
-          } else {
-            added(
-                at, property, undeclared(writer, name, writer.hasOnlyUsualKeywords()), ADDITIONAL);
-          }
-          if (required.contains(name)
-              && !(written.has(name) && present.contains(name))
-              && !property.hasDefault()) {
-            comparison.report(
-                at,
-                "the reader requires the property and has no default, but the writer may omit it");
-          }
-        });
-    written.forEachEntry(
-        (name, schema) -> {
-          if (!read.has(name)) {
-            removed(
-                Comparison.child(path, name), undeclared(reader, name, true), writer.child(schema));
-          }
-        });
+    read.forEachEntry((name, schema) -> {
+      String at = Comparison.child(path, name);
+      Subschema property = reader.child(schema);
+      if (written.has(name)) {
+        members.compare(at, property, writer.child(written.path(name)));
+      } else {
+        added(at, property, undeclared(writer, name, writer.hasOnlyUsualKeywords()), ADDITIONAL);
+      }
+      if (required.contains(name)
+          && !(written.has(name) && present.contains(name))
+          && !property.hasDefault()) {
+        comparison.report(
+            at, "the reader requires the property and has no default, but the writer may omit it");
+      }
+    });
+    written.forEachEntry((name, schema) -> {
+      if (!read.has(name)) {
+        removed(Comparison.child(path, name), undeclared(reader, name, true), writer.child(schema));
+      }
+    });
   }
 
   /** The schema of a property that is not among the object's properties. */

@@ -125,12 +125,11 @@ final class JsonDocuments {
     return Optional.ofNullable(byName.get(withoutFragment(ref)))
         .or(() -> Optional.ofNullable(byUri.get(uri + "#")))
         .or(() -> SchemaText.forUri(references, uri).map(found -> byName.get(found.name())))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the $ref '"
-                        + ref
-                        + "' is not one of its references; register that schema, and add it as a reference with this name"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the $ref '"
+                    + ref
+                    + "' is not one of its references; register that schema, and add it as a reference with this name"));
   }
 
   private static URI resolve(URI base, String ref) {

@@ -54,12 +54,11 @@ final class JsonKeywords {
         return;
       }
     }
-    schema.forEachEntry(
-        (keyword, value) -> {
-          if (draft.has(keyword)) {
-            keyword(Comparison.child(path, keyword), keyword, value, draft);
-          }
-        });
+    schema.forEachEntry((keyword, value) -> {
+      if (draft.has(keyword)) {
+        keyword(Comparison.child(path, keyword), keyword, value, draft);
+      }
+    });
   }
 
   private void keyword(String path, String keyword, JsonNode value, JsonDraft draft) {

@@ -54,12 +54,9 @@ final class ProtoLinker {
       result.getExtensions().forEach(this::countType);
       result.getServices().stream()
           .flatMap(service -> service.getMethods().stream())
-          .forEach(
-              rpc ->
-                  count(
-                      rpc.getInputType().getFullName().length(),
-                      rpc.getOutputType().getFullName(),
-                      0));
+          .forEach(rpc ->
+              count(
+                  rpc.getInputType().getFullName().length(), rpc.getOutputType().getFullName(), 0));
       files.put(name, result);
       return result;
     } catch (DescriptorValidationException e) {

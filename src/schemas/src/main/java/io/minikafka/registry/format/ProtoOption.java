@@ -69,9 +69,8 @@ record ProtoOption(List<String> path, Value value) {
           new Items(list.stream().map(item -> valueOf(OptionElement.Kind.STRING, item)).toList());
       case Map<?, ?> map -> {
         Map<String, Value> members = new LinkedHashMap<>();
-        map.forEach(
-            (key, member) ->
-                members.put(key.toString(), valueOf(OptionElement.Kind.STRING, member)));
+        map.forEach((key, member) ->
+            members.put(key.toString(), valueOf(OptionElement.Kind.STRING, member)));
         yield new Members(members);
       }
       default ->
@@ -129,11 +128,10 @@ record ProtoOption(List<String> path, Value value) {
         extensions.computeIfAbsent(field, _ -> new ArrayList<>()).add(option.nestedValue());
       }
     }
-    extensions.forEach(
-        (field, values) -> {
-          List<String> path = List.of("(" + field.getFullName() + ")");
-          flatten(merge(values, field)).forEach(one -> result.add(new ProtoOption(path, one)));
-        });
+    extensions.forEach((field, values) -> {
+      List<String> path = List.of("(" + field.getFullName() + ")");
+      flatten(merge(values, field)).forEach(one -> result.add(new ProtoOption(path, one)));
+    });
     result.sort(Comparator.comparing(ProtoOption::name));
     return result;
   }
@@ -162,9 +160,8 @@ record ProtoOption(List<String> path, Value value) {
             ? field.getMessageType()
             : null;
     Map<String, Value> merged = new TreeMap<>();
-    parts.forEach(
-        (key, part) ->
-            merged.put(key, merge(part, type == null ? null : type.findFieldByName(key))));
+    parts.forEach((key, part) ->
+        merged.put(key, merge(part, type == null ? null : type.findFieldByName(key))));
     return new Members(merged);
   }
 

@@ -169,12 +169,8 @@ public final class ProtoSource {
       source.getExtensions().stream()
           .flatMap(statement -> statement.getValues().stream())
           .map(ProtoRange::of)
-          .forEach(
-              range ->
-                  message
-                      .addExtensionRangeBuilder()
-                      .setStart(range.first())
-                      .setEnd(range.last() + 1));
+          .forEach(range ->
+              message.addExtensionRangeBuilder().setStart(range.first()).setEnd(range.last() + 1));
       message.addAllExtension(extensions(source.getExtendDeclarations()));
     }
     scope = outer;

@@ -32,23 +32,20 @@ public enum SchemaType {
    */
   public ParsedSchema parse(String text, List<SchemaText> references)
       throws InvalidSchemaException {
-    return InvalidSchemaException.guard(
-        () -> {
-          Limits.require(
-              references.size() <= MAX_REFERENCES,
-              "it has more than %s references",
-              MAX_REFERENCES);
-          // Editors on Windows start a file with a byte order mark.
-          String source = text.startsWith("\uFEFF") ? text.substring(1) : text;
-          ParsedSchema schema = read(source, references);
-          String canonical = schema.canonical();
-          Limits.checkPrinted(canonical.length());
-          Limits.require(
-              canonical.codePoints().noneMatch(c -> Character.getType(c) == Character.SURROGATE),
-              "it has a string that is not valid Unicode");
-          // Parsing the canonical text proves that the stored schema can be read again.
-          return canonical.equals(source) ? schema : read(canonical, references);
-        });
+    return InvalidSchemaException.guard(() -> {
+      Limits.require(
+          references.size() <= MAX_REFERENCES, "it has more than %s references", MAX_REFERENCES);
+      // Editors on Windows start a file with a byte order mark.
+      String source = text.startsWith("\uFEFF") ? text.substring(1) : text;
+      ParsedSchema schema = read(source, references);
+      String canonical = schema.canonical();
+      Limits.checkPrinted(canonical.length());
+      Limits.require(
+          canonical.codePoints().noneMatch(c -> Character.getType(c) == Character.SURROGATE),
+          "it has a string that is not valid Unicode");
+      // Parsing the canonical text proves that the stored schema can be read again.
+      return canonical.equals(source) ? schema : read(canonical, references);
+    });
   }
 
   private ParsedSchema read(String text, List<SchemaText> references) {

@@ -140,14 +140,13 @@ final class Subschema {
     } else {
       types.forEach(type -> parts.add(as(type)));
     }
-    KEYWORDS.forEach(
-        (implied, keywords) -> {
-          boolean declared =
-              types.contains(implied) || (implied == Kind.NUMBER && types.contains(Kind.INTEGER));
-          if (!declared && keywords.stream().anyMatch(this::constrains)) {
-            parts.add(as(implied));
-          }
-        });
+    KEYWORDS.forEach((implied, keywords) -> {
+      boolean declared =
+          types.contains(implied) || (implied == Kind.NUMBER && types.contains(Kind.INTEGER));
+      if (!declared && keywords.stream().anyMatch(this::constrains)) {
+        parts.add(as(implied));
+      }
+    });
     addCombination(parts, Kind.ALL_OF, "allOf");
     addCombination(parts, Kind.ANY_OF, "anyOf");
     addCombination(parts, Kind.ONE_OF, "oneOf");
@@ -212,11 +211,10 @@ final class Subschema {
   List<Subschema> flatParts() {
     Set<Object> seen = new HashSet<>();
     return parts().stream()
-        .flatMap(
-            part ->
-                isRecent() && part.kind == Kind.ALL_OF && part.keyword.isEmpty()
-                    ? part.parts().stream()
-                    : Stream.of(part))
+        .flatMap(part ->
+            isRecent() && part.kind == Kind.ALL_OF && part.keyword.isEmpty()
+                ? part.parts().stream()
+                : Stream.of(part))
         .filter(part -> seen.add(part.content()))
         .toList();
   }

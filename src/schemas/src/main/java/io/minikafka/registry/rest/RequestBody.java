@@ -90,12 +90,11 @@ final class RequestBody {
         text(json, "schema"),
         references
             .valueStream()
-            .map(
-                one ->
-                    new Reference(
-                        text(one, "name"),
-                        RestRequest.withoutContext(text(one, "subject")),
-                        number(one, "version")))
+            .map(one ->
+                new Reference(
+                    text(one, "name"),
+                    RestRequest.withoutContext(text(one, "subject")),
+                    number(one, "version")))
             .toList());
   }
 

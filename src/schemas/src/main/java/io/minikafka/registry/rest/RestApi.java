@@ -179,11 +179,10 @@ public final class RestApi {
   private CompletableFuture<StoredSchema> register(RestRequest r) {
     return registry
         .parse(r.who, r.bodyBytes(), matcher -> existing(r, matcher))
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? completedFuture(found.get())
-                    : registry.write(r.who, r.bodyBytes(), writes -> store(r, writes)));
+        .thenCompose(found ->
+            found.isPresent()
+                ? completedFuture(found.get())
+                : registry.write(r.who, r.bodyBytes(), writes -> store(r, writes)));
   }
 
   private static Optional<StoredSchema> existing(RestRequest r, SchemaMatcher matcher) {
@@ -253,16 +252,15 @@ public final class RestApi {
       CompletableFuture<StoredSchema> found,
       BiFunction<StoredSchema, String, T> render) {
     String format = r.text("format");
-    return found.thenCompose(
-        stored -> {
-          String text = stored.schema().text();
-          return changesText(format, stored.schema().type())
-              ? registry.parse(
-                  r.who,
-                  text.length(),
-                  matcher -> render.apply(stored, matcher.formatted(stored, format)))
-              : completedFuture(render.apply(stored, text));
-        });
+    return found.thenCompose(stored -> {
+      String text = stored.schema().text();
+      return changesText(format, stored.schema().type())
+          ? registry.parse(
+              r.who,
+              text.length(),
+              matcher -> render.apply(stored, matcher.formatted(stored, format)))
+          : completedFuture(render.apply(stored, text));
+    });
   }
 
   private static boolean changesText(String format, SchemaType type) {

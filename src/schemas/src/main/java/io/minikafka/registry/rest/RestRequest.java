@@ -119,11 +119,10 @@ final class RestRequest {
         ? RegistryReads.LATEST
         : integer(text)
             .filter(number -> number > 0 || number == RegistryReads.LATEST)
-            .orElseThrow(
-                () ->
-                    RegistryError.INVALID_VERSION.exception(
-                        "The version '%s' is neither a positive 32-bit number nor 'latest'"
-                            .formatted(Echo.of(text))));
+            .orElseThrow(() ->
+                RegistryError.INVALID_VERSION.exception(
+                    "The version '%s' is neither a positive 32-bit number nor 'latest'"
+                        .formatted(Echo.of(text))));
   }
 
   int id() {

@@ -121,12 +121,10 @@ public final class FakeRegistry implements AutoCloseable {
     } else if (path[0].equals("subjects")) {
       return inAnyContext(URLDecoder.decode(path[1], UTF_8))
           .findFirst()
-          .flatMap(
-              first ->
-                  versions(subject(first))
-                      .filter(
-                          one -> List.of("latest", one.get("version").asText()).contains(path[3]))
-                      .reduce((_, later) -> later));
+          .flatMap(first ->
+              versions(subject(first))
+                  .filter(one -> List.of("latest", one.get("version").asText()).contains(path[3]))
+                  .reduce((_, later) -> later));
     }
     String subject =
         product == Product.KARAPACE ? "" : query.replaceFirst("^subject=([^&]*).*", "$1");

@@ -128,16 +128,16 @@ class RoundTripPropertiesTest {
                 new SchemaText(
                     "",
                     """
-        {"type":"record","name":"R","fields":[
-          {"name":"text","type":"string"},
-          {"name":"number","type":["null","int","float","long","double","bytes","string"]},
-          {"name":"money","type":{"type":"bytes","logicalType":"decimal","precision":38,"scale":18}},
-          {"name":"mark","type":"int"},
-          {"name":"at","type":[{"type":"long","logicalType":"timestamp-millis"},{"type":"int","logicalType":"date"},"string"]},
-          {"name":"local","type":{"type":"long","logicalType":"local-timestamp-nanos"}},
-          {"name":"clock","type":{"type":"long","logicalType":"time-micros"}},
-          {"name":"more","type":["null","R",{"type":"array","items":"R"},{"type":"map","values":"R"}]}]}
-        """)));
+                    {"type":"record","name":"R","fields":[
+                      {"name":"text","type":"string"},
+                      {"name":"number","type":["null","int","float","long","double","bytes","string"]},
+                      {"name":"money","type":{"type":"bytes","logicalType":"decimal","precision":38,"scale":18}},
+                      {"name":"mark","type":"int"},
+                      {"name":"at","type":[{"type":"long","logicalType":"timestamp-millis"},{"type":"int","logicalType":"date"},"string"]},
+                      {"name":"local","type":{"type":"long","logicalType":"local-timestamp-nanos"}},
+                      {"name":"clock","type":{"type":"long","logicalType":"time-micros"}},
+                      {"name":"more","type":["null","R",{"type":"array","items":"R"},{"type":"map","values":"R"}]}]}
+                    """)));
     assertRoundTrips(
         format,
         new AvroWriter(format, deadline),
@@ -194,17 +194,17 @@ class RoundTripPropertiesTest {
                 new SchemaText(
                     "",
                     """
-        syntax = "proto3";
-        import "google/protobuf/timestamp.proto";
-        import "google/protobuf/wrappers.proto";
-        message M {
-          enum E { A = 0; }
-          uint64 a = 1; sint64 b = 2; fixed32 c = 3; optional float d = 4; repeated double e = 5; int32 mark = 6;
-          oneof choice { string f = 7; bytes g = 8; }
-          E h = 9; google.protobuf.Timestamp at = 10; google.protobuf.UInt64Value boxed = 11;
-          M one = 12; repeated M many = 13; map<int64, M> named = 14; double i = 15;
-        }
-        """)),
+                    syntax = "proto3";
+                    import "google/protobuf/timestamp.proto";
+                    import "google/protobuf/wrappers.proto";
+                    message M {
+                      enum E { A = 0; }
+                      uint64 a = 1; sint64 b = 2; fixed32 c = 3; optional float d = 4; repeated double e = 5; int32 mark = 6;
+                      oneof choice { string f = 7; bytes g = 8; }
+                      E h = 9; google.protobuf.Timestamp at = 10; google.protobuf.UInt64Value boxed = 11;
+                      M one = 12; repeated M many = 13; map<int64, M> named = 14; double i = 15;
+                    }
+                    """)),
             ProtoSource::parse);
     assertRoundTrips(
         new ProtobufFormat(schema),

@@ -58,7 +58,8 @@ class CompatibilityTest {
             AVRO,
             """
             {'type':'record','name':'Order','fields':[{'name':'lines','type':['null',
-              {'type':'array','items':{'type':'record','name':'Line','fields':[%s]}}]}]}""",
+              {'type':'array','items':{'type':'record','name':'Line','fields':[%s]}}]}]}\
+            """,
             "",
             "{'name':'price','type':'int'}"));
     assertEquals(
@@ -87,7 +88,8 @@ class CompatibilityTest {
             JSON,
             """
             {'$schema':'https://json-schema.org/draft/2020-12/schema',
-             'anyOf':[{'type':'null'},{'type':'string'%s}]}""",
+             'anyOf':[{'type':'null'},{'type':'string'%s}]}\
+            """,
             "",
             ",'enum':['a']"));
   }
@@ -141,7 +143,8 @@ class CompatibilityTest {
         """
         {'properties':{'first':{'anyOf':[{'$ref':'#/a'}%s]},'second':{'$ref':'#/b'}},
          'a':{'properties':{'b':{'$ref':'#/b'},'n':{'type':'%s'}}},
-         'b':{'properties':{'a':{'$ref':'#/a'}}}}""";
+         'b':{'properties':{'a':{'$ref':'#/a'}}}}\
+        """;
 
     assertTrue(
         problems(JSON, "%s", schema.formatted("", "string"), schema.formatted(",{}", "null"))

@@ -107,7 +107,8 @@ class LimitsTest {
         AVRO,
         """
         {'type':'record','name':'A','fields':[{'name':'a','default':%s,'type':['A',
-          {'type':'record','name':'B','fields':[{'name':'a','type':['A','B']}]}]}]}"""
+          {'type':'record','name':'B','fields':[{'name':'a','type':['A','B']}]}]}]}\
+        """
             .formatted(value));
   }
 

@@ -62,7 +62,8 @@ class SchemaTextsTest {
         PROTOBUF.parse(
             """
             package shop; import "rules.proto"; import "e.proto";
-            message M { optional E e = 1 [(rules.min) = 1]; optional bytes b = 2 [default = "\\0\\xff"]; }""",
+            message M { optional E e = 1 [(rules.min) = 1]; optional bytes b = 2 [default = "\\0\\xff"]; }\
+            """,
             List.of(new SchemaText("e.proto", "package shop; enum E { A = 0; }")));
 
     FileDescriptorProto file = ProtoSource.decode(schema.formatted("serialized")).orElseThrow();

@@ -118,12 +118,11 @@ public final class BucketHandover {
       // A restore may have claimed the prefix just before the last head arrived.
       return error.map(IOException::getMessage);
     }
-    error.ifPresent(
-        e ->
-            LOG.log(
-                Level.WARNING,
-                "The last recovery point is stored, but a restore of it will fence transactional producers: {0}",
-                e.getMessage()));
+    error.ifPresent(e ->
+        LOG.log(
+            Level.WARNING,
+            "The last recovery point is stored, but a restore of it will fence transactional producers: {0}",
+            e.getMessage()));
     return Optional.empty();
   }
 
@@ -133,21 +132,20 @@ public final class BucketHandover {
   private Optional<IOException> retry(Step step, long timeoutMs) {
     var succeeded = new CompletableFuture<Boolean>();
     var error = new AtomicReference<>(new IOException(timedOut(timeoutMs)));
-    executor.execute(
-        () -> {
-          while (!succeeded.isDone()) {
-            try {
-              step.run();
-              succeeded.complete(true);
-            } catch (BucketException e) {
-              error.set(e);
-              LockSupport.parkNanos(MILLISECONDS.toNanos(RETRY_MS));
-            } catch (IOException e) {
-              error.set(e);
-              succeeded.complete(false);
-            }
-          }
-        });
+    executor.execute(() -> {
+      while (!succeeded.isDone()) {
+        try {
+          step.run();
+          succeeded.complete(true);
+        } catch (BucketException e) {
+          error.set(e);
+          LockSupport.parkNanos(MILLISECONDS.toNanos(RETRY_MS));
+        } catch (IOException e) {
+          error.set(e);
+          succeeded.complete(false);
+        }
+      }
+    });
     return succeeded.completeOnTimeout(false, timeoutMs, MILLISECONDS).join()
         ? Optional.empty()
         : Optional.ofNullable(error.get());

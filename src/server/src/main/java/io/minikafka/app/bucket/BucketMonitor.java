@@ -130,13 +130,12 @@ final class BucketMonitor implements BucketAdministration {
     List<MissingRange> missing = new ArrayList<>();
     parts
         .missing()
-        .forEach(
-            (id, ranges) -> {
-              String topic = topics.nameOf(id.topicId()).orElse(id.topicId().toString());
-              for (OffsetRange range : ranges) {
-                missing.add(new MissingRange(topic, id.partition(), range.from(), range.to()));
-              }
-            });
+        .forEach((id, ranges) -> {
+          String topic = topics.nameOf(id.topicId()).orElse(id.topicId().toString());
+          for (OffsetRange range : ranges) {
+            missing.add(new MissingRange(topic, id.partition(), range.from(), range.to()));
+          }
+        });
     missing.sort(
         Comparator.comparing(MissingRange::topic).thenComparingInt(MissingRange::partition));
     return new BucketStatus.Parts(missing, error);

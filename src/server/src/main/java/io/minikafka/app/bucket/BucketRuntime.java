@@ -194,12 +194,11 @@ public final class BucketRuntime implements AutoCloseable {
             uploads.recoveryPoints(),
             logs.meta(),
             baseline ->
-                topics.betweenChanges(
-                    names ->
-                        logs.recoverySnapshot(
-                            names,
-                            baseline,
-                            budget.reserveForRecoveryPoint(logs.recoverySnapshotBytes()))),
+                topics.betweenChanges(names ->
+                    logs.recoverySnapshot(
+                        names,
+                        baseline,
+                        budget.reserveForRecoveryPoint(logs.recoverySnapshotBytes()))),
             new LogSegments(logs, parts),
             new BucketBackup.Settings(
                 settings.recoveryPointIntervalMs(),
@@ -253,9 +252,8 @@ public final class BucketRuntime implements AutoCloseable {
   public Optional<TopicHistory> topicHistory(BucketTopicHistory.Engine engine) {
     return backup
         .filter(_ -> settings.historyMs() > 0)
-        .map(
-            started ->
-                new BucketTopicHistory(engine, started, bucket, backups, settings.historyMs()));
+        .map(started ->
+            new BucketTopicHistory(engine, started, bucket, backups, settings.historyMs()));
   }
 
   /** See {@link BucketBackup#requestPoint}. Does nothing before {@link #start}. */

@@ -91,15 +91,13 @@ final class Erasure {
 
   private List<String> describe(Map<PartitionId, String> failures) {
     List<String> all = new ArrayList<>();
-    failures.forEach(
-        (id, why) ->
-            topics
-                .nameOf(id.topicId())
-                .ifPresent(
-                    topic ->
-                        all.add(
-                            "the deleted records of %s-%d: %s; fix that and repeat the command"
-                                .formatted(topic, id.partition(), why))));
+    failures.forEach((id, why) ->
+        topics
+            .nameOf(id.topicId())
+            .ifPresent(topic ->
+                all.add(
+                    "the deleted records of %s-%d: %s; fix that and repeat the command"
+                        .formatted(topic, id.partition(), why))));
     Collections.sort(all);
     int unnamed = all.size() - MAX_NAMED_PARTITIONS;
     if (unnamed > 0) {

@@ -54,9 +54,8 @@ final class HistoryAdministration implements BucketHistory {
     List<String> losses = new ArrayList<>();
     backup.losses().stream()
         .limit(MAX_NAMED_LOSSES)
-        .forEach(
-            loss ->
-                losses.add("%s-%d: %s".formatted(loss.topic(), loss.partition(), loss.message())));
+        .forEach(loss ->
+            losses.add("%s-%d: %s".formatted(loss.topic(), loss.partition(), loss.message())));
     if (backup.losses().size() > MAX_NAMED_LOSSES) {
       losses.add(
           "the data directory lacks "

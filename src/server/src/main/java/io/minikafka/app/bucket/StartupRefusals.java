@@ -123,10 +123,9 @@ record StartupRefusals(BrokerSettings settings, Bucket bucket, Supplier<List<Top
     String step =
         settings
             .statefulsetPod()
-            .map(
-                pod ->
-                    "run '%s delete pvc/data-%s pod/%s', which erases this volume"
-                        .formatted(DeploymentConfig.kubectl(), pod, pod))
+            .map(pod ->
+                "run '%s delete pvc/data-%s pod/%s', which erases this volume"
+                    .formatted(DeploymentConfig.kubectl(), pod, pod))
             .orElse(
                 "start with an empty data directory, without the records that only this one has");
     return restoresByName ? step : "set %s and %s".formatted(restoreSetting(), step);

@@ -256,11 +256,10 @@ public final class ClusterMonitor implements ClusterAdministration {
     return CompletableFuture.supplyAsync(
         () ->
             Decommission.check(check(), full, validateOnly)
-                .flatMap(
-                    node ->
-                        validateOnly
-                            ? Result.done(new Decommission(node, false))
-                            : advance(caller, node)),
+                .flatMap(node ->
+                    validateOnly
+                        ? Result.done(new Decommission(node, false))
+                        : advance(caller, node)),
         thread);
   }
 

@@ -29,9 +29,8 @@ final class PeerProbe {
             .toList();
     reached.retainAll(peers);
     return registered.stream()
-        .map(
-            one ->
-                peers.contains(one.address()) && hasEnded(one.address()) ? unreachable(one) : one)
+        .map(one ->
+            peers.contains(one.address()) && hasEnded(one.address()) ? unreachable(one) : one)
         .toList();
   }
 

@@ -48,11 +48,10 @@ final class ReportExchange {
         client
             .brokers()
             .clockSample()
-            .flatMap(
-                own ->
-                    client.nodes().isEmpty()
-                        ? Optional.of(clock.followServer(own, brokers))
-                        : clock.update(own, storageNodes, brokers));
+            .flatMap(own ->
+                client.nodes().isEmpty()
+                    ? Optional.of(clock.followServer(own, brokers))
+                    : clock.update(own, storageNodes, brokers));
     offsets.ifPresent(measured -> clockOffsetsMs = measured);
     return offsets.isPresent();
   }

@@ -194,10 +194,9 @@ public final class TakeoverCheck {
   private Optional<String> memoryError(ReplicaStatus own, List<BrokerStatus> others) {
     boolean leaderHasMore =
         others.stream()
-            .anyMatch(
-                one ->
-                    one.role() == BrokerStatus.Role.LEADER
-                        && one.profile().fileTableBytes() > self.profile().fileTableBytes());
+            .anyMatch(one ->
+                one.role() == BrokerStatus.Role.LEADER
+                    && one.profile().fileTableBytes() > self.profile().fileTableBytes());
     return own.files() >= own.maxFiles() && leaderHasMore
         ? Optional.of(
             "its memory allows %d files, and the cluster has more, so it would refuse writes; give it as much memory as the leader"

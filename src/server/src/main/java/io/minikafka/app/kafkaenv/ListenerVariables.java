@@ -52,17 +52,16 @@ final class ListenerVariables {
     }
     var protocols =
         ListenerSyntax.protocols(variables.name(PROTOCOLS), variables.get(PROTOCOLS).orElse(""));
-    binds.forEach(
-        (name, bind) ->
-            listeners.add(
-                new KafkaListener(
-                    name,
-                    bind,
-                    Optional.ofNullable(advertised.get(name)),
-                    Optional.ofNullable(protocols.get(name))
-                        .or(() -> SecurityProtocol.named(name))
-                        .orElseThrow(
-                            () -> variables.refuse(PROTOCOLS, "has no protocol for " + name)))));
+    binds.forEach((name, bind) ->
+        listeners.add(
+            new KafkaListener(
+                name,
+                bind,
+                Optional.ofNullable(advertised.get(name)),
+                Optional.ofNullable(protocols.get(name))
+                    .or(() -> SecurityProtocol.named(name))
+                    .orElseThrow(
+                        () -> variables.refuse(PROTOCOLS, "has no protocol for " + name)))));
   }
 
   private Map<String, Address> addresses(String key) {
@@ -111,12 +110,10 @@ final class ListenerVariables {
     variables.set("minikafka.listener-name", first.name);
     variables.set("minikafka.host", first.bind.isWildcard() ? WILDCARD : first.bind.host());
     variables.set("minikafka.port", first.bind.port());
-    first.advertised.ifPresent(
-        address -> {
-          variables.set(
-              "minikafka.advertised-host", address.isWildcard() ? WILDCARD : address.host());
-          variables.set("minikafka.advertised-port", address.port());
-        });
+    first.advertised.ifPresent(address -> {
+      variables.set("minikafka.advertised-host", address.isWildcard() ? WILDCARD : address.host());
+      variables.set("minikafka.advertised-port", address.port());
+    });
     variables.set("minikafka.kafka.advertise-loopback", false);
     setList(
         "minikafka.listeners",

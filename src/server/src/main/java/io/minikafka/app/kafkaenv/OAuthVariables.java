@@ -26,9 +26,8 @@ final class OAuthVariables {
       String handler = keyFor(listener, "sasl.server.callback.handler.class");
       if (variables
           .get(handler)
-          .filter(
-              type ->
-                  !type.matches("org\\.apache\\.kafka\\..*\\.OAuthBearerValidatorCallbackHandler"))
+          .filter(type ->
+              !type.matches("org\\.apache\\.kafka\\..*\\.OAuthBearerValidatorCallbackHandler"))
           .isPresent()) {
         throw variables.malformed(handler, "Kafka's OAuthBearerValidatorCallbackHandler");
       }

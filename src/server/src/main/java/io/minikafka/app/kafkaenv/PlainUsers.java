@@ -85,12 +85,11 @@ final class PlainUsers {
       if (module.className().equals(MODULE)) {
         module
             .options()
-            .forEach(
-                (option, password) -> {
-                  if (option.startsWith(USER_PREFIX)) {
-                    users.putIfAbsent(option.substring(USER_PREFIX.length()), password);
-                  }
-                });
+            .forEach((option, password) -> {
+              if (option.startsWith(USER_PREFIX)) {
+                users.putIfAbsent(option.substring(USER_PREFIX.length()), password);
+              }
+            });
       }
     }
     if (users.isEmpty()) {
@@ -98,15 +97,14 @@ final class PlainUsers {
           "the listener %s uses PLAIN, but %s has no %s with user_NAME=\"PASSWORD\""
               .formatted(listener, source, MODULE));
     }
-    users.forEach(
-        (name, password) -> {
-          Optional<String> error =
-              User.configuredNameError(name).or(() -> User.passwordError(password));
-          if (error.isPresent()) {
-            throw new IllegalArgumentException(
-                "%s has an invalid user '%s': %s".formatted(source, name, error.get()));
-          }
-        });
+    users.forEach((name, password) -> {
+      Optional<String> error =
+          User.configuredNameError(name).or(() -> User.passwordError(password));
+      if (error.isPresent()) {
+        throw new IllegalArgumentException(
+            "%s has an invalid user '%s': %s".formatted(source, name, error.get()));
+      }
+    });
     return users;
   }
 }

@@ -101,14 +101,13 @@ final class SecurityVariables {
     if (variables.explicit("minikafka.security.admin-password-file").isPresent()) {
       own.remove("admin");
     }
-    own.forEach(
-        (name, password) -> {
-          if (!all.computeIfAbsent(name, _ -> password).equals(password)) {
-            throw new IllegalArgumentException(
-                "the user '%s' has another password on the listener %s, but minikafka keeps one for each user"
-                    .formatted(name, listener));
-          }
-        });
+    own.forEach((name, password) -> {
+      if (!all.computeIfAbsent(name, _ -> password).equals(password)) {
+        throw new IllegalArgumentException(
+            "the user '%s' has another password on the listener %s, but minikafka keeps one for each user"
+                .formatted(name, listener));
+      }
+    });
     return own;
   }
 

@@ -54,10 +54,9 @@ public record HttpAddress(String host, int port) {
     return ListenerConfig.all(settings).stream()
         .filter(one -> port != 0 && port == one.bind().port() && overlap(host, one.bind().host()))
         .findFirst()
-        .map(
-            one ->
-                "the data port and the HTTP port are both %d (change %s or --http-port)"
-                    .formatted(port, one.isDefault() ? "--port" : "the listener " + one.name()));
+        .map(one ->
+            "the data port and the HTTP port are both %d (change %s or --http-port)"
+                .formatted(port, one.isDefault() ? "--port" : "the listener " + one.name()));
   }
 
   /** Why it cannot be opened now; empty if it can, or if that is not known yet. */

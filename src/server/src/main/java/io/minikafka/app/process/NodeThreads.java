@@ -76,11 +76,10 @@ public record NodeThreads(
   public static Thread daemon(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(
-        (failed, e) -> {
-          LOG.log(Level.ERROR, "thread " + failed.getName() + " failed", e);
-          FatalExit.ifOutOfMemory(e);
-        });
+    thread.setUncaughtExceptionHandler((failed, e) -> {
+      LOG.log(Level.ERROR, "thread " + failed.getName() + " failed", e);
+      FatalExit.ifOutOfMemory(e);
+    });
     return thread;
   }
 

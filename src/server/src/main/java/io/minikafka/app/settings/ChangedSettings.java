@@ -33,9 +33,8 @@ public final class ChangedSettings {
     // The one of the framework's that is asked for by a flag of ours.
     defaults.put(HTTP_PORT, "8080");
     List<ChangedSetting> changed = new ArrayList<>();
-    defaults.forEach(
-        (key, byDefault) ->
-            changed(key, byDefault, config.getConfigValue(key)).ifPresent(changed::add));
+    defaults.forEach((key, byDefault) ->
+        changed(key, byDefault, config.getConfigValue(key)).ifPresent(changed::add));
     return List.copyOf(changed);
   }
 

@@ -27,10 +27,9 @@ public final class DeploymentConfig {
     return cause.getMessage()
         + settings
             .statefulsetPod()
-            .map(
-                pod ->
-                    ". To change a setting of this pod, apply it (Helm: upgrade without --wait), and run '%s delete pod/%s'"
-                        .formatted(kubectl(), pod))
+            .map(pod ->
+                ". To change a setting of this pod, apply it (Helm: upgrade without --wait), and run '%s delete pod/%s'"
+                    .formatted(kubectl(), pod))
             .orElse("");
   }
 

@@ -26,11 +26,10 @@ public final class GroupDefaults {
       GroupConfigKey key =
           GroupConfigKey.of(parts[0])
               .filter(_ -> parts.length == 2)
-              .orElseThrow(
-                  () ->
-                      invalid(
-                          "\"%s\" is not NAME=VALUE with the name of a group config"
-                              .formatted(Echo.of(item))));
+              .orElseThrow(() ->
+                  invalid(
+                      "\"%s\" is not NAME=VALUE with the name of a group config"
+                          .formatted(Echo.of(item))));
       if (key == GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS) {
         throw invalid("set minikafka.kafka.consumer-session-ms instead of " + key.key());
       }

@@ -54,17 +54,16 @@ public record ListenerConfig(
             new Address(settings.advertisedHost(), settings.advertisedPort()),
             protocolOf.apply(first),
             true));
-    binds.forEach(
-        (name, given) -> {
-          String host = given.host().isEmpty() ? settings.host() : given.host();
-          all.add(
-              new ListenerConfig(
-                  name,
-                  new Address(host, given.port()),
-                  advertised.getOrDefault(name, new Address(host, 0)),
-                  protocolOf.apply(name),
-                  false));
-        });
+    binds.forEach((name, given) -> {
+      String host = given.host().isEmpty() ? settings.host() : given.host();
+      all.add(
+          new ListenerConfig(
+              name,
+              new Address(host, given.port()),
+              advertised.getOrDefault(name, new Address(host, 0)),
+              protocolOf.apply(name),
+              false));
+    });
     return List.copyOf(all);
   }
 

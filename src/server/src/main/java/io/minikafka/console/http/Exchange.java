@@ -49,11 +49,10 @@ public final class Exchange {
     request = routing.request();
     response = routing.response();
     path = routing.normalizedPath();
-    routing.addEndHandler(
-        _ -> {
-          over.complete(null);
-          awaited.completeExceptionally(new IOException("the connection is closed"));
-        });
+    routing.addEndHandler(_ -> {
+      over.complete(null);
+      awaited.completeExceptionally(new IOException("the connection is closed"));
+    });
   }
 
   boolean isPost() {
@@ -127,19 +126,17 @@ public final class Exchange {
   String readBody(int maxBytes) throws IOException {
     Buffer body = Buffer.buffer();
     boolean fits =
-        this.<Boolean>await(
-            done ->
-                request
-                    .endHandler(_ -> done.complete(true))
-                    .handler(
-                        part -> {
-                          if (body.length() + part.length() > maxBytes) {
-                            done.complete(false);
-                          } else {
-                            body.appendBuffer(part);
-                          }
-                        })
-                    .resume());
+        this.<Boolean>await(done ->
+            request
+                .endHandler(_ -> done.complete(true))
+                .handler(part -> {
+                  if (body.length() + part.length() > maxBytes) {
+                    done.complete(false);
+                  } else {
+                    body.appendBuffer(part);
+                  }
+                })
+                .resume());
     if (!fits) {
       throw Status.INVALID_ARGUMENT
           .withDescription("The form is larger than %d KiB.".formatted(maxBytes >> 10))
@@ -155,16 +152,15 @@ public final class Exchange {
     for (int at = offset; at < offset + length; at += CHUNK_BYTES) {
       byte[] chunk = Arrays.copyOfRange(bytes, at, Math.min(at + CHUNK_BYTES, offset + length));
       boolean withHead = first && at == offset;
-      this.<Void>await(
-          done -> {
-            if (withHead) {
-              sendHead();
-              response.setChunked(true);
-            }
-            response
-                .write(Buffer.buffer(chunk))
-                .onComplete(done::complete, done::completeExceptionally);
-          });
+      this.<Void>await(done -> {
+        if (withHead) {
+          sendHead();
+          response.setChunked(true);
+        }
+        response
+            .write(Buffer.buffer(chunk))
+            .onComplete(done::complete, done::completeExceptionally);
+      });
     }
   }
 
@@ -175,25 +171,23 @@ public final class Exchange {
       write(body, 0, body.length);
     }
     skipBody();
-    unlessOver(
-        () -> {
-          if (!response.headWritten()) {
-            sendHead();
-          }
-          var _ = response.end(small ? Buffer.buffer(body) : Buffer.buffer());
-        });
+    unlessOver(() -> {
+      if (!response.headWritten()) {
+        sendHead();
+      }
+      var _ = response.end(small ? Buffer.buffer(body) : Buffer.buffer());
+    });
   }
 
   /** A client that is still sending would take an early response for a failure. */
   private void skipBody() throws IOException {
-    this.<Boolean>await(
-        done -> {
-          if (request.isEnded()) {
-            done.complete(true);
-          } else {
-            request.endHandler(_ -> done.complete(true)).resume();
-          }
-        });
+    this.<Boolean>await(done -> {
+      if (request.isEnded()) {
+        done.complete(true);
+      } else {
+        request.endHandler(_ -> done.complete(true)).resume();
+      }
+    });
   }
 
   private void sendHead() {
@@ -206,12 +200,11 @@ public final class Exchange {
   }
 
   private void unlessOver(Runnable work) {
-    loop.runOnContext(
-        _ -> {
-          if (!over.isDone()) {
-            work.run();
-          }
-        });
+    loop.runOnContext(_ -> {
+      if (!over.isDone()) {
+        work.run();
+      }
+    });
   }
 
   private <T> T await(Consumer<CompletableFuture<T>> operation) throws IOException {
@@ -220,14 +213,13 @@ public final class Exchange {
     if (over.isDone()) {
       throw new IOException("the connection is closed");
     }
-    unlessOver(
-        () -> {
-          try {
-            operation.accept(done);
-          } catch (RuntimeException e) {
-            done.completeExceptionally(e);
-          }
-        });
+    unlessOver(() -> {
+      try {
+        operation.accept(done);
+      } catch (RuntimeException e) {
+        done.completeExceptionally(e);
+      }
+    });
     try {
       return done.join();
     } catch (CompletionException e) {

@@ -108,11 +108,10 @@ final class Responder {
       sendsUpdates = true;
       // Keeps ingress-nginx from holding back the updates.
       exchange.setHeader("X-Accel-Buffering", "no");
-      writer.writeTo(
-          update -> {
-            checkSession();
-            sendUpdate(update);
-          });
+      writer.writeTo(update -> {
+        checkSession();
+        sendUpdate(update);
+      });
     } else if (response instanceof Response.Download(String fileName, var writer)) {
       var file = new Attachment(fileName);
       writer.writeTo(file);

@@ -85,10 +85,9 @@ final class SingleSignOn {
     PendingLogin login =
         pending
             .find(exchange.cookie(COOKIE), response.get("state"))
-            .orElseThrow(
-                () ->
-                    OpenIdClient.refused(
-                        "this login has expired, or was not started in this browser. Try again"));
+            .orElseThrow(() ->
+                OpenIdClient.refused(
+                    "this login has expired, or was not started in this browser. Try again"));
     if (login.redirectUri().getScheme().equals("https")) {
       exchange.useSecureCookies();
     }

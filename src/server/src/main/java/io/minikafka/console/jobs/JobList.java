@@ -63,17 +63,15 @@ final class JobList {
     JobQuery query = JobQuery.of(request);
     var list = query.request(PAGE_JOBS, RecordCells.PAYLOAD_BYTES);
     list.getSearchBuilder().addAllColumns(query.search().columns());
-    return new Response.Updates(
-        page -> {
-          var found = new FoundJobs();
-          var responses =
-              ScheduleServiceGrpc.newBlockingStub(request.admin()).listJobs(list.build());
-          while (responses.hasNext()) {
-            found.add(responses.next());
-            page.send(RESULTS.running(RESULTS.status()));
-          }
-          page.send(RESULTS.done(results(request, query, found)));
-        });
+    return new Response.Updates(page -> {
+      var found = new FoundJobs();
+      var responses = ScheduleServiceGrpc.newBlockingStub(request.admin()).listJobs(list.build());
+      while (responses.hasNext()) {
+        found.add(responses.next());
+        page.send(RESULTS.running(RESULTS.status()));
+      }
+      page.send(RESULTS.done(results(request, query, found)));
+    });
   }
 
   private static List<Block> results(Request request, JobQuery query, FoundJobs found) {

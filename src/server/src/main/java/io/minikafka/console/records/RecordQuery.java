@@ -150,8 +150,7 @@ public record RecordQuery(String topic, Url url) {
     String text = url.get(parameter).strip();
     return TimeConverter.read(text)
         .map(Formats::toProto)
-        .orElseThrow(
-            () ->
-                Request.invalid("'%s' is not a time; %s".formatted(text, TimeConverter.ACCEPTED)));
+        .orElseThrow(() ->
+            Request.invalid("'%s' is not a time; %s".formatted(text, TimeConverter.ACCEPTED)));
   }
 }

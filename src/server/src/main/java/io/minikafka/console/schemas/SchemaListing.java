@@ -94,10 +94,9 @@ record SchemaListing(String title, String summary, List<Part> parts) implements 
   private static List<String> lines(SchemaServiceDescribeResponse schema) {
     Stream<String> references =
         schema.getReferencesList().stream()
-            .map(
-                it ->
-                    "Reference %s: %s, version %d"
-                        .formatted(it.getName(), it.getSubject(), it.getVersion()));
+            .map(it ->
+                "Reference %s: %s, version %d"
+                    .formatted(it.getName(), it.getSubject(), it.getVersion()));
     return Stream.concat(references, text(schema).lines()).toList();
   }
 

@@ -130,17 +130,16 @@ public final class AclForms {
     // The form hides the checkbox for the cluster, but still posts it.
     boolean prefixed = !request.field("prefixed").isEmpty() && !type.equals("cluster");
     return names(type, request.field(field)).stream()
-        .map(
-            name ->
-                Acl.newBuilder()
-                    .setPrincipal(UserNames.principal(request.field("principal")))
-                    .setDeny(request.field("permission").equals("deny"))
-                    .setOperation(operation)
-                    .setResourceType(type)
-                    .setResourceName(name)
-                    .setPrefixed(prefixed && !name.equals("*"))
-                    .setHost(Pasted.trim(request.field("host")))
-                    .build())
+        .map(name ->
+            Acl.newBuilder()
+                .setPrincipal(UserNames.principal(request.field("principal")))
+                .setDeny(request.field("permission").equals("deny"))
+                .setOperation(operation)
+                .setResourceType(type)
+                .setResourceName(name)
+                .setPrefixed(prefixed && !name.equals("*"))
+                .setHost(Pasted.trim(request.field("host")))
+                .build())
         .toList();
   }
 

@@ -177,8 +177,7 @@ public final class AclViews {
     var delete = AclServiceDeleteRequest.newBuilder().addAcls(acl(request));
     return acls(request).delete(delete.setValidateOnly(validateOnly).build()).getAclsList().stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                Status.NOT_FOUND.withDescription("That ACL does not exist.").asRuntimeException());
+        .orElseThrow(() ->
+            Status.NOT_FOUND.withDescription("That ACL does not exist.").asRuntimeException());
   }
 }

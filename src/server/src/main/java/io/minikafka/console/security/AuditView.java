@@ -96,10 +96,8 @@ public final class AuditView {
       query.setSince(
           Formats.toProto(
               TimeConverter.read(since)
-                  .orElseThrow(
-                      () ->
-                          Request.invalid(
-                              "Since is not a time; " + TimeConverter.ACCEPTED + "."))));
+                  .orElseThrow(() ->
+                      Request.invalid("Since is not a time; " + TimeConverter.ACCEPTED + "."))));
     }
     return query.build();
   }

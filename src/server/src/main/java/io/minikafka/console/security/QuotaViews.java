@@ -149,11 +149,10 @@ public final class QuotaViews {
     return text.isBlank()
         ? 0
         : Units.rate(text)
-            .orElseThrow(
-                () ->
-                    Request.invalid(
-                        "'%s' is not a positive rate; use bytes or a unit, as in 10MiB."
-                            .formatted(text)));
+            .orElseThrow(() ->
+                Request.invalid(
+                    "'%s' is not a positive rate; use bytes or a unit, as in 10MiB."
+                        .formatted(text)));
   }
 
   public static Dialog askDelete(Request request) {

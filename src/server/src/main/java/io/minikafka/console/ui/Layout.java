@@ -32,9 +32,8 @@ public record Layout(
 
   public List<Section> sections() {
     return allSections().stream()
-        .map(
-            section ->
-                new Section(section.label, section.items.stream().filter(this::shows).toList()))
+        .map(section ->
+            new Section(section.label, section.items.stream().filter(this::shows).toList()))
         .filter(section -> !section.items.isEmpty())
         .toList();
   }

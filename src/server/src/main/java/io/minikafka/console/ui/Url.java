@@ -35,9 +35,8 @@ public record Url(String path, Map<String, String> query) {
   @Override
   public String toString() {
     var encoded = new StringJoiner("&", path + "?", "").setEmptyValue(path);
-    query.forEach(
-        (name, value) ->
-            encoded.add(URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value, UTF_8)));
+    query.forEach((name, value) ->
+        encoded.add(URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value, UTF_8)));
     return encoded.toString();
   }
 }

@@ -40,10 +40,9 @@ final class Attention {
         unchecked.computeIfAbsent(one.getMessage(), _ -> new ArrayList<>()).add(one.getCheck());
       }
     }
-    unchecked.forEach(
-        (reason, names) ->
-            alerts.add(
-                new Alert(Tone.NEUTRAL, "%s (%s).".formatted(reason, String.join(", ", names)))));
+    unchecked.forEach((reason, names) ->
+        alerts.add(
+            new Alert(Tone.NEUTRAL, "%s (%s).".formatted(reason, String.join(", ", names)))));
     return alerts;
   }
 

@@ -71,11 +71,8 @@ public final class ConnectionViews {
     table.actions(
         one -> Cell.actions(Link.action("Close", close.with("id", one.getId())).dangerous()));
     Page page =
-        by.map(
-                one ->
-                    new Page(one.heading + " " + name)
-                        .under("Connections", CONNECTIONS)
-                        .refreshing())
+        by.map(one ->
+                new Page(one.heading + " " + name).under("Connections", CONNECTIONS).refreshing())
             .orElseGet(ConnectionViews::page);
     return page.add(Region.stack("slow-clients", Attention.alerts(request, Check.CLIENTS)))
         .add(table.paged(request.url()));

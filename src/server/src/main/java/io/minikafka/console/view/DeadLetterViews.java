@@ -143,16 +143,15 @@ public final class DeadLetterViews {
                 one.getCopied()
                     ? Cell.code(one.getValuePreview())
                     : Cell.badge("not copied", Tone.NEUTRAL))
-        .actions(
-            one ->
-                ResetActions.mayReset(request, group, one.getSourceTopic())
-                    ? Cell.actions(
-                        Link.action(
-                            "Send back",
-                            Urls.group(group, "redrive")
-                                .with("partition", one.getPartition())
-                                .with("offset", one.getOffset())))
-                    : Cell.actions())
+        .actions(one ->
+            ResetActions.mayReset(request, group, one.getSourceTopic())
+                ? Cell.actions(
+                    Link.action(
+                        "Send back",
+                        Urls.group(group, "redrive")
+                            .with("partition", one.getPartition())
+                            .with("offset", one.getOffset())))
+                : Cell.actions())
         .ifEmpty("One appears when a record is rejected or runs out of attempts.");
   }
 
@@ -160,19 +159,18 @@ public final class DeadLetterViews {
     String group = request.query("group");
     return ranges("failed", ranges)
         .title("Failed records")
-        .actions(
-            one ->
-                ResetActions.mayReset(request, group, one.getTopic())
-                    ? Cell.actions(
-                        Link.action(
-                            one.getToOffset() - one.getFromOffset() == 1
-                                ? "Send back"
-                                : "Send the first back",
-                            Urls.group(group, "redrive")
-                                .with("topic", one.getTopic())
-                                .with("partition", one.getPartition())
-                                .with("offset", one.getFromOffset())))
-                    : Cell.actions())
+        .actions(one ->
+            ResetActions.mayReset(request, group, one.getTopic())
+                ? Cell.actions(
+                    Link.action(
+                        one.getToOffset() - one.getFromOffset() == 1
+                            ? "Send back"
+                            : "Send the first back",
+                        Urls.group(group, "redrive")
+                            .with("topic", one.getTopic())
+                            .with("partition", one.getPartition())
+                            .with("offset", one.getFromOffset())))
+                : Cell.actions())
         .ifEmpty("One appears when a record is rejected or runs out of attempts.");
   }
 
@@ -221,12 +219,11 @@ public final class DeadLetterViews {
     String group = request.query("group");
     Optional<String> letter =
         chosen(request)
-            .map(
-                one ->
-                    (one.getTopic().isEmpty() ? "" : one.getTopic() + ":")
-                        + one.getPartition()
-                        + ":"
-                        + one.getFromOffset());
+            .map(one ->
+                (one.getTopic().isEmpty() ? "" : one.getTopic() + ":")
+                    + one.getPartition()
+                    + ":"
+                    + one.getFromOffset());
     var command = new ShellCommand("group redrive", group);
     var redrive = GroupServiceRedriveDeadLettersRequest.newBuilder().setGroup(group);
     chosen(request).ifPresent(redrive::addRanges);

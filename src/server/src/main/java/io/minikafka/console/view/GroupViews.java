@@ -231,23 +231,20 @@ public final class GroupViews {
     long now = System.currentTimeMillis() / 1000;
     partitions.stream()
         .filter(PartitionLag::hasBlockingTransaction)
-        .filter(
-            one ->
-                now - one.getBlockingTransaction().getStartedAt().getSeconds()
-                    >= Thresholds.BLOCKING_TRANSACTION_S)
+        .filter(one ->
+            now - one.getBlockingTransaction().getStartedAt().getSeconds()
+                >= Thresholds.BLOCKING_TRANSACTION_S)
         .findFirst()
-        .ifPresent(
-            one ->
-                alerts.add(
-                    new Alert(
-                        Tone.WARNING,
-                        "An open transaction stops read_committed consumers at offset %d of %s partition %d."
-                            .formatted(
-                                one.getBlockingTransaction().getLastStableOffset(),
-                                one.getTopic(),
-                                one.getPartition()),
-                        Link.to(
-                            "Transactions", Url.of("transactions").with("sort", "-open-for")))));
+        .ifPresent(one ->
+            alerts.add(
+                new Alert(
+                    Tone.WARNING,
+                    "An open transaction stops read_committed consumers at offset %d of %s partition %d."
+                        .formatted(
+                            one.getBlockingTransaction().getLastStableOffset(),
+                            one.getTopic(),
+                            one.getPartition()),
+                    Link.to("Transactions", Url.of("transactions").with("sort", "-open-for")))));
     return alerts;
   }
 
@@ -261,12 +258,11 @@ public final class GroupViews {
         .filter(one -> nextRecord(request, group, one).isPresent())
         .filter(one -> !one.hasBlockingTransaction() && waited.applyAsLong(one) >= STALLED_S)
         .max(Comparator.comparing(PartitionLag::hasCommittedOffset).thenComparingLong(waited))
-        .map(
-            one ->
-                new Alert(
-                    one.hasCommittedOffset() ? Tone.WARNING : Tone.NEUTRAL,
-                    whyStalled(group, one, Duration.ofSeconds(waited.applyAsLong(one))),
-                    Link.to("Show the record", nextRecord(request, group, one).orElseThrow())));
+        .map(one ->
+            new Alert(
+                one.hasCommittedOffset() ? Tone.WARNING : Tone.NEUTRAL,
+                whyStalled(group, one, Duration.ofSeconds(waited.applyAsLong(one))),
+                Link.to("Show the record", nextRecord(request, group, one).orElseThrow())));
   }
 
   /** Without a commit, the broker cannot tell a failing consumer from one that began at the end. */

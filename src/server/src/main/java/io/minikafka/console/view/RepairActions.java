@@ -106,30 +106,27 @@ public final class RepairActions {
     var logs =
         LogServiceGrpc.newBlockingStub(request.admin())
             .withDeadlineAfter(DEADLINE_MINUTES, TimeUnit.MINUTES);
-    return new Response.Updates(
-        page -> {
-          page.send(new Progress(true, null));
-          Alert result;
-          try {
-            var effect = logs.repairPartition(repair);
-            boolean truncated =
-                repair.getAction() == RepairAction.REPAIR_ACTION_CUT
-                    && effect.getLost().getToOffset() > effect.getLost().getFromOffset();
-            String advice = truncated ? " " + LossAdvice.TEXT : "";
-            String done = "Repaired. Removed " + lost(effect) + "." + advice;
-            result =
-                effect.getScheduleWarningsCount() == 0
-                    ? new Alert(Tone.GOOD, done)
-                    : new Alert(
-                        Tone.WARNING,
-                        done
-                            + " "
-                            + Sentence.of(String.join("; ", effect.getScheduleWarningsList())),
-                        ScheduleViews.link(request, repair.getTopic()));
-          } catch (StatusRuntimeException e) {
-            result = new Alert(Tone.BAD, Problem.of(e).message());
-          }
-          page.send(new Progress(true, result));
-        });
+    return new Response.Updates(page -> {
+      page.send(new Progress(true, null));
+      Alert result;
+      try {
+        var effect = logs.repairPartition(repair);
+        boolean truncated =
+            repair.getAction() == RepairAction.REPAIR_ACTION_CUT
+                && effect.getLost().getToOffset() > effect.getLost().getFromOffset();
+        String advice = truncated ? " " + LossAdvice.TEXT : "";
+        String done = "Repaired. Removed " + lost(effect) + "." + advice;
+        result =
+            effect.getScheduleWarningsCount() == 0
+                ? new Alert(Tone.GOOD, done)
+                : new Alert(
+                    Tone.WARNING,
+                    done + " " + Sentence.of(String.join("; ", effect.getScheduleWarningsList())),
+                    ScheduleViews.link(request, repair.getTopic()));
+      } catch (StatusRuntimeException e) {
+        result = new Alert(Tone.BAD, Problem.of(e).message());
+      }
+      page.send(new Progress(true, result));
+    });
   }
 }

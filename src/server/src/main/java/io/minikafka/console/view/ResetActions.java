@@ -156,11 +156,10 @@ public final class ResetActions {
         typed.isEmpty()
             ? List.of()
             : PartitionRanges.parse(String.join(",", typed.split("[,\\s]+", 0)))
-                .orElseThrow(
-                    () ->
-                        Request.invalid(
-                            "The partitions are '%s', must be numbers such as 0,3 or 0-7."
-                                .formatted(typed)));
+                .orElseThrow(() ->
+                    Request.invalid(
+                        "The partitions are '%s', must be numbers such as 0,3 or 0-7."
+                            .formatted(typed)));
     if (topic.isEmpty() && !numbers.isEmpty()) {
       throw Request.invalid("Choose the topic of these partitions.");
     }

@@ -146,13 +146,12 @@ public final class RestoreViews {
     TopicServiceGrpc.newBlockingStub(request.admin())
         .withDeadline(Request.pageDeadline())
         .restore(restore)
-        .forEachRemaining(
-            message -> {
-              if (message.hasResult()) {
-                alerts(message.getResult(), true).forEach(dialog::add);
-                dialog.carry(DIGEST, message.getResult().getPlanDigest());
-              }
-            });
+        .forEachRemaining(message -> {
+          if (message.hasResult()) {
+            alerts(message.getResult(), true).forEach(dialog::add);
+            dialog.carry(DIGEST, message.getResult().getPlanDigest());
+          }
+        });
     var command =
         new ShellCommand("topic restore", restore.getName())
             .option("--at", Formats.instant(restore.getAt()))
@@ -168,24 +167,22 @@ public final class RestoreViews {
 
   public static Response run(Request request) {
     var restore = restore(request).setExpectedPlanDigest(request.field(DIGEST)).build();
-    return new Response.Updates(
-        page -> {
-          try {
-            var messages = TopicServiceGrpc.newBlockingStub(request.admin()).restore(restore);
-            while (messages.hasNext()) {
-              TopicServiceRestoreResponse message = messages.next();
-              page.send(
-                  new Progress(
-                      true,
-                      RestoreText.progress(message),
-                      100 * message.getDownloadedBytes() / Math.max(1, message.getTotalBytes()),
-                      message.hasResult() ? results(request, message.getResult()) : List.of()));
-            }
-          } catch (StatusRuntimeException e) {
-            page.send(
-                new Progress(true, "", 0, List.of(new Alert(Tone.BAD, Problem.of(e).message()))));
-          }
-        });
+    return new Response.Updates(page -> {
+      try {
+        var messages = TopicServiceGrpc.newBlockingStub(request.admin()).restore(restore);
+        while (messages.hasNext()) {
+          TopicServiceRestoreResponse message = messages.next();
+          page.send(
+              new Progress(
+                  true,
+                  RestoreText.progress(message),
+                  100 * message.getDownloadedBytes() / Math.max(1, message.getTotalBytes()),
+                  message.hasResult() ? results(request, message.getResult()) : List.of()));
+        }
+      } catch (StatusRuntimeException e) {
+        page.send(new Progress(true, "", 0, List.of(new Alert(Tone.BAD, Problem.of(e).message()))));
+      }
+    });
   }
 
   private static List<Alert> results(Request request, RestoredTopic result) {

@@ -47,11 +47,10 @@ public final class ScheduleViews {
   /** The schedule that the request's path names. */
   public static Schedule require(Request request) {
     return find(request, request.name())
-        .orElseThrow(
-            () ->
-                Status.NOT_FOUND
-                    .withDescription("There is no schedule '%s'.".formatted(request.name()))
-                    .asRuntimeException());
+        .orElseThrow(() ->
+            Status.NOT_FOUND
+                .withDescription("There is no schedule '%s'.".formatted(request.name()))
+                .asRuntimeException());
   }
 
   /** A schedule's Jobs tab, if the visitor may open it. */

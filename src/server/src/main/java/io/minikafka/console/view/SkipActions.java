@@ -175,11 +175,10 @@ public final class SkipActions {
         Tone.WARNING,
         "Its transaction was aborted, so it does not stop a read_committed consumer.",
         firstRecord(request, lag, next, false)
-            .map(
-                record ->
-                    Link.action(
-                        "Choose offset " + record.getOffset(),
-                        request.url().with("offset", record.getOffset())))
+            .map(record ->
+                Link.action(
+                    "Choose offset " + record.getOffset(),
+                    request.url().with("offset", record.getOffset())))
             .orElse(null));
   }
 

@@ -224,12 +224,11 @@ public final class TopicActions {
         TopicServiceDeleteRecordsRequest.newBuilder()
             .setName(name)
             .setExpectedTopicId(described.getTopic().getId());
-    partitions.forEach(
-        one ->
-            delete
-                .addTargetsBuilder()
-                .setPartition(one.getPartition())
-                .setBeforeOffset(before < 0 ? one.getHighWatermark() : before));
+    partitions.forEach(one ->
+        delete
+            .addTargetsBuilder()
+            .setPartition(one.getPartition())
+            .setBeforeOffset(before < 0 ? one.getHighWatermark() : before));
     var response = topics(request).deleteRecords(delete.clone().setValidateOnly(true).build());
     var results = response.getResultsList();
     if (results.stream()

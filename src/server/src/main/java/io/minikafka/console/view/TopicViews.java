@@ -263,28 +263,26 @@ public final class TopicViews {
   private static List<Block> schedule(Request request) {
     List<Block> blocks = new ArrayList<>();
     ScheduleViews.find(request, request.name())
-        .ifPresent(
-            schedule -> {
-              blocks.addAll(ScheduleViews.problems(request, schedule));
-              blocks.add(ScheduleViews.describe(schedule, Facts.list("Schedule")));
-            });
+        .ifPresent(schedule -> {
+          blocks.addAll(ScheduleViews.problems(request, schedule));
+          blocks.add(ScheduleViews.describe(schedule, Facts.list("Schedule")));
+        });
     return blocks;
   }
 
   private static List<Alert> problems(List<Partition> partitions, boolean mayRepair) {
     return partitions.stream()
         .filter(one -> !one.getOfflineReason().isEmpty() || one.getDamagedRangeCount() > 0)
-        .map(
-            one ->
-                new Alert(
-                    Tone.BAD,
-                    "Partition %d %s."
-                        .formatted(
-                            one.getPartition(),
-                            one.getOfflineReason().isEmpty()
-                                ? "has corrupt records"
-                                : "is offline: " + one.getOfflineReason()),
-                    mayRepair ? Link.to("Verify and repair", Url.of("verify")) : null))
+        .map(one ->
+            new Alert(
+                Tone.BAD,
+                "Partition %d %s."
+                    .formatted(
+                        one.getPartition(),
+                        one.getOfflineReason().isEmpty()
+                            ? "has corrupt records"
+                            : "is offline: " + one.getOfflineReason()),
+                mayRepair ? Link.to("Verify and repair", Url.of("verify")) : null))
         .toList();
   }
 

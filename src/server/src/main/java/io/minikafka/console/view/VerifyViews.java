@@ -106,11 +106,10 @@ public final class VerifyViews {
   private static List<Corruption> known(Request request, List<Topic> topics) {
     List<String> affected =
         topics.stream()
-            .filter(
-                topic ->
-                    topic.getUsage().getDamagedRangeCount()
-                            + topic.getUsage().getOfflinePartitionCount()
-                        > 0)
+            .filter(topic ->
+                topic.getUsage().getDamagedRangeCount()
+                        + topic.getUsage().getOfflinePartitionCount()
+                    > 0)
             .map(Topic::getName)
             .limit(MAX_CORRUPT_TOPICS)
             .toList();
@@ -120,11 +119,9 @@ public final class VerifyViews {
         int number = partition.getPartition();
         partition
             .getDamageList()
-            .forEach(
-                range ->
-                    found.add(
-                        new Corruption(
-                            topic, number, range.getFromOffset(), Formats.damage(range))));
+            .forEach(range ->
+                found.add(
+                    new Corruption(topic, number, range.getFromOffset(), Formats.damage(range))));
         if (partition.getDamageCount() == 0 && !partition.getOfflineReason().isEmpty()) {
           found.add(
               new Corruption(
@@ -148,15 +145,14 @@ public final class VerifyViews {
   }
 
   public static Response run(Request request) {
-    return new Response.Updates(
-        page -> {
-          page.send(Progress.START);
-          try {
-            verify(request, page);
-          } catch (StatusRuntimeException e) {
-            page.send(Progress.end(Tone.BAD, Problem.of(e).message()));
-          }
-        });
+    return new Response.Updates(page -> {
+      page.send(Progress.START);
+      try {
+        verify(request, page);
+      } catch (StatusRuntimeException e) {
+        page.send(Progress.end(Tone.BAD, Problem.of(e).message()));
+      }
+    });
   }
 
   private static void verify(Request request, Response.Sink page) throws IOException {

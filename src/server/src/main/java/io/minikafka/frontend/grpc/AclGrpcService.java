@@ -50,11 +50,10 @@ public class AclGrpcService implements AclService {
         (authorizer, controls, caller) ->
             parse(request.getAclsList())
                 .flatMap(acls -> rejectInvalid(acls, new RuleWarnings(controls.security())))
-                .compose(
-                    acls -> {
-                      response.addAllWarnings(unknownNames(controls, caller, acls));
-                      return authorizer.create(caller, acls, request.getValidateOnly());
-                    }),
+                .compose(acls -> {
+                  response.addAllWarnings(unknownNames(controls, caller, acls));
+                  return authorizer.create(caller, acls, request.getValidateOnly());
+                }),
         acls -> response.addAllAcls(acls).build());
   }
 
@@ -74,10 +73,9 @@ public class AclGrpcService implements AclService {
         RuleWarnings::in,
         (authorizer, _, caller) ->
             parse(request.getAclsList())
-                .compose(
-                    acls ->
-                        authorizer.delete(
-                            caller, Set.copyOf(acls)::contains, request.getValidateOnly())),
+                .compose(acls ->
+                    authorizer.delete(
+                        caller, Set.copyOf(acls)::contains, request.getValidateOnly())),
         acls -> AclServiceDeleteResponse.newBuilder().addAllAcls(acls).build());
   }
 
@@ -150,9 +148,8 @@ public class AclGrpcService implements AclService {
               .security()
               .authorizer()
               .compose(authorizer -> action.run(authorizer, controls, caller))
-              .thenApply(
-                  result ->
-                      result.map(acls -> messages(acls, acl -> check.apply(ruleWarnings, acl))));
+              .thenApply(result ->
+                  result.map(acls -> messages(acls, acl -> check.apply(ruleWarnings, acl))));
         },
         response);
   }
@@ -162,10 +159,9 @@ public class AclGrpcService implements AclService {
         .flatMap(acl -> ruleWarnings.in(acl).stream())
         .filter(warning -> warning.severity() == RuleWarning.Severity.INVALID)
         .findFirst()
-        .map(
-            warning ->
-                Result.<List<Acl>>refused(
-                    Refusal.invalid("acls", "The ACL would never match: " + warning.reason())))
+        .map(warning ->
+            Result.<List<Acl>>refused(
+                Refusal.invalid("acls", "The ACL would never match: " + warning.reason())))
         .orElseGet(() -> Result.done(acls));
   }
 

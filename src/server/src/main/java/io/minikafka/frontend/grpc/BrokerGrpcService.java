@@ -63,11 +63,10 @@ public class BrokerGrpcService implements BrokerService {
             found ->
                 BrokerMessages.description(
                     found.naming(access::seesTopic), request.getIncludeHistory()))
-        .map(
-            all ->
-                access.allowsCluster(DESCRIBE_CONFIGS)
-                    ? all
-                    : all.toBuilder().clearChangedSettings().build());
+        .map(all ->
+            access.allowsCluster(DESCRIBE_CONFIGS)
+                ? all
+                : all.toBuilder().clearChangedSettings().build());
   }
 
   @Override

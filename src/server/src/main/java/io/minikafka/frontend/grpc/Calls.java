@@ -132,12 +132,11 @@ final class Calls {
       UnaryOperator<String> path,
       Function<T, A> toResponse) {
     Uni<A> response =
-        result.map(
-            outcome ->
-                switch (outcome) {
-                  case Result.Done<T>(T done) -> toResponse.apply(done);
-                  case Result.Refused<T>(Refusal refusal) -> throw Statuses.of(refusal, path);
-                });
+        result.map(outcome ->
+            switch (outcome) {
+              case Result.Done<T>(T done) -> toResponse.apply(done);
+              case Result.Refused<T>(Refusal refusal) -> throw Statuses.of(refusal, path);
+            });
     return within(call, response).onFailure().transform(this::status);
   }
 
@@ -165,20 +164,19 @@ final class Calls {
               Multi.createFrom().failure(Statuses.of(refusal));
           case Result.Done<Feed<T>>(Feed<T> feed) ->
               Multi.createFrom()
-                  .emitter(
-                      out -> {
-                        StreamingResponse<T, A> flow =
-                            new StreamingResponse<>(
-                                leased(feed),
-                                toResponse,
-                                Statuses::of,
-                                this::status,
-                                call.outlet(),
-                                out);
-                        bind(flow, call, controls);
-                        endWhenRevoked(flow, call, controls);
-                        flow.begin();
-                      });
+                  .emitter(out -> {
+                    StreamingResponse<T, A> flow =
+                        new StreamingResponse<>(
+                            leased(feed),
+                            toResponse,
+                            Statuses::of,
+                            this::status,
+                            call.outlet(),
+                            out);
+                    bind(flow, call, controls);
+                    endWhenRevoked(flow, call, controls);
+                    flow.begin();
+                  });
         };
       }
     };
@@ -222,36 +220,32 @@ final class Calls {
       StreamingResponse<?, ?> flow, CallContext.Call call, ControlPlane controls) {
     call.cancelled().thenRun(() -> flow.fail(Status.CANCELLED.asRuntimeException()));
     call.timeout()
-        .ifPresent(
-            timeout -> {
-              Cancellable deadline =
-                  Uni.createFrom()
-                      .voidItem()
-                      .onItem()
-                      .delayIt()
-                      .by(timeout)
-                      .subscribe()
-                      .with(due -> flow.fail(Status.DEADLINE_EXCEEDED.asRuntimeException()));
-              flow.lettingGoOf(deadline::cancel);
-            });
+        .ifPresent(timeout -> {
+          Cancellable deadline =
+              Uni.createFrom()
+                  .voidItem()
+                  .onItem()
+                  .delayIt()
+                  .by(timeout)
+                  .subscribe()
+                  .with(due -> flow.fail(Status.DEADLINE_EXCEEDED.asRuntimeException()));
+          flow.lettingGoOf(deadline::cancel);
+        });
     flow.lettingGoOf(
         controls
             .stopping()
-            .whenStopping(
-                () ->
-                    flow.fail(
-                        Statuses.of(
-                            Refusal.of(BrokerError.SHUTTING_DOWN, "the broker is stopping")))));
+            .whenStopping(() ->
+                flow.fail(
+                    Statuses.of(Refusal.of(BrokerError.SHUTTING_DOWN, "the broker is stopping")))));
   }
 
   private static <A> Uni<A> within(CallContext.Call call, Uni<A> asked) {
     return call.timeout()
-        .map(
-            timeout ->
-                asked
-                    .ifNoItem()
-                    .after(timeout)
-                    .failWith(() -> Status.DEADLINE_EXCEEDED.asRuntimeException()))
+        .map(timeout ->
+            asked
+                .ifNoItem()
+                .after(timeout)
+                .failWith(() -> Status.DEADLINE_EXCEEDED.asRuntimeException()))
         .orElse(asked);
   }
 

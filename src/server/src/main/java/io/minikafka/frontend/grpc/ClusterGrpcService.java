@@ -88,9 +88,8 @@ public class ClusterGrpcService implements ClusterService {
     status.brokers().forEach(one -> message.addBrokers(message(one)));
     status
         .space()
-        .ifPresent(
-            space ->
-                message.setUsableBytes(space.freeBytes()).setCapacityBytes(space.totalBytes()));
+        .ifPresent(space ->
+            message.setUsableBytes(space.freeBytes()).setCapacityBytes(space.totalBytes()));
     if (status.view() instanceof ClusterStatus.Connected(StorageStatus storage, _)) {
       storage.nodes().forEach(node -> message.addStorageNodes(message(node)));
       message
@@ -137,9 +136,8 @@ public class ClusterGrpcService implements ClusterService {
             .setZookeeper(node.zooKeeper())
             .setUnderReplicated(message(node.underReplicated()));
     node.volume()
-        .ifPresent(
-            volume ->
-                message.setFreeBytes(volume.freeBytes()).setCapacityBytes(volume.totalBytes()));
+        .ifPresent(volume ->
+            message.setFreeBytes(volume.freeBytes()).setCapacityBytes(volume.totalBytes()));
     return message.build();
   }
 

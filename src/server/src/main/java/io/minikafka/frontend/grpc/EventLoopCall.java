@@ -50,11 +50,10 @@ final class EventLoopCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
 
   @Override
   public void whenReady(Runnable work) {
-    unlessCancelled(
-        () -> {
-          waiting = work;
-          ready();
-        });
+    unlessCancelled(() -> {
+      waiting = work;
+      ready();
+    });
   }
 
   /** Call on the event loop when the stream may have become writable. */
@@ -108,24 +107,22 @@ final class EventLoopCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
 
   @Override
   public void close(Status status, Metadata trailers) {
-    unlessCancelled(
-        () -> {
-          try {
-            super.close(status, trailers);
-          } catch (IllegalStateException e) {
-            // The server has already rejected the request, and then reported it as missing.
-            LOG.log(System.Logger.Level.DEBUG, "gRPC call was already closed", e);
-          }
-        });
+    unlessCancelled(() -> {
+      try {
+        super.close(status, trailers);
+      } catch (IllegalStateException e) {
+        // The server has already rejected the request, and then reported it as missing.
+        LOG.log(System.Logger.Level.DEBUG, "gRPC call was already closed", e);
+      }
+    });
   }
 
   /** Always queued, so that the order of the calls is kept whichever threads they come from. */
   private void unlessCancelled(Runnable send) {
-    loop.runOnContext(
-        ignored -> {
-          if (!isCancelled() && !cancelled.isDone()) {
-            send.run();
-          }
-        });
+    loop.runOnContext(ignored -> {
+      if (!isCancelled() && !cancelled.isDone()) {
+        send.run();
+      }
+    });
   }
 }

@@ -42,14 +42,13 @@ final class GroupActionCalls {
             : CompletableFuture.completedFuture(false);
     CompletableFuture<Boolean> letters = controls.deadLetters().mayList(access, group);
     return CompletableFuture.allOf(undo, delete, letters)
-        .thenApply(
-            _ ->
-                GroupActions.newBuilder()
-                    .setReadAllTopics(readsAllTopics)
-                    .setUndoOffsetReset(undo.join())
-                    .setDelete(delete.join())
-                    .setListDeadLetters(letters.join())
-                    .build());
+        .thenApply(_ ->
+            GroupActions.newBuilder()
+                .setReadAllTopics(readsAllTopics)
+                .setUndoOffsetReset(undo.join())
+                .setDelete(delete.join())
+                .setListDeadLetters(letters.join())
+                .build());
   }
 
   private static <T> CompletableFuture<Boolean> isDone(CompletableFuture<Result<T>> call) {

@@ -60,12 +60,10 @@ public class GroupGrpcService implements GroupService {
     return calls.ask(
         (controls, caller) ->
             LIST.name(request.getPageToken())
-                .compose(
-                    after ->
-                        controls
-                            .groups()
-                            .list(
-                                controls.security().access(caller), request.getPageSize(), after)),
+                .compose(after ->
+                    controls
+                        .groups()
+                        .list(controls.security().access(caller), request.getPageSize(), after)),
         page ->
             GroupServiceListResponse.newBuilder()
                 .addAllGroups(page.groups().stream().map(GroupMessages::group).toList())
@@ -96,24 +94,17 @@ public class GroupGrpcService implements GroupService {
             controls
                 .groups()
                 .describe(request.getGroup())
-                .thenCompose(
-                    found ->
-                        found.compose(
-                            report -> {
-                              var described =
-                                  GroupMessages.described(
-                                      report.visibleTo(access), request.getIncludeHistory());
-                              return request.getIncludeActions()
-                                  ? GroupActionCalls.find(
-                                          controls, caller, request.getGroup(), report)
-                                      .thenApply(
-                                          actions ->
-                                              Result.done(
-                                                  described.toBuilder()
-                                                      .setActions(actions)
-                                                      .build()))
-                                  : CompletableFuture.completedFuture(Result.done(described));
-                            })),
+                .thenCompose(found ->
+                    found.compose(report -> {
+                      var described =
+                          GroupMessages.described(
+                              report.visibleTo(access), request.getIncludeHistory());
+                      return request.getIncludeActions()
+                          ? GroupActionCalls.find(controls, caller, request.getGroup(), report)
+                              .thenApply(actions ->
+                                  Result.done(described.toBuilder().setActions(actions).build()))
+                          : CompletableFuture.completedFuture(Result.done(described));
+                    })),
         (GroupServiceDescribeResponse described) -> described);
   }
 
@@ -232,9 +223,8 @@ public class GroupGrpcService implements GroupService {
                     request.getSetMap(),
                     request.getResetList(),
                     request.getValidateOnly())
-                .thenApply(
-                    result ->
-                        result.map(config -> updated(request, config, controls.deadLetters()))),
+                .thenApply(result ->
+                    result.map(config -> updated(request, config, controls.deadLetters()))),
         response -> response);
   }
 

@@ -144,11 +144,10 @@ record GrpcRules(Access access, ControlPlane controls) {
               .or(() -> access.check(READ, TOPIC, r.getResend().getTopic()));
       case RecordServiceProduceRequest r ->
           encode(r.getTopic(), r.getKeyJson().getSchema(), r.getValueJson().getSchema())
-              .or(
-                  () ->
-                      r.hasEditOf()
-                          ? access.check(READ, TOPIC, r.getEditOf().getTopic())
-                          : Optional.empty());
+              .or(() ->
+                  r.hasEditOf()
+                      ? access.check(READ, TOPIC, r.getEditOf().getTopic())
+                      : Optional.empty());
       case RecordServiceResendRequest r ->
           access
               .check(WRITE, TOPIC, r.getTopic())
@@ -225,13 +224,12 @@ record GrpcRules(Access access, ControlPlane controls) {
   private Optional<Refusal> encode(String topic, SchemaSelector... schemas) {
     return access
         .check(WRITE, TOPIC, topic)
-        .or(
-            () ->
-                Stream.of(schemas)
-                    .map(SchemaSelector::getSubject)
-                    .filter(name -> !name.isEmpty())
-                    .flatMap(name -> subject(name).stream())
-                    .findFirst());
+        .or(() ->
+            Stream.of(schemas)
+                .map(SchemaSelector::getSubject)
+                .filter(name -> !name.isEmpty())
+                .flatMap(name -> subject(name).stream())
+                .findFirst());
   }
 
   /** Without the built-in registry, the service refuses every change. */
@@ -239,11 +237,10 @@ record GrpcRules(Access access, ControlPlane controls) {
     return controls
         .registry()
         .map(registry -> new SubjectAcls(access, registry))
-        .filter(
-            who ->
-                action == Action.READ
-                    ? !SchemaCalls.sees(controls, access, name)
-                    : !who.allows(action, name) && !who.mayPresent(action, name))
+        .filter(who ->
+            action == Action.READ
+                ? !SchemaCalls.sees(controls, access, name)
+                : !who.allows(action, name) && !who.mayPresent(action, name))
         .map(who -> who.deny(action, name));
   }
 
@@ -264,16 +261,14 @@ record GrpcRules(Access access, ControlPlane controls) {
     return access
         .check(READ, GROUP, request.getGroup())
         .or(() -> read(request.getPartitionsList()))
-        .or(
-            () ->
-                access.checkTopics(
-                    READ,
-                    request.getOffsets().getOffsetsList().stream().map(PartitionOffset::getTopic)))
-        .or(
-            () ->
-                request.hasFromGroup()
-                    ? access.check(DESCRIBE, GROUP, request.getFromGroup())
-                    : Optional.empty());
+        .or(() ->
+            access.checkTopics(
+                READ,
+                request.getOffsets().getOffsetsList().stream().map(PartitionOffset::getTopic)))
+        .or(() ->
+            request.hasFromGroup()
+                ? access.check(DESCRIBE, GROUP, request.getFromGroup())
+                : Optional.empty());
   }
 
   private Optional<Refusal> read(List<TopicPartitions> partitions) {

@@ -89,11 +89,10 @@ final class LocalCall<Q, A> extends ClientCall<Q, A> {
     ServerCall.Listener<Q> started = handler.startCall(new ServiceSide(), headers());
     started.onMessage(Objects.requireNonNull(request));
     started.onHalfClose();
-    loop.runOnContext(
-        _ -> {
-          service = started;
-          started.onReady();
-        });
+    loop.runOnContext(_ -> {
+      service = started;
+      started.onReady();
+    });
   }
 
   /** The service enforces the deadline. */
@@ -110,21 +109,19 @@ final class LocalCall<Q, A> extends ClientCall<Q, A> {
 
   @Override
   public void request(int messages) {
-    whileOpen(
-        () -> {
-          demand += messages;
-          service.onReady();
-        });
+    whileOpen(() -> {
+      demand += messages;
+      service.onReady();
+    });
   }
 
   @Override
   public void cancel(@Nullable String message, @Nullable Throwable cause) {
-    whileOpen(
-        () -> {
-          cancelled = true;
-          end(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
-          service.onCancel();
-        });
+    whileOpen(() -> {
+      cancelled = true;
+      end(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
+      service.onCancel();
+    });
   }
 
   private void end(Status status, Metadata trailers) {
@@ -133,12 +130,11 @@ final class LocalCall<Q, A> extends ClientCall<Q, A> {
   }
 
   private void whileOpen(Runnable work) {
-    loop.runOnContext(
-        _ -> {
-          if (!over.isDone()) {
-            work.run();
-          }
-        });
+    loop.runOnContext(_ -> {
+      if (!over.isDone()) {
+        work.run();
+      }
+    });
   }
 
   /** {@link EventLoopCall} sends messages and checks for readiness only on the event loop. */

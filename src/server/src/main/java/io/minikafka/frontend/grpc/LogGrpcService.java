@@ -56,13 +56,9 @@ public class LogGrpcService implements LogService {
     return ask(
         (logs, caller) ->
             page.number(request.getPageToken())
-                .compose(
-                    from ->
-                        logs.segments(
-                            request.getTopic(),
-                            request.getPartition(),
-                            request.getPageSize(),
-                            from)),
+                .compose(from ->
+                    logs.segments(
+                        request.getTopic(), request.getPartition(), request.getPageSize(), from)),
         (SegmentPage segments) ->
             LogServiceListSegmentsResponse.newBuilder()
                 .addAllSegments(segments.segments().stream().map(LogMessages::segment).toList())
@@ -153,18 +149,14 @@ public class LogGrpcService implements LogService {
     return calls.stream(
         (controls, caller) ->
             TailMessages.tail(request)
-                .flatMap(
-                    tail ->
-                        controls
-                            .logs()
-                            .tail(caller, request.getTopic(), request.getPartition(), tail))
-                .<Feed<LogServiceTailResponse>>map(
-                    feed ->
-                        new ThrottledFeed<>(
-                            feed,
-                            item -> TailMessages.item(item, maxBytes),
-                            controls.security().quotas().fetch(),
-                            caller.principal())),
+                .flatMap(tail ->
+                    controls.logs().tail(caller, request.getTopic(), request.getPartition(), tail))
+                .<Feed<LogServiceTailResponse>>map(feed ->
+                    new ThrottledFeed<>(
+                        feed,
+                        item -> TailMessages.item(item, maxBytes),
+                        controls.security().quotas().fetch(),
+                        caller.principal())),
         Function.identity());
   }
 

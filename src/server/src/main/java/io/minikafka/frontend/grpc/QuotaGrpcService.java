@@ -39,11 +39,10 @@ public class QuotaGrpcService implements QuotaService {
               new UnknownNames(security, security.access(caller))
                   .inUser(request.getUser().replaceFirst("^User:", ""));
           return change(request, security)
-              .compose(
-                  change ->
-                      security
-                          .quotas()
-                          .alter(caller, change, expected(request), request.getValidateOnly()))
+              .compose(change ->
+                  security
+                      .quotas()
+                      .alter(caller, change, expected(request), request.getValidateOnly()))
               .thenApply(
                   result -> result.map(quota -> response(message(quota, security), unknown)));
         },

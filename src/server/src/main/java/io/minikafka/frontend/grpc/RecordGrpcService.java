@@ -60,13 +60,9 @@ public class RecordGrpcService implements RecordService {
         (controls, caller) ->
             start
                 .apply(controls, caller)
-                .<Feed<M>>map(
-                    feed ->
-                        new ThrottledFeed<>(
-                            feed,
-                            encode,
-                            controls.security().quotas().fetch(),
-                            caller.principal())),
+                .<Feed<M>>map(feed ->
+                    new ThrottledFeed<>(
+                        feed, encode, controls.security().quotas().fetch(), caller.principal())),
         Function.identity());
   }
 

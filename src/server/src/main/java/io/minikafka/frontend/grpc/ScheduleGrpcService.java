@@ -71,13 +71,12 @@ public class ScheduleGrpcService implements ScheduleService {
         (controls, caller) ->
             ScheduleMessages.query(request)
                 .flatMap(query -> controls.schedules().listJobs(caller, query, expected))
-                .<Feed<ScheduleServiceListJobsResponse>>map(
-                    feed ->
-                        new ThrottledFeed<>(
-                            feed,
-                            ScheduleMessages::page,
-                            controls.security().quotas().fetch(),
-                            caller.principal())),
+                .<Feed<ScheduleServiceListJobsResponse>>map(feed ->
+                    new ThrottledFeed<>(
+                        feed,
+                        ScheduleMessages::page,
+                        controls.security().quotas().fetch(),
+                        caller.principal())),
         Function.identity());
   }
 
@@ -107,16 +106,11 @@ public class ScheduleGrpcService implements ScheduleService {
     return calls.ask(
         (controls, caller) ->
             ScheduleMessages.selection(request.getSelection())
-                .compose(
-                    jobs ->
-                        controls
-                            .schedules()
-                            .cancelJobs(
-                                caller,
-                                request.getTopic(),
-                                expected,
-                                jobs,
-                                request.getValidateOnly())),
+                .compose(jobs ->
+                    controls
+                        .schedules()
+                        .cancelJobs(
+                            caller, request.getTopic(), expected, jobs, request.getValidateOnly())),
         found ->
             ScheduleServiceCancelJobsResponse.newBuilder()
                 .addAllJobs(ScheduleMessages.statuses(found))
@@ -131,12 +125,10 @@ public class ScheduleGrpcService implements ScheduleService {
         (controls, caller) -> {
           ScheduleAdministration schedules = controls.schedules();
           return ScheduleMessages.selection(request.getSelection())
-              .compose(
-                  jobs ->
-                      schedules.runJobs(caller, name, expected, jobs, request.getValidateOnly()))
-              .thenApply(
-                  result ->
-                      result.flatMap(jobs -> schedules.status(name).map(now -> ran(jobs, now))));
+              .compose(jobs ->
+                  schedules.runJobs(caller, name, expected, jobs, request.getValidateOnly()))
+              .thenApply(result ->
+                  result.flatMap(jobs -> schedules.status(name).map(now -> ran(jobs, now))));
         },
         Function.identity());
   }

@@ -53,14 +53,13 @@ public class SchemaGrpcService implements SchemaService {
 
   @Override
   public Uni<SchemaServiceListResponse> list(SchemaServiceListRequest request) {
-    return calls.withAccess(
-        access ->
-            calls.ask(
-                (controls, _) ->
-                    SchemaCalls.registry(controls)
-                        .compose(it -> it.subjects().list())
-                        .thenApply(names -> names.map(all -> visible(all, access, controls))),
-                Function.identity()));
+    return calls.withAccess(access ->
+        calls.ask(
+            (controls, _) ->
+                SchemaCalls.registry(controls)
+                    .compose(it -> it.subjects().list())
+                    .thenApply(names -> names.map(all -> visible(all, access, controls))),
+            Function.identity()));
   }
 
   static SchemaServiceListResponse visible(
@@ -74,12 +73,11 @@ public class SchemaGrpcService implements SchemaService {
         var subject = response.addSubjectsBuilder().setName(name).setTopic(topic);
         index
             .flatMap(all -> all.summary(name))
-            .ifPresent(
-                summary ->
-                    subject
-                        .setVersion(summary.version())
-                        .setType(summary.type().map(Enum::name).orElse(""))
-                        .setCompatibility(summary.level().name()));
+            .ifPresent(summary ->
+                subject
+                    .setVersion(summary.version())
+                    .setType(summary.type().map(Enum::name).orElse(""))
+                    .setCompatibility(summary.level().name()));
       }
     }
     return response.build();
@@ -156,18 +154,16 @@ public class SchemaGrpcService implements SchemaService {
   @Override
   public Uni<SchemaServiceListVersionsResponse> listVersions(
       SchemaServiceListVersionsRequest request) {
-    return builtIn(
-        (registry, who) ->
-            RegistryCalls.VERSION_PAGES
-                .name(request.getPageToken())
-                .compose(
-                    after ->
-                        BuiltInRegistry.result(
-                            registry.read(
-                                who,
-                                reads ->
-                                    RegistryCalls.listVersions(
-                                        reads, after, request.getIncludeSchemas())))));
+    return builtIn((registry, who) ->
+        RegistryCalls.VERSION_PAGES
+            .name(request.getPageToken())
+            .compose(after ->
+                BuiltInRegistry.result(
+                    registry.read(
+                        who,
+                        reads ->
+                            RegistryCalls.listVersions(
+                                reads, after, request.getIncludeSchemas())))));
   }
 
   @Override
@@ -190,11 +186,10 @@ public class SchemaGrpcService implements SchemaService {
   @Override
   public Uni<SchemaServiceDescribeConfigResponse> describeConfig(
       SchemaServiceDescribeConfigRequest request) {
-    return builtIn(
-        (registry, who) ->
-            BuiltInRegistry.result(
-                registry.read(
-                    who, reads -> RegistryCalls.describeConfig(reads, request.getSubject()))));
+    return builtIn((registry, who) ->
+        BuiltInRegistry.result(
+            registry.read(
+                who, reads -> RegistryCalls.describeConfig(reads, request.getSubject()))));
   }
 
   @Override
@@ -204,11 +199,10 @@ public class SchemaGrpcService implements SchemaService {
   }
 
   private <Q extends Message, A> Uni<A> write(Q request, BiFunction<RegistryWrites, Q, A> call) {
-    return builtIn(
-        (registry, who) ->
-            BuiltInRegistry.result(
-                registry.write(
-                    who, request.getSerializedSize(), writes -> call.apply(writes, request))));
+    return builtIn((registry, who) ->
+        BuiltInRegistry.result(
+            registry.write(
+                who, request.getSerializedSize(), writes -> call.apply(writes, request))));
   }
 
   private <A> Uni<A> builtIn(

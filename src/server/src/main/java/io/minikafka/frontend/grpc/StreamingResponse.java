@@ -73,11 +73,10 @@ final class StreamingResponse<T, A> {
     }
     feed.next()
         .thenAccept(this::take)
-        .exceptionally(
-            failure -> {
-              fail(failed.apply(Futures.cause(failure)));
-              return null;
-            });
+        .exceptionally(failure -> {
+          fail(failed.apply(Futures.cause(failure)));
+          return null;
+        });
   }
 
   private void take(Result<Optional<T>> part) {

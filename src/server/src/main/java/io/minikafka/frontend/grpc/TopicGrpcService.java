@@ -107,17 +107,15 @@ public class TopicGrpcService implements TopicService {
         (topics, caller) ->
             CompletableFuture.completedFuture(
                 page.name(request.getPageToken())
-                    .flatMap(
-                        after ->
-                            topics.list(
-                                access, request.getPageSize(), after, request.getIncludeInternal()))
-                    .map(
-                        found ->
-                            listed(found, topics, request, access)
-                                .putAllDynamicDefaults(
-                                    withDefaults ? topics.dynamicDefaults() : Map.of())
-                                .setMayCreateAny(mayCreateAny)
-                                .setNextPageToken(page.after(found.next())))),
+                    .flatMap(after ->
+                        topics.list(
+                            access, request.getPageSize(), after, request.getIncludeInternal()))
+                    .map(found ->
+                        listed(found, topics, request, access)
+                            .putAllDynamicDefaults(
+                                withDefaults ? topics.dynamicDefaults() : Map.of())
+                            .setMayCreateAny(mayCreateAny)
+                            .setNextPageToken(page.after(found.next())))),
         field -> field,
         TopicServiceListResponse.Builder::build);
   }
@@ -293,22 +291,18 @@ public class TopicGrpcService implements TopicService {
 
   @Override
   public Uni<TopicServiceListPointsResponse> listPoints(TopicServiceListPointsRequest request) {
-    return calls.withAccess(
-        access ->
-            calls.ask(
-                (controls, _) ->
-                    controls
-                        .topics()
-                        .history()
-                        .compose(history -> history.points(request.getName()))
-                        .thenCompose(
-                            found ->
-                                found.compose(
-                                    points ->
-                                        RestoreMessages.points(
-                                                points, access, controls.auditTrail().get())
-                                            .thenApply(Result::done))),
-                response -> response));
+    return calls.withAccess(access ->
+        calls.ask(
+            (controls, _) ->
+                controls
+                    .topics()
+                    .history()
+                    .compose(history -> history.points(request.getName()))
+                    .thenCompose(found ->
+                        found.compose(points ->
+                            RestoreMessages.points(points, access, controls.auditTrail().get())
+                                .thenApply(Result::done))),
+            response -> response));
   }
 
   @Override
@@ -353,26 +347,21 @@ public class TopicGrpcService implements TopicService {
           .failure(
               Statuses.of(Refusal.invalid("preview_mode", "a preview requires validate_only")));
     }
-    return calls.withAccess(
-        access ->
-            ask(
-                (topics, caller) -> {
-                  var messages = new PreviewMessages(topics, mode, access.seesTopic(topic));
-                  Function<ChangeOutcome<T>, CompletableFuture<Result<A>>> respond =
-                      valid ->
-                          preview
-                              .apply(topics.previews(), valid.value())
-                              .thenCompose(found -> found.compose(messages::of))
-                              .thenApply(
-                                  found ->
-                                      found.map(
-                                          one -> withPreview.apply(toResponse.apply(valid), one)));
-                  return change
-                      .apply(topics, caller)
-                      .thenCompose(result -> result.compose(respond));
-                },
-                path,
-                Function.<A>identity()));
+    return calls.withAccess(access ->
+        ask(
+            (topics, caller) -> {
+              var messages = new PreviewMessages(topics, mode, access.seesTopic(topic));
+              Function<ChangeOutcome<T>, CompletableFuture<Result<A>>> respond =
+                  valid ->
+                      preview
+                          .apply(topics.previews(), valid.value())
+                          .thenCompose(found -> found.compose(messages::of))
+                          .thenApply(found ->
+                              found.map(one -> withPreview.apply(toResponse.apply(valid), one)));
+              return change.apply(topics, caller).thenCompose(result -> result.compose(respond));
+            },
+            path,
+            Function.<A>identity()));
   }
 
   private static List<Setting> visibleSettings(TopicDescription topic, Access access) {

@@ -34,15 +34,14 @@ public class TransactionGrpcService implements TransactionService {
         (controls, caller) ->
             token
                 .name(request.getPageToken())
-                .compose(
-                    after ->
-                        controls
-                            .transactions()
-                            .list(
-                                controls.security().access(caller),
-                                request.getOpenOnly(),
-                                request.getPageSize(),
-                                after)),
+                .compose(after ->
+                    controls
+                        .transactions()
+                        .list(
+                            controls.security().access(caller),
+                            request.getOpenOnly(),
+                            request.getPageSize(),
+                            after)),
         page ->
             TransactionServiceListResponse.newBuilder()
                 .addAllTransactions(

@@ -19,14 +19,13 @@ public class UndeliveredFailures {
   private static final System.Logger LOG = System.getLogger(UndeliveredFailures.class.getName());
 
   void install(@Observes StartupEvent started) {
-    Infrastructure.setDroppedExceptionHandler(
-        failure -> {
-          boolean expected =
-              failure instanceof StatusRuntimeException || failure instanceof CancellationException;
-          LOG.log(
-              expected ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,
-              "a call failed after it had ended or was cancelled",
-              failure);
-        });
+    Infrastructure.setDroppedExceptionHandler(failure -> {
+      boolean expected =
+          failure instanceof StatusRuntimeException || failure instanceof CancellationException;
+      LOG.log(
+          expected ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,
+          "a call failed after it had ended or was cancelled",
+          failure);
+    });
   }
 }

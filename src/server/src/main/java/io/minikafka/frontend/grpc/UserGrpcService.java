@@ -87,10 +87,9 @@ public class UserGrpcService implements UserService {
     if (!request.getValidateOnly()) {
       return change.thenApply(result -> result.map(_ -> false));
     }
-    return change.thenCompose(
-        result ->
-            result.compose(
-                name -> users.hasPassword(name, request.getPassword()).thenApply(Result::done)));
+    return change.thenCompose(result ->
+        result.compose(
+            name -> users.hasPassword(name, request.getPassword()).thenApply(Result::done)));
   }
 
   @Override

@@ -26,11 +26,10 @@ final class FormEncoding {
     return Arrays.stream(form.split("&", -1))
         .filter(pair -> !pair.isEmpty())
         .map(pair -> pair.split("=", 2))
-        .map(
-            pair ->
-                new Header(
-                    decodeText(pair[0]),
-                    pair.length == 1 ? Optional.empty() : Optional.of(Bytes.of(decode(pair[1])))))
+        .map(pair ->
+            new Header(
+                decodeText(pair[0]),
+                pair.length == 1 ? Optional.empty() : Optional.of(Bytes.of(decode(pair[1])))))
         .toList();
   }
 

@@ -40,15 +40,14 @@ public final class JobRoutes {
     router
         .route()
         .order(order)
-        .handler(
-            routing -> {
-              String path = routing.normalizedPath();
-              if (JobPaths.contains(path)) {
-                handler.accept(routing, JobRoute.of(path));
-              } else {
-                routing.next();
-              }
-            });
+        .handler(routing -> {
+          String path = routing.normalizedPath();
+          if (JobPaths.contains(path)) {
+            handler.accept(routing, JobRoute.of(path));
+          } else {
+            routing.next();
+          }
+        });
   }
 
   private void serve(RoutingContext routing, Optional<JobRoute> route) {

@@ -81,11 +81,10 @@ final class NextHandler {
   private static Duration parseWait(String text) {
     return Units.duration(text.equals("0") ? "0s" : text)
         .filter(wait -> wait.compareTo(MAX_WAIT) <= 0)
-        .orElseThrow(
-            () ->
-                JobError.badRequest(
-                    "'wait' must be a duration with a unit, from 0s to %ds, not '%s'"
-                        .formatted(MAX_WAIT.toSeconds(), Echo.of(text))));
+        .orElseThrow(() ->
+            JobError.badRequest(
+                "'wait' must be a duration with a unit, from 0s to %ds, not '%s'"
+                    .formatted(MAX_WAIT.toSeconds(), Echo.of(text))));
   }
 
   private boolean takeWaitingPlace(JobCall call) {
@@ -94,11 +93,10 @@ final class NextHandler {
     }
     Optional<OpenCalls> calls = OpenCalls.of(call.request());
     calls.ifPresent(open -> open.countHttp1Body(() -> CallMemory.WAITING_CALL_BYTES));
-    call.onEnd(
-        () -> {
-          calls.ifPresent(open -> open.countHttp1Body(() -> 0));
-          waitingPlaces.release();
-        });
+    call.onEnd(() -> {
+      calls.ifPresent(open -> open.countHttp1Body(() -> 0));
+      waitingPlaces.release();
+    });
     return true;
   }
 
@@ -137,12 +135,11 @@ final class NextHandler {
   private static void deliver(JobCall call, Job<MultiMap> job) {
     // A call that has ended has abandoned its request, so this one is still open.
     var writer = new ValueWriter(call, job.value());
-    call.onEnd(
-        () -> {
-          if (!call.response().headers().contains(JobHeaders.RECEIPT)) {
-            job.giveBack().run();
-          }
-        });
+    call.onEnd(() -> {
+      if (!call.response().headers().contains(JobHeaders.RECEIPT)) {
+        job.giveBack().run();
+      }
+    });
     // A failed read must not leave the job's headers in the error's response.
     call.step(() -> writer.read(0, first -> send(call, job, writer, first)));
   }

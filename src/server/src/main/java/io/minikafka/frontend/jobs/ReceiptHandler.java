@@ -11,11 +11,10 @@ final class ReceiptHandler {
   static void handle(JobCall call, Acknowledgement.Action action) {
     Receipt receipt =
         Receipt.parse(call.variable("receipt"))
-            .orElseThrow(
-                () ->
-                    JobError.badRequest(
-                        "The receipt is malformed; use the job's %s header as it is"
-                            .formatted(JobHeaders.RECEIPT)));
+            .orElseThrow(() ->
+                JobError.badRequest(
+                    "The receipt is malformed; use the job's %s header as it is"
+                        .formatted(JobHeaders.RECEIPT)));
     call.await(
         new JobQueues(call.data()).settle(call.caller(), receipt, action),
         result -> {

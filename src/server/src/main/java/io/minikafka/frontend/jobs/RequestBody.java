@@ -96,12 +96,11 @@ final class RequestBody {
     call.request().handler(chunk -> call.step(() -> append(chunk)));
     call.request().endHandler(_ -> call.step(onComplete));
     boolean granted = memory.reserve(reservation, false);
-    call.onEnd(
-        () -> {
-          vertx.cancelTimer(timer);
-          stopWaiting();
-          var _ = inUse.whenComplete((_, _) -> release());
-        });
+    call.onEnd(() -> {
+      vertx.cancelTimer(timer);
+      stopWaiting();
+      var _ = inUse.whenComplete((_, _) -> release());
+    });
     if (granted) {
       startReading();
     } else {
@@ -150,13 +149,12 @@ final class RequestBody {
   BatchCheck replaceWithBatch(RawRecord record) {
     ByteBuf body = bytes.retain();
     try {
-      return record.toBatch(
-          (size, _) -> {
-            ByteBuf batch = PooledByteBufAllocator.DEFAULT.directBuffer((int) size);
-            bytes.release();
-            bytes = batch.writeZero((int) size);
-            return MemorySegment.ofBuffer(bytes.nioBuffer());
-          });
+      return record.toBatch((size, _) -> {
+        ByteBuf batch = PooledByteBufAllocator.DEFAULT.directBuffer((int) size);
+        bytes.release();
+        bytes = batch.writeZero((int) size);
+        return MemorySegment.ofBuffer(bytes.nioBuffer());
+      });
     } finally {
       body.release();
     }

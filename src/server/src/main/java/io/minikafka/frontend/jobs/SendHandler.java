@@ -98,11 +98,10 @@ final class SendHandler {
             parameters.bytes("key").map(Bytes::buffer).orElse(null),
             null,
             visitor ->
-                headers.forEach(
-                    header ->
-                        visitor.visit(
-                            UTF_8.encode(header.key()),
-                            header.value().map(Bytes::buffer).orElse(null))));
+                headers.forEach(header ->
+                    visitor.visit(
+                        UTF_8.encode(header.key()),
+                        header.value().map(Bytes::buffer).orElse(null))));
     // Measured as in a response, so that a worker gets all that was sent.
     if (JobHeaders.ofRecord(record).contains(JobHeaders.TRUNCATED)) {
       throw new JobError(

@@ -27,10 +27,9 @@ final class ValueWriter {
   ValueWriter(JobCall call, JobValue value) {
     this.call = call;
     this.value = value;
-    call.onEnd(
-        () -> {
-          var _ = reading.whenComplete((_, _) -> value.release());
-        });
+    call.onEnd(() -> {
+      var _ = reading.whenComplete((_, _) -> value.release());
+    });
   }
 
   /** Continues with the part that begins at this index of the value; see {@link JobCall#await}. */

@@ -138,22 +138,20 @@ public final class KafkaCall {
    * Fields that {@link #version} lacks must keep their defaults, unless Kafka marks them ignorable.
    */
   public void respond(ApiMessage response) {
-    guard(
-        () -> {
-          noteError(KafkaErrors.topLevel(response));
-          complete(serialize(response));
-        });
+    guard(() -> {
+      noteError(KafkaErrors.topLevel(response));
+      complete(serialize(response));
+    });
   }
 
   public void respond(CompletionStage<? extends ApiMessage> response) {
-    response.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            respond(value);
-          } else {
-            failUnexpectedly(failure);
-          }
-        });
+    response.whenComplete((value, failure) -> {
+      if (failure == null) {
+        respond(value);
+      } else {
+        failUnexpectedly(failure);
+      }
+    });
   }
 
   /**
@@ -242,12 +240,11 @@ public final class KafkaCall {
   public void logIfSlow(SlowClientDetector detector) {
     detector
         .firstWarning()
-        .ifPresent(
-            text ->
-                LOG.log(
-                    Level.INFO,
-                    "Client '%s' at %s %s"
-                        .formatted(Printable.of(caller.clientName()), caller.host(), text)));
+        .ifPresent(text ->
+            LOG.log(
+                Level.INFO,
+                "Client '%s' at %s %s"
+                    .formatted(Printable.of(caller.clientName()), caller.host(), text)));
   }
 
   /** Runs a step of a handler, and fails the call if the step throws. */

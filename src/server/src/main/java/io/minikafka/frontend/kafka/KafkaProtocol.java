@@ -88,12 +88,11 @@ public final class KafkaProtocol implements WireProtocol {
       table =
           loader
               .get()
-              .whenComplete(
-                  (_, failure) -> {
-                    if (failure != null) {
-                      LOG.log(Level.ERROR, "Cannot load the Kafka protocol", failure);
-                    }
-                  });
+              .whenComplete((_, failure) -> {
+                if (failure != null) {
+                  LOG.log(Level.ERROR, "Cannot load the Kafka protocol", failure);
+                }
+              });
     }
     return table;
   }

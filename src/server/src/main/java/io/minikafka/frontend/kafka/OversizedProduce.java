@@ -198,11 +198,10 @@ final class OversizedProduce implements FrameFilter {
         return then.get();
       }
       elementAt = kept.limit();
-      return element.read(
-          () -> {
-            done++;
-            return readNext(element, then);
-          });
+      return element.read(() -> {
+        done++;
+        return readNext(element, then);
+      });
     }
 
     /** Makes the current element the first of the next part. */

@@ -86,14 +86,13 @@ final class CommitHandler {
     }
     List<CommitPart> parts =
         request.partitions().stream()
-            .map(
-                part ->
-                    new CommitPart(
-                        new PartitionId(part.topic(), part.partition()),
-                        part.grant(),
-                        part.offset(),
-                        part.epoch(),
-                        part.metadata()))
+            .map(part ->
+                new CommitPart(
+                    new PartitionId(part.topic(), part.partition()),
+                    part.grant(),
+                    part.offset(),
+                    part.epoch(),
+                    part.metadata()))
             .toList();
     send(
         session,
@@ -187,19 +186,16 @@ final class CommitHandler {
     PartitionId partition = fetched.partition();
     return fetched
         .commit()
-        .map(
-            commit ->
-                new OffsetFetch.Answer(
-                    partition.topicId(),
-                    partition.partition(),
-                    true,
-                    commit.offset(),
-                    commit.epoch(),
-                    commit.committedAtMs(),
-                    commit.metadata()))
-        .orElseGet(
-            () ->
-                new OffsetFetch.Answer(
-                    partition.topicId(), partition.partition(), false, 0, 0, 0, ""));
+        .map(commit ->
+            new OffsetFetch.Answer(
+                partition.topicId(),
+                partition.partition(),
+                true,
+                commit.offset(),
+                commit.epoch(),
+                commit.committedAtMs(),
+                commit.metadata()))
+        .orElseGet(() ->
+            new OffsetFetch.Answer(partition.topicId(), partition.partition(), false, 0, 0, 0, ""));
   }
 }

@@ -43,11 +43,10 @@ final class CreateTopicHandler {
             Integer.toUnsignedLong(request.partitions()),
             settings,
             request.validateOnly())
-        .handle(
-            (outcome, failure) -> {
-              done.accept(failure == null ? reply(outcome) : failed(failure));
-              return null;
-            });
+        .handle((outcome, failure) -> {
+          done.accept(failure == null ? reply(outcome) : failed(failure));
+          return null;
+        });
   }
 
   private static Reply<CreateTopic.Response> reply(Result<TopicDescription> outcome) {

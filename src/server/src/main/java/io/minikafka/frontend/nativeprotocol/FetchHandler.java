@@ -57,10 +57,8 @@ final class FetchHandler {
         encoder(request),
         reply ->
             done.accept(
-                reply.map(
-                    all ->
-                        new Fetch.Response(
-                            zip(asked, all, (one, got) -> version1(key(one), got))))));
+                reply.map(all ->
+                    new Fetch.Response(zip(asked, all, (one, got) -> version1(key(one), got))))));
   }
 
   void fetchVersion2(
@@ -74,14 +72,9 @@ final class FetchHandler {
         full ? FetchSession.open(session) : FetchSession.of(session).orElse(null);
     var updates =
         request.partitions().stream()
-            .map(
-                one ->
-                    new FetchSession.Update(
-                        key(one),
-                        one.offset(),
-                        one.lastEpoch(),
-                        LeaderEpochs.UNKNOWN,
-                        one.maxBytes()))
+            .map(one ->
+                new FetchSession.Update(
+                    key(one), one.offset(), one.lastEpoch(), LeaderEpochs.UNKNOWN, one.maxBytes()))
             .toList();
     List<PartitionKey> forgotten =
         full

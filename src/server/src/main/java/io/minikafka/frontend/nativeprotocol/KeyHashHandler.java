@@ -26,11 +26,10 @@ final class KeyHashHandler {
         records
             .thenCompose(access -> access.sampleKeys(request.topic()))
             .thenApply(KeyHashHandler::reply)
-            .exceptionally(
-                failure -> {
-                  LOG.log(Level.ERROR, "Sampling a topic's keys failed", failure);
-                  return Reply.internalError();
-                })
+            .exceptionally(failure -> {
+              LOG.log(Level.ERROR, "Sampling a topic's keys failed", failure);
+              return Reply.internalError();
+            })
             .thenAccept(done);
   }
 

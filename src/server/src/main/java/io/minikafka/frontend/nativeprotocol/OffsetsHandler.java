@@ -44,12 +44,10 @@ final class OffsetsHandler {
       OffsetLookup.find(
           data,
           asked.stream()
-              .map(
-                  q ->
-                      new Query(
-                          data.locator()
-                              .locate(session.access(), DESCRIBE, q.topic(), q.partition()),
-                          q.query()))
+              .map(q ->
+                  new Query(
+                      data.locator().locate(session.access(), DESCRIBE, q.topic(), q.partition()),
+                      q.query()))
               .toList(),
           reply ->
               done.accept(

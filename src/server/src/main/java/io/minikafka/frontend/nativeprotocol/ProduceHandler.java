@@ -43,15 +43,14 @@ final class ProduceHandler {
   void initProducer(Consumer<Reply<InitProducer.Response>> done) {
     var _ =
         ids.allocate()
-            .whenComplete(
-                (result, _) ->
-                    done.accept(
-                        switch (result) {
-                          case Result.Done<Long>(Long id) ->
-                              Reply.answer(new InitProducer.Response(id));
-                          case Result.Refused<Long>(Refusal refusal) -> Reply.failure(refusal);
-                          case null -> Reply.internalError();
-                        }));
+            .whenComplete((result, _) ->
+                done.accept(
+                    switch (result) {
+                      case Result.Done<Long>(Long id) ->
+                          Reply.answer(new InitProducer.Response(id));
+                      case Result.Refused<Long>(Refusal refusal) -> Reply.failure(refusal);
+                      case null -> Reply.internalError();
+                    }));
   }
 
   void produce(Produce.Request request, Session session, Consumer<Reply<Produce.Response>> done) {

@@ -148,11 +148,10 @@ public final class HttpConnections {
         replaced =
             larger.stream()
                 .findFirst()
-                .or(
-                    () ->
-                        Stream.concat(busy.stream(), serving.stream())
-                            .filter(HttpConnection::isStalled)
-                            .findFirst());
+                .or(() ->
+                    Stream.concat(busy.stream(), serving.stream())
+                        .filter(HttpConnection::isStalled)
+                        .findFirst());
         if (replaced.isEmpty()) {
           return false;
         }
@@ -163,11 +162,10 @@ public final class HttpConnections {
       removeUncounted(connection);
     }
     observer.onHttpConnection(true);
-    replaced.ifPresent(
-        one -> {
-          observer.onHttpConnection(false);
-          one.close(HttpCloseReason.REPLACED);
-        });
+    replaced.ifPresent(one -> {
+      observer.onHttpConnection(false);
+      one.close(HttpCloseReason.REPLACED);
+    });
     return true;
   }
 

@@ -109,21 +109,19 @@ public final class BothLoopbacks extends ChannelInitializerExtension {
     Channel second = bound.channel();
     closeWith(first, second);
     // A stopping data port closes the socket that accepted each of its connections.
-    bound.addListener(
-        _ -> {
-          if (bound.isSuccess()) {
-            closeWith(second, first);
-          }
-        });
+    bound.addListener(_ -> {
+      if (bound.isSuccess()) {
+        closeWith(second, first);
+      }
+    });
     return bound;
   }
 
   private static void closeWith(Channel closing, Channel other) {
     closing
         .closeFuture()
-        .addListener(
-            _ -> {
-              var _ = other.close();
-            });
+        .addListener(_ -> {
+          var _ = other.close();
+        });
   }
 }

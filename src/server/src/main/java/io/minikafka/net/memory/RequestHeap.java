@@ -112,12 +112,11 @@ public final class RequestHeap {
 
   private List<Waiter> serveWaiters() {
     List<Waiter> served = new ArrayList<>();
-    waiters.forEach(
-        (kind, queue) -> {
-          while (!queue.isEmpty() && take(kind, queue.element().bytes)) {
-            served.add(queue.remove());
-          }
-        });
+    waiters.forEach((kind, queue) -> {
+      while (!queue.isEmpty() && take(kind, queue.element().bytes)) {
+        served.add(queue.remove());
+      }
+    });
     waiters.values().removeIf(Queue::isEmpty);
     contended = !waiters.isEmpty();
     return served;

@@ -84,10 +84,9 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     }
     destination
         .writeAndFlush(Unpooled.EMPTY_BUFFER)
-        .addListener(
-            _ -> {
-              var _ = ((DuplexChannel) destination).shutdownOutput();
-            });
+        .addListener(_ -> {
+          var _ = ((DuplexChannel) destination).shutdownOutput();
+        });
     if (!fromClient) {
       var timeout =
           context

@@ -140,24 +140,22 @@ public final class Relays {
             .option(ChannelOption.SO_KEEPALIVE, true)
             .handler(new RelayHandshake.Initiator(key, client, accepted))
             .connect(leader);
-    connecting.addListener(
-        done -> {
-          if (!done.isSuccess()) {
-            accepted.tryFailure(done.cause());
-          }
-        });
+    connecting.addListener(done -> {
+      if (!done.isSuccess()) {
+        accepted.tryFailure(done.cause());
+      }
+    });
     var timeout =
         loop.schedule(
             () -> accepted.tryFailure(new IOException("timed out")),
             HANDSHAKE_TIMEOUT_MS,
             MILLISECONDS);
-    return accepted.addListener(
-        done -> {
-          timeout.cancel(false);
-          if (!done.isSuccess() && connecting.channel().isRegistered()) {
-            var _ = connecting.channel().close();
-          }
-        });
+    return accepted.addListener(done -> {
+      timeout.cancel(false);
+      if (!done.isSuccess() && connecting.channel().isRegistered()) {
+        var _ = connecting.channel().close();
+      }
+    });
   }
 
   /** One connection, on its event loop. As a handler it sees a reset while the connection waits. */
@@ -239,13 +237,12 @@ public final class Relays {
 
     /** Any thread. */
     void closeUnlessRelayedWith(RelayKey key) {
-      loop.execute(
-          () -> {
-            if (toLeader != null && !key.equals(relayedWith)) {
-              var _ = channel.close();
-              var _ = toLeader.close();
-            }
-          });
+      loop.execute(() -> {
+        if (toLeader != null && !key.equals(relayedWith)) {
+          var _ = channel.close();
+          var _ = toLeader.close();
+        }
+      });
     }
 
     @Override

@@ -46,11 +46,10 @@ class PrefixGuardTest {
   @Test
   void aDeniedClusterStartsAndItsFailoverSendsNoRequest() {
     var requests = new AtomicInteger();
-    bucket.hook(
-        (_, _) -> {
-          requests.incrementAndGet();
-          return Fault.REFUSED;
-        });
+    bucket.hook((_, _) -> {
+      requests.incrementAndGet();
+      return Fault.REFUSED;
+    });
     PrefixGuard guard = start("cluster.peers", "127.0.0.1");
     assertEquals(1, requests.get());
     guard.checkAtStartup(true, () -> false);

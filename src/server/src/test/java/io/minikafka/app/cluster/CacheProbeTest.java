@@ -23,11 +23,10 @@ class CacheProbeTest {
   void aWaitingWriteIsAStallOnlyWhileTheLogDoesNotAdvance() throws Exception {
     var stopped = new AtomicBoolean();
     var writer =
-        new FutureTask<Void>(
-            () -> {
-              probe.run(blockingDisk(), Path.of("probe"), stopped::get);
-              return null;
-            });
+        new FutureTask<Void>(() -> {
+          probe.run(blockingDisk(), Path.of("probe"), stopped::get);
+          return null;
+        });
     new Thread(writer).start();
     EngineBench.await(writes::hasQueuedThreads);
 

@@ -69,12 +69,11 @@ class KafkaEnvTest {
   private KafkaEnv translate(String text) {
     Map<String, String> given = pairs(text);
     Map<String, String> environment = new HashMap<>();
-    given.forEach(
-        (name, value) -> {
-          if (Character.isUpperCase(name.charAt(0))) {
-            environment.put(name.equals("CLUSTER_ID") ? name : "KAFKA_" + name, value);
-          }
-        });
+    given.forEach((name, value) -> {
+      if (Character.isUpperCase(name.charAt(0))) {
+        environment.put(name.equals("CLUSTER_ID") ? name : "KAFKA_" + name, value);
+      }
+    });
     return KafkaEnv.of(
         environment, root, name -> Optional.ofNullable(given.get(name.replace("minikafka.", ""))));
   }
@@ -122,13 +121,12 @@ class KafkaEnvTest {
   void derivesSettings(String variables, String expected) {
     KafkaEnv env = translate(variables);
     pairs(expected)
-        .forEach(
-            (name, value) ->
-                assertEquals(
-                    value,
-                    env.settings()
-                        .getOrDefault(name.startsWith("quarkus") ? name : "minikafka." + name, ""),
-                    name));
+        .forEach((name, value) ->
+            assertEquals(
+                value,
+                env.settings()
+                    .getOrDefault(name.startsWith("quarkus") ? name : "minikafka." + name, ""),
+                name));
     assertFalse(env.toString().contains("hunter2"), env::toString);
   }
 

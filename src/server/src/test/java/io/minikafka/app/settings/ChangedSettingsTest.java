@@ -65,11 +65,10 @@ class ChangedSettingsTest {
         List.of(
             new ChangedSetting(
                 "minikafka.log.segment-ms", "5000", "604800000", Source.ENVIRONMENT, "")),
-        changed(
-            builder ->
-                builder.withSources(
-                    new io.smallrye.config.EnvConfigSource(
-                        Map.of("MINIKAFKA_LOG_SEGMENT_MS", "5000"), 300))));
+        changed(builder ->
+            builder.withSources(
+                new io.smallrye.config.EnvConfigSource(
+                    Map.of("MINIKAFKA_LOG_SEGMENT_MS", "5000"), 300))));
   }
 
   private static ConfigSource source(Path file) {

@@ -390,10 +390,9 @@ class ColdReadsTest {
 
     try (var producer = broker.producer()) {
       var _ =
-          stalled.thenRunAsync(
-              () -> {
-                var _ = producer.send(new ProducerRecord<>("mixed", 1, null, new byte[1]));
-              });
+          stalled.thenRunAsync(() -> {
+            var _ = producer.send(new ProducerRecord<>("mixed", 1, null, new byte[1]));
+          });
       var records =
           ShareWorker.accept(
               broker.address(),

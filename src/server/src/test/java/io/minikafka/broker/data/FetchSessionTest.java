@@ -101,12 +101,11 @@ class FetchSessionTest {
     Fetch.ResponseV2 response = response();
     assertTrue(response.session());
     return response.answers().stream()
-        .map(
-            one ->
-                one.partition()
-                    + (one.error() == 0
-                        ? "+".repeat(Entries.records(one.entries()).size())
-                        : " " + ErrorCode.of(one.error())))
+        .map(one ->
+            one.partition()
+                + (one.error() == 0
+                    ? "+".repeat(Entries.records(one.entries()).size())
+                    : " " + ErrorCode.of(one.error())))
         .toList();
   }
 

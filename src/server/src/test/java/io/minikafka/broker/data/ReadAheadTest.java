@@ -339,15 +339,14 @@ class ReadAheadTest {
     var requests = new DataRequests(topic, KafkaBroker.uuid(rig.topic(topic).id()));
     try (var wire = new KafkaWire(broker.port())) {
       // On a busy machine, this consumer may count as slow for a while.
-      Poll.await(
-          () -> {
-            for (int offset = 0; offset < 8 && memory.spareBytes() == 0; offset++) {
-              var request = requests.fetch(offset);
-              request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(1_000);
-              assertEquals(1, DataRequests.records(wire.call(request, 18), 0).size());
-            }
-            return memory.spareBytes() > 0;
-          });
+      Poll.await(() -> {
+        for (int offset = 0; offset < 8 && memory.spareBytes() == 0; offset++) {
+          var request = requests.fetch(offset);
+          request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(1_000);
+          assertEquals(1, DataRequests.records(wire.call(request, 18), 0).size());
+        }
+        return memory.spareBytes() > 0;
+      });
     }
     Poll.await(() -> memory.spareBytes() == 0);
   }

@@ -373,22 +373,17 @@ class DeadLetterQueuesTest {
             () ->
                 bucket
                     .newClient()
-                    .hook(
-                        (_, key) ->
-                            down.get() && key.startsWith("data/")
-                                ? MemoryBucket.Fault.UNAVAILABLE
-                                : MemoryBucket.Fault.NONE));
+                    .hook((_, key) ->
+                        down.get() && key.startsWith("data/")
+                            ? MemoryBucket.Fault.UNAVAILABLE
+                            : MemoryBucket.Fault.NONE));
     broker.createTopic("t", 1, "segment.ms", "1");
     configure("g");
     produce("cold");
     work("g", 1, AcknowledgeType.REJECT);
     produce("next");
-    await(
-        () ->
-            value(broker.controls().logs().segments("t", 0, 100, 0))
-                .segments()
-                .getFirst()
-                .remote());
+    await(() ->
+        value(broker.controls().logs().segments("t", 0, 100, 0)).segments().getFirst().remote());
     broker.restart();
     down.set(true);
     broker.createTopic(DLQ, 1, ENABLE, "true");
@@ -435,11 +430,10 @@ class DeadLetterQueuesTest {
       broker.beforeFsync(stall::join);
       produce("second");
       List<String> received = new ArrayList<>();
-      await(
-          () -> {
-            worker.poll(Duration.ofMillis(50)).forEach(record -> received.add(name(record)));
-            return !received.isEmpty();
-          });
+      await(() -> {
+        worker.poll(Duration.ofMillis(50)).forEach(record -> received.add(name(record)));
+        return !received.isEmpty();
+      });
       // The client can time out just as the response leaves.
       assertLinesMatch(List.of("second#[12] .*"), received);
     }
@@ -661,15 +655,14 @@ class DeadLetterQueuesTest {
   private List<String> work(String group, int count, AcknowledgeType result) throws Exception {
     List<String> received = new ArrayList<>();
     try (var worker = worker(group, "share.acknowledgement.mode", "explicit")) {
-      await(
-          () -> {
-            for (var record : worker.poll(Duration.ofMillis(50))) {
-              received.add(name(record));
-              worker.acknowledge(record, result);
-            }
-            worker.commitSync().values().forEach(error -> assertEquals(Optional.empty(), error));
-            return received.size() >= count;
-          });
+      await(() -> {
+        for (var record : worker.poll(Duration.ofMillis(50))) {
+          received.add(name(record));
+          worker.acknowledge(record, result);
+        }
+        worker.commitSync().values().forEach(error -> assertEquals(Optional.empty(), error));
+        return received.size() >= count;
+      });
     }
     return received;
   }
@@ -690,11 +683,10 @@ class DeadLetterQueuesTest {
             new StringDeserializer(),
             new StringDeserializer())) {
       reader.assign(List.of(new TopicPartition(topic, 0)));
-      await(
-          () -> {
-            reader.poll(Duration.ofMillis(50)).forEach(records::add);
-            return records.size() >= count;
-          });
+      await(() -> {
+        reader.poll(Duration.ofMillis(50)).forEach(records::add);
+        return records.size() >= count;
+      });
     }
     return records;
   }
@@ -702,13 +694,12 @@ class DeadLetterQueuesTest {
   /** Each value, with the headers that Kafka would not write. */
   private List<String> letters(int count) throws Exception {
     return read(DLQ, count).stream()
-        .map(
-            letter ->
-                letter.value()
-                    + Stream.of(letter.headers().toArray())
-                        .filter(header -> header.key().matches("trace|.*omitted"))
-                        .map(header -> " " + header.key() + "=" + new String(header.value(), UTF_8))
-                        .collect(Collectors.joining()))
+        .map(letter ->
+            letter.value()
+                + Stream.of(letter.headers().toArray())
+                    .filter(header -> header.key().matches("trace|.*omitted"))
+                    .map(header -> " " + header.key() + "=" + new String(header.value(), UTF_8))
+                    .collect(Collectors.joining()))
         .toList();
   }
 
@@ -734,12 +725,11 @@ class DeadLetterQueuesTest {
   }
 
   private void awaitProblem(String text) throws Exception {
-    await(
-        () ->
-            value(queues().list(Access.UNRESTRICTED, "g", List.of()))
-                .problem()
-                .orElse("")
-                .contains(text));
+    await(() ->
+        value(queues().list(Access.UNRESTRICTED, "g", List.of()))
+            .problem()
+            .orElse("")
+            .contains(text));
   }
 
   private DeadLetterQueues queues() {

@@ -248,13 +248,12 @@ class DefaultQueueTest {
   /** Polls until the group has stored its start offset. */
   private void startGroup() throws Exception {
     try (var worker = worker()) {
-      await(
-          () -> {
-            assertEquals(List.of(), poll(worker, _ -> ACCEPT));
-            return broker.controls().groups().describe("workers").get()
-                    instanceof Result.Done<GroupReport>(var group)
-                && group.lag().partitions().stream().anyMatch(one -> one.commit().isPresent());
-          });
+      await(() -> {
+        assertEquals(List.of(), poll(worker, _ -> ACCEPT));
+        return broker.controls().groups().describe("workers").get()
+                instanceof Result.Done<GroupReport>(var group)
+            && group.lag().partitions().stream().anyMatch(one -> one.commit().isPresent());
+      });
     }
   }
 
@@ -262,11 +261,10 @@ class DefaultQueueTest {
   private List<String> work(int count, Function<String, AcknowledgeType> process) throws Exception {
     List<String> jobs = new ArrayList<>();
     try (var worker = worker()) {
-      await(
-          () -> {
-            poll(worker, process).forEach(run -> jobs.add(run.job));
-            return jobs.size() >= count;
-          });
+      await(() -> {
+        poll(worker, process).forEach(run -> jobs.add(run.job));
+        return jobs.size() >= count;
+      });
     }
     return jobs;
   }

@@ -245,9 +245,8 @@ class SchedulesTest {
             "checked", "validates schemas",
             "__consumer_offsets", "reserved",
             "two words", "illegal character")
-        .forEach(
-            (target, error) ->
-                assertRefused(error, alter(Caller.BROKER, "later", set(TARGET, target))));
+        .forEach((target, error) ->
+            assertRefused(error, alter(Caller.BROKER, "later", set(TARGET, target))));
     assertRefused("cannot be removed", alter(Caller.BROKER, "later", reset(TARGET)));
     assertRefused("auto-created", alter(Caller.BROKER, "plain", set(TARGET, "jobs")));
     assertRefused("must be 1", topics().addPartitions(Caller.BROKER, "later", 2, false));
@@ -404,11 +403,10 @@ class SchedulesTest {
     try (var consumer =
         broker.consumer("auto.offset.reset", "earliest", "fetch.max.wait.ms", "20")) {
       consumer.assign(List.of(new TopicPartition("jobs", 0)));
-      await(
-          () -> {
-            consumer.poll(Duration.ofMillis(50)).forEach(copies::add);
-            return copies.size() >= count;
-          });
+      await(() -> {
+        consumer.poll(Duration.ofMillis(50)).forEach(copies::add);
+        return copies.size() >= count;
+      });
     }
     return copies;
   }

@@ -10,11 +10,10 @@ import org.junit.jupiter.api.Test;
 class HostLimitTest {
   private final AtomicInteger created = new AtomicInteger();
   private final HostLimit limit =
-      new HostLimit(
-          () -> {
-            created.incrementAndGet();
-            return new Limit(1, 0, "busy");
-          });
+      new HostLimit(() -> {
+        created.incrementAndGet();
+        return new Limit(1, 0, "busy");
+      });
 
   @Test
   void aBusyAddressBlocksOnlyItselfAndIsForgottenAfterwards() {

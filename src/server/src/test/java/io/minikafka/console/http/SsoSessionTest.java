@@ -82,14 +82,12 @@ class SsoSessionTest {
   void concurrentRequestsShareOneRenewal() throws Exception {
     nanos = 10;
     var other = new FutureTask<>(() -> session.current(DOWN));
-    session.current(
-        (_, _) -> {
-          Thread thread = Thread.ofPlatform().start(other);
-          new Poll(60, 1)
-              .untilUnchecked(
-                  thread::getState, () -> thread.getState() == Thread.State.TIMED_WAITING);
-          return SECOND;
-        });
+    session.current((_, _) -> {
+      Thread thread = Thread.ofPlatform().start(other);
+      new Poll(60, 1)
+          .untilUnchecked(thread::getState, () -> thread.getState() == Thread.State.TIMED_WAITING);
+      return SECOND;
+    });
     assertEquals(Optional.of(SECOND), other.get());
   }
 }

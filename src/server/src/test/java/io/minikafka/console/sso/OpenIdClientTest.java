@@ -73,10 +73,10 @@ class OpenIdClientTest {
 
   private String metadata() {
     return """
-           {"issuer": "%1$s", "authorization_endpoint": "%1$s/auth", "token_endpoint": "%1$s/token",
-            "jwks_uri": "%1$s/jwks", "subject_types_supported": ["public"],
-            "token_endpoint_auth_methods_supported": ["client_secret_post"], "scopes_supported": ["openid"]}
-           """
+    {"issuer": "%1$s", "authorization_endpoint": "%1$s/auth", "token_endpoint": "%1$s/token",
+     "jwks_uri": "%1$s/jwks", "subject_types_supported": ["public"],
+     "token_endpoint_auth_methods_supported": ["client_secret_post"], "scopes_supported": ["openid"]}
+    """
         .formatted(issuer());
   }
 

@@ -279,20 +279,19 @@ class AuditTest extends GroupChangesBench {
     commit("g", "a", 0, 40);
     broker.connections().add(11);
     changes()
-        .forEach(
-            (name, change) -> {
-              lines.clear();
-              change.ask().accept(true);
-              assertEquals(List.of(), lines, name);
+        .forEach((name, change) -> {
+          lines.clear();
+          change.ask().accept(true);
+          assertEquals(List.of(), lines, name);
 
-              change.ask().accept(false);
+          change.ask().accept(false);
 
-              FakeBroker.await("the line of " + name, () -> !lines.isEmpty());
-              assertEquals(1, lines.size(), () -> name + lines);
-              String line = lines.getFirst();
-              assertTrue(line.contains(" by anonymous at 127.0.0.1"), line);
-              assertTrue(line.contains(change.what()), line);
-            });
+          FakeBroker.await("the line of " + name, () -> !lines.isEmpty());
+          assertEquals(1, lines.size(), () -> name + lines);
+          String line = lines.getFirst();
+          assertTrue(line.contains(" by anonymous at 127.0.0.1"), line);
+          assertTrue(line.contains(change.what()), line);
+        });
   }
 
   @Test

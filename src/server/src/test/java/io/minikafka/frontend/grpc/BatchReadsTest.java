@@ -99,9 +99,8 @@ class BatchReadsTest {
     long onePass = bytesReadBy(() -> find(in(topic)));
 
     long newest =
-        bytesReadBy(
-            () ->
-                assertEquals(all.reversed(), find(in(topic).setOrder(SEARCH_ORDER_NEWEST_FIRST))));
+        bytesReadBy(() ->
+            assertEquals(all.reversed(), find(in(topic).setOrder(SEARCH_ORDER_NEWEST_FIRST))));
     long oldest =
         bytesReadBy(() -> assertEquals(all, find(in(topic).setOrder(SEARCH_ORDER_OLDEST_FIRST))));
 
@@ -184,16 +183,15 @@ class BatchReadsTest {
     double batchesBefore = batches.meter().measure().iterator().next().getValue();
 
     long read =
-        bytesReadBy(
-            () -> {
-              var search = in("many").setMaxRecords(3_000);
-              var response = resend(search, "copies");
-              assertTrue(response.getSentCount() > 100, response::toString);
-              while (response.getRemainingCount() > 0) {
-                search.clearRanges().addAllRanges(response.getRemainingList());
-                response = resend(search, "copies");
-              }
-            });
+        bytesReadBy(() -> {
+          var search = in("many").setMaxRecords(3_000);
+          var response = resend(search, "copies");
+          assertTrue(response.getSentCount() > 100, response::toString);
+          while (response.getRemainingCount() > 0) {
+            search.clearRanges().addAllRanges(response.getRemainingList());
+            response = resend(search, "copies");
+          }
+        });
 
     assertTrue(read < 10 * onePass, () -> read / onePass + " passes");
     double written = batches.meter().measure().iterator().next().getValue() - batchesBefore;
@@ -242,10 +240,9 @@ class BatchReadsTest {
     List<Long> visited = new ArrayList<>();
 
     long read =
-        bytesReadBy(
-            () ->
-                new RecordScan(target, () -> 0)
-                    .pick(new TreeSet<>(wanted), record -> visited.add(record.offset())));
+        bytesReadBy(() ->
+            new RecordScan(target, () -> 0)
+                .pick(new TreeSet<>(wanted), record -> visited.add(record.offset())));
 
     assertEquals(wanted, visited);
     // The log walks from its index to the record.

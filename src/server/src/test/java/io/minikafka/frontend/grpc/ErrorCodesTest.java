@@ -47,10 +47,9 @@ class ErrorCodesTest {
     if (status != null) {
       var failure = Statuses.of(Refusal.of(error, ""));
       var seen =
-          ControlPlane.refused(
-              () -> {
-                throw failure;
-              });
+          ControlPlane.refused(() -> {
+            throw failure;
+          });
       assertEquals(status + " " + reason, seen.code() + " " + seen.reason());
     }
   }

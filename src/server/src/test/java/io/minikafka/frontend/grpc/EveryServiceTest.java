@@ -98,11 +98,10 @@ class EveryServiceTest extends TopicServiceBench {
   void everyCallReportsWhyTheBrokerIsUnavailable() {
     for (Why why : Why.values()) {
       broker.unavailable(why, "it is so: " + why);
-      each(
-          method ->
-              assertEquals(
-                  new Refusal(Status.Code.UNAVAILABLE, why.name(), "it is so: " + why, Map.of()),
-                  refused(() -> call(client.channel, method, empty(method)))));
+      each(method ->
+          assertEquals(
+              new Refusal(Status.Code.UNAVAILABLE, why.name(), "it is so: " + why, Map.of()),
+              refused(() -> call(client.channel, method, empty(method)))));
     }
   }
 
@@ -112,16 +111,15 @@ class EveryServiceTest extends TopicServiceBench {
     CountDownLatch gate = broker.occupyWorker();
     Channel hurried = within("200m");
     List<String> late = new ArrayList<>();
-    each(
-        method -> {
-          try {
-            call(hurried, method, empty(method));
-          } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-              late.add(method.getFullName());
-            }
-          }
-        });
+    each(method -> {
+      try {
+        call(hurried, method, empty(method));
+      } catch (StatusRuntimeException e) {
+        if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+          late.add(method.getFullName());
+        }
+      }
+    });
     gate.countDown();
     assertTrue(late.contains("minikafka.admin.v1.BrokerService.Describe"), late::toString);
   }
@@ -137,12 +135,11 @@ class EveryServiceTest extends TopicServiceBench {
   void expiredDeadlineReturnsDeadlineExceeded() {
     for (String timeout : List.of("0n", "1n", "0S", "999u")) {
       Channel hurried = within(timeout);
-      each(
-          method ->
-              assertEquals(
-                  new Refusal(Status.Code.DEADLINE_EXCEEDED, "", "null", Map.of()),
-                  refused(() -> call(hurried, method, empty(method))),
-                  timeout));
+      each(method ->
+          assertEquals(
+              new Refusal(Status.Code.DEADLINE_EXCEEDED, "", "null", Map.of()),
+              refused(() -> call(hurried, method, empty(method))),
+              timeout));
     }
   }
 
@@ -150,17 +147,16 @@ class EveryServiceTest extends TopicServiceBench {
   void malformedDeadlineIsRefused() {
     for (String timeout : List.of("abc", "5", "-1S", "1.5S", "123456789S", "1s")) {
       Channel strange = within(timeout);
-      each(
-          method ->
-              assertEquals(
-                  new Refusal(
-                      Status.Code.INVALID_ARGUMENT,
-                      "INVALID_REQUEST",
-                      "grpc-timeout is '"
-                          + timeout
-                          + "', must be 1 to 8 digits and one of H, M, S, m, u, n",
-                      Map.of()),
-                  refused(() -> call(strange, method, empty(method)))));
+      each(method ->
+          assertEquals(
+              new Refusal(
+                  Status.Code.INVALID_ARGUMENT,
+                  "INVALID_REQUEST",
+                  "grpc-timeout is '"
+                      + timeout
+                      + "', must be 1 to 8 digits and one of H, M, S, m, u, n",
+                  Map.of()),
+              refused(() -> call(strange, method, empty(method)))));
     }
   }
 
@@ -168,36 +164,34 @@ class EveryServiceTest extends TopicServiceBench {
   void missingRequiredFieldIsNamed() {
     client.create("x", 1);
     broker.startGroups();
-    each(
-        method -> {
-          Set<String> needed = needed(method);
-          for (String left : needed) {
-            Refusal refusal = refused(() -> call(client.channel, method, request(method, left)));
-            assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), left + refusal);
-            assertEquals(Set.of(left), refusal.fields().keySet(), refusal::message);
-          }
-          if (!needed.isEmpty()) {
-            Refusal refusal = refused(() -> call(client.channel, method, empty(method)));
-            assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), refusal::message);
-            assertTrue(!refusal.fields().isEmpty(), refusal::toString);
-            assertTrue(needed.containsAll(refusal.fields().keySet()), refusal::toString);
-          }
-        });
+    each(method -> {
+      Set<String> needed = needed(method);
+      for (String left : needed) {
+        Refusal refusal = refused(() -> call(client.channel, method, request(method, left)));
+        assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), left + refusal);
+        assertEquals(Set.of(left), refusal.fields().keySet(), refusal::message);
+      }
+      if (!needed.isEmpty()) {
+        Refusal refusal = refused(() -> call(client.channel, method, empty(method)));
+        assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), refusal::message);
+        assertTrue(!refusal.fields().isEmpty(), refusal::toString);
+        assertTrue(needed.containsAll(refusal.fields().keySet()), refusal::toString);
+      }
+    });
   }
 
   /** Nothing is missing in what is refused for another reason, or not at all. */
   @Test
   void methodsWithoutRequiredFieldsAcceptAnEmptyRequest() {
-    each(
-        method -> {
-          if (needed(method).isEmpty()) {
-            try {
-              call(within("2S"), method, empty(method));
-            } catch (StatusRuntimeException e) {
-              assertNotEquals(Status.Code.INVALID_ARGUMENT, e.getStatus().getCode());
-            }
-          }
-        });
+    each(method -> {
+      if (needed(method).isEmpty()) {
+        try {
+          call(within("2S"), method, empty(method));
+        } catch (StatusRuntimeException e) {
+          assertNotEquals(Status.Code.INVALID_ARGUMENT, e.getStatus().getCode());
+        }
+      }
+    });
   }
 
   @Test
@@ -210,32 +204,30 @@ class EveryServiceTest extends TopicServiceBench {
                     .addLengthDelimited(ByteString.copyFrom(new byte[300_000]))
                     .build())
             .build();
-    each(
-        method -> {
-          DynamicMessage request = empty(method).toBuilder().setUnknownFields(much).build();
-          Refusal refusal = refused(() -> call(client.channel, method, request));
-          assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.code());
-          assertEquals("the request exceeds the limit of 262144 bytes", refusal.message());
-        });
+    each(method -> {
+      DynamicMessage request = empty(method).toBuilder().setUnknownFields(much).build();
+      Refusal refusal = refused(() -> call(client.channel, method, request));
+      assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.code());
+      assertEquals("the request exceeds the limit of 262144 bytes", refusal.message());
+    });
   }
 
   @Test
   void requestThatCannotBeReadIsRefused() {
     // Bad UTF-8 where a text may be, a field that goes on behind the end, and no request at all.
     byte[] stray = {0x0a, 2, (byte) 0xff, (byte) 0xfe, 0x12, 2, (byte) 0xff, (byte) 0xfe, 0x22, 9};
-    each(
-        method -> {
-          for (List<byte[]> sent : List.of(List.of(stray), List.<byte[]>of())) {
-            Refusal refusal = refused(() -> send(method, sent));
-            assertEquals(
-                new Refusal(
-                    Status.Code.INVALID_ARGUMENT,
-                    "INVALID_REQUEST",
-                    "the request is missing or malformed (for example invalid UTF-8 or a truncated field)",
-                    Map.of()),
-                refusal);
-          }
-        });
+    each(method -> {
+      for (List<byte[]> sent : List.of(List.of(stray), List.<byte[]>of())) {
+        Refusal refusal = refused(() -> send(method, sent));
+        assertEquals(
+            new Refusal(
+                Status.Code.INVALID_ARGUMENT,
+                "INVALID_REQUEST",
+                "the request is missing or malformed (for example invalid UTF-8 or a truncated field)",
+                Map.of()),
+            refusal);
+      }
+    });
   }
 
   private @Nullable Void send(MethodDescriptor method, List<byte[]> messages) {
@@ -291,22 +283,21 @@ class EveryServiceTest extends TopicServiceBench {
   void internalErrorRevealsNoDetails() throws ReflectiveOperationException {
     broker.broken();
     List<String> found = new ArrayList<>();
-    each(
-        method -> {
-          Refusal refusal = refused(() -> call(client.channel, method, request(method, "")));
-          if (refusal.code() == Status.Code.INTERNAL) {
-            found.add(method.getFullName());
-            assertEquals("internal error; see the broker's log", refusal.message());
-            assertEquals("INTERNAL_ERROR", refusal.reason());
-          } else if (method.getFullName().endsWith("ClusterService.Delete")) {
-            // A single node refuses it without asking the broker.
-            assertEquals("NOT_POSSIBLE", refusal.reason());
-          } else {
-            // It was refused before anything could go wrong.
-            assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), refusal::message);
-          }
-          assertTrue(!INSIDES.matcher(refusal.message()).find(), refusal::message);
-        });
+    each(method -> {
+      Refusal refusal = refused(() -> call(client.channel, method, request(method, "")));
+      if (refusal.code() == Status.Code.INTERNAL) {
+        found.add(method.getFullName());
+        assertEquals("internal error; see the broker's log", refusal.message());
+        assertEquals("INTERNAL_ERROR", refusal.reason());
+      } else if (method.getFullName().endsWith("ClusterService.Delete")) {
+        // A single node refuses it without asking the broker.
+        assertEquals("NOT_POSSIBLE", refusal.reason());
+      } else {
+        // It was refused before anything could go wrong.
+        assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), refusal::message);
+      }
+      assertTrue(!INSIDES.matcher(refusal.message()).find(), refusal::message);
+    });
     assertTrue(found.size() > 10, found::toString);
   }
 
@@ -314,17 +305,16 @@ class EveryServiceTest extends TopicServiceBench {
   void mutatingMethodsSupportValidateOnly() {
     Set<String> cannot = new TreeSet<>();
     AdminDescriptors.methods()
-        .forEach(
-            method -> {
-              if (LOOKING.stream().noneMatch(method.getName()::startsWith)) {
-                FieldDescriptor trial = method.getInputType().findFieldByName("validate_only");
-                if (trial == null) {
-                  cannot.add(method.getService().getName() + "/" + method.getName());
-                } else {
-                  assertEquals(FieldDescriptor.JavaType.BOOLEAN, trial.getJavaType());
-                }
-              }
-            });
+        .forEach(method -> {
+          if (LOOKING.stream().noneMatch(method.getName()::startsWith)) {
+            FieldDescriptor trial = method.getInputType().findFieldByName("validate_only");
+            if (trial == null) {
+              cannot.add(method.getService().getName() + "/" + method.getName());
+            } else {
+              assertEquals(FieldDescriptor.JavaType.BOOLEAN, trial.getJavaType());
+            }
+          }
+        });
     assertEquals(new TreeSet<>(CANNOT_BE_TRIED.keySet()), cannot);
   }
 

@@ -415,14 +415,13 @@ public class FakeBroker implements BrokerAccess {
   CountDownLatch occupyWorker() {
     CountDownLatch gate = new CountDownLatch(1);
     for (int i = 0; i < WORKERS; i++) {
-      worker.execute(
-          () -> {
-            try {
-              gate.await();
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            }
-          });
+      worker.execute(() -> {
+        try {
+          gate.await();
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+      });
     }
     return gate;
   }

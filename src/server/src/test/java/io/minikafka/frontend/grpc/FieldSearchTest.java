@@ -159,7 +159,8 @@ class FieldSearchTest {
         "AVRO",
         """
         {"type":"record","name":"Order","fields":[{"name":"customer","type":
-          {"type":"record","name":"Customer","fields":[{"name":"id","type":"long"}]}}]}""");
+          {"type":"record","name":"Customer","fields":[{"name":"id","type":"long"}]}}]}\
+        """);
     create(
         "mixed",
         utf8("{\"customer\":{\"id\":273}}"),

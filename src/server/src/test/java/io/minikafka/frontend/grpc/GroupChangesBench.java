@@ -99,27 +99,25 @@ public abstract class GroupChangesBench {
   }
 
   GroupResult commitBy(String group, String member, NativeRequest.CommitPart part) {
-    return ask(
-        ticket ->
-            new NativeRequest.Commit(
-                ticket, CONNECTION, group, member, List.of(part), broker.groups().logEnds()));
+    return ask(ticket ->
+        new NativeRequest.Commit(
+            ticket, CONNECTION, group, member, List.of(part), broker.groups().logEnds()));
   }
 
   NativeResult.Joined join(String group, String member, String... topics) {
     GroupResult result =
-        ask(
-            ticket ->
-                new NativeRequest.Join(
-                    ticket,
-                    CONNECTION,
-                    1,
-                    group,
-                    member,
-                    "",
-                    SESSION_MS,
-                    SESSION_MS,
-                    "",
-                    List.of(topics)));
+        ask(ticket ->
+            new NativeRequest.Join(
+                ticket,
+                CONNECTION,
+                1,
+                group,
+                member,
+                "",
+                SESSION_MS,
+                SESSION_MS,
+                "",
+                List.of(topics)));
     return (NativeResult.Joined) result;
   }
 
@@ -135,13 +133,10 @@ public abstract class GroupChangesBench {
             .groups()
             .query(all -> all.positions(group).map(GroupPositions::commits).orElse(Map.of()))
             .join();
-    found.forEach(
-        (partition, commit) ->
-            committed.put(
-                broker.topics().nameOf(partition.topicId()).orElseThrow()
-                    + "-"
-                    + partition.partition(),
-                (commit.offset() + " " + commit.metadata()).strip()));
+    found.forEach((partition, commit) ->
+        committed.put(
+            broker.topics().nameOf(partition.topicId()).orElseThrow() + "-" + partition.partition(),
+            (commit.offset() + " " + commit.metadata()).strip()));
     return committed;
   }
 
@@ -186,32 +181,29 @@ public abstract class GroupChangesBench {
   /** One a line: old and new, what is replayed and skipped, the clamp, warnings. */
   static List<String> lines(List<PartitionReset> resets) {
     return resets.stream()
-        .map(
-            one ->
-                "%s-%d %s > %s, %d replayed, %d skipped%s%s"
-                    .formatted(
-                        one.getTopic(),
-                        one.getPartition(),
-                        one.hasOldOffset() ? one.getOldOffset() : "-",
-                        one.hasNewOffset() ? one.getNewOffset() : "-",
-                        one.getReplayedRecords(),
-                        one.getSkippedRecords(),
-                        switch (one.getClamp()) {
-                          case OFFSET_CLAMP_TO_LOG_START -> ", to the start";
-                          case OFFSET_CLAMP_TO_END -> ", to the end";
-                          default -> "";
-                        },
-                        one.getWarningsList().isEmpty() ? "" : " " + one.getWarningsList()))
+        .map(one ->
+            "%s-%d %s > %s, %d replayed, %d skipped%s%s"
+                .formatted(
+                    one.getTopic(),
+                    one.getPartition(),
+                    one.hasOldOffset() ? one.getOldOffset() : "-",
+                    one.hasNewOffset() ? one.getNewOffset() : "-",
+                    one.getReplayedRecords(),
+                    one.getSkippedRecords(),
+                    switch (one.getClamp()) {
+                      case OFFSET_CLAMP_TO_LOG_START -> ", to the start";
+                      case OFFSET_CLAMP_TO_END -> ", to the end";
+                      default -> "";
+                    },
+                    one.getWarningsList().isEmpty() ? "" : " " + one.getWarningsList()))
         .toList();
   }
 
   static List<String> deleted(List<CommittedPartition> offsets) {
     return offsets.stream()
-        .map(
-            one ->
-                "%s-%d %d %s"
-                    .formatted(
-                        one.getTopic(), one.getPartition(), one.getOffset(), one.getMetadata()))
+        .map(one ->
+            "%s-%d %d %s"
+                .formatted(one.getTopic(), one.getPartition(), one.getOffset(), one.getMetadata()))
         .toList();
   }
 }

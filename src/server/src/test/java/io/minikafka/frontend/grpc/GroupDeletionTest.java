@@ -75,14 +75,13 @@ class GroupDeletionTest extends GroupChangesBench {
         Map.of("partitions", "At least one partition is required"),
         refused(() -> groups.deleteOffsets(offsets("g").clearPartitions().build())).fields());
     Refusal unknown =
-        refused(
-            () ->
-                groups.deleteOffsets(
-                    offsets("g")
-                        .clearPartitions()
-                        .addPartitions(of("a", 0, 3))
-                        .addPartitions(of("x"))
-                        .build()));
+        refused(() ->
+            groups.deleteOffsets(
+                offsets("g")
+                    .clearPartitions()
+                    .addPartitions(of("a", 0, 3))
+                    .addPartitions(of("x"))
+                    .build()));
     assertEquals(
         new Refusal(
             Status.Code.NOT_FOUND,

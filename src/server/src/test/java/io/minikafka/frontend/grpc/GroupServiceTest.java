@@ -214,13 +214,12 @@ class GroupServiceTest extends GroupChangesBench {
     commit("g", "a", 0, 0);
     Thread writer =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  for (int i = 1; i <= 200; i++) {
-                    append("a", 0, 1);
-                    commit("g", "a", 0, 100 + i);
-                  }
-                });
+            .start(() -> {
+              for (int i = 1; i <= 200; i++) {
+                append("a", 0, 1);
+                commit("g", "a", 0, 100 + i);
+              }
+            });
     List<Long> seen = new ArrayList<>();
     boolean more = true;
     while (more) {
@@ -241,12 +240,11 @@ class GroupServiceTest extends GroupChangesBench {
   void listingStaysSortedWhileGroupsAreCreated() throws Exception {
     Thread changes =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  for (int i = 0; i < 100; i++) {
-                    commit("g" + i % 10, "a", 0, i);
-                  }
-                });
+            .start(() -> {
+              for (int i = 0; i < 100; i++) {
+                commit("g" + i % 10, "a", 0, i);
+              }
+            });
     boolean more = true;
     while (more) {
       more = changes.isAlive();

@@ -120,34 +120,32 @@ class LagTest {
   private void commit(String group, String topic, int partition, long offset) {
     var part = new NativeRequest.CommitPart(partition(topic, partition).id(), 0, offset, 0, "");
     GroupResult result =
-        broker.ask(
-            ticket ->
-                new NativeRequest.Commit(
-                    ticket,
-                    FakeBroker.CONNECTION,
-                    group,
-                    "",
-                    List.of(part),
-                    broker.groups().logEnds()));
+        broker.ask(ticket ->
+            new NativeRequest.Commit(
+                ticket,
+                FakeBroker.CONNECTION,
+                group,
+                "",
+                List.of(part),
+                broker.groups().logEnds()));
     assertTrue(
         result instanceof NativeResult.Committed committed && committed.written(),
         result::toString);
   }
 
   private void join(String group, String member, String topic) {
-    broker.ask(
-        ticket ->
-            new NativeRequest.Join(
-                ticket,
-                FakeBroker.CONNECTION,
-                1,
-                group,
-                member,
-                "",
-                SESSION_MS,
-                SESSION_MS,
-                "",
-                List.of(topic)));
+    broker.ask(ticket ->
+        new NativeRequest.Join(
+            ticket,
+            FakeBroker.CONNECTION,
+            1,
+            group,
+            member,
+            "",
+            SESSION_MS,
+            SESSION_MS,
+            "",
+            List.of(topic)));
   }
 
   private GroupServiceDescribeResponse describe() {
@@ -257,19 +255,17 @@ class LagTest {
     registry
         .find("minikafka.group.lag.records")
         .gauges()
-        .forEach(
-            records -> {
-              String topic = String.valueOf(records.getId().getTag("topic"));
-              String partition = String.valueOf(records.getId().getTag("partition"));
-              double seconds =
-                  registry
-                      .get("minikafka.group.lag")
-                      .tags("topic", topic, "partition", partition)
-                      .gauge()
-                      .value();
-              measured.put(
-                  topic + "-" + partition, (long) records.value() + " " + seconds(seconds));
-            });
+        .forEach(records -> {
+          String topic = String.valueOf(records.getId().getTag("topic"));
+          String partition = String.valueOf(records.getId().getTag("partition"));
+          double seconds =
+              registry
+                  .get("minikafka.group.lag")
+                  .tags("topic", topic, "partition", partition)
+                  .gauge()
+                  .value();
+          measured.put(topic + "-" + partition, (long) records.value() + " " + seconds(seconds));
+        });
     return measured;
   }
 

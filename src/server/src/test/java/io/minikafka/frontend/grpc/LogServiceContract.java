@@ -175,12 +175,11 @@ abstract class LogServiceContract {
                         BrokerServiceListConnectionsRequest.newBuilder()
                             .setPageToken(token)
                             .build()));
-    others.forEach(
-        (which, call) -> {
-          Refusal refusal = refused(call);
-          assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), which);
-          assertEquals(Set.of("page_token"), refusal.fields().keySet(), which);
-        });
+    others.forEach((which, call) -> {
+      Refusal refusal = refused(call);
+      assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), which);
+      assertEquals(Set.of("page_token"), refusal.fields().keySet(), which);
+    });
   }
 
   @Test
@@ -202,21 +201,16 @@ abstract class LogServiceContract {
         negative);
     assertEquals(Set.of("page_token"), refused(() -> segments(0, "??")).fields().keySet());
     Refusal partition =
-        refused(
-            () ->
-                client.logs.listSegments(
-                    LogServiceListSegmentsRequest.newBuilder()
-                        .setTopic(NAME)
-                        .setPartition(1)
-                        .build()));
+        refused(() ->
+            client.logs.listSegments(
+                LogServiceListSegmentsRequest.newBuilder().setTopic(NAME).setPartition(1).build()));
     assertEquals(Status.Code.NOT_FOUND, partition.code());
     assertEquals(
         "topic 'logs' has no partition 1; valid partitions are 0 to 0", partition.message());
     Refusal topic =
-        refused(
-            () ->
-                client.logs.listSegments(
-                    LogServiceListSegmentsRequest.newBuilder().setTopic("nope").build()));
+        refused(() ->
+            client.logs.listSegments(
+                LogServiceListSegmentsRequest.newBuilder().setTopic("nope").build()));
     assertEquals(
         new Refusal(Status.Code.NOT_FOUND, "UNKNOWN_TOPIC", "there is no topic 'nope'", Map.of()),
         topic);
@@ -289,14 +283,13 @@ abstract class LogServiceContract {
         refused(() -> append(appending().addRecords(keyed("a")).setDurabilityValue(7)));
     assertEquals(Map.of("durability", "durability is 7, must be 0 to 2"), durability.fields());
     Refusal time =
-        refused(
-            () ->
-                append(
-                    appending()
-                        .addRecords(
-                            keyed("a")
-                                .setTimestamp(
-                                    com.google.protobuf.Timestamp.newBuilder().setNanos(-1)))));
+        refused(() ->
+            append(
+                appending()
+                    .addRecords(
+                        keyed("a")
+                            .setTimestamp(
+                                com.google.protobuf.Timestamp.newBuilder().setNanos(-1)))));
     assertEquals(Set.of("records.timestamp"), time.fields().keySet());
     Refusal partition = refused(() -> append(appending().setPartition(-1).addRecords(keyed("a"))));
     assertEquals(Status.Code.NOT_FOUND, partition.code());

@@ -121,11 +121,10 @@ class LogServiceCorruptionTest {
     log.findings();
     List<String> seen = new ArrayList<>();
     Refusal refusal =
-        refused(
-            () -> {
-              log.see(12, seen);
-              return "";
-            });
+        refused(() -> {
+          log.see(12, seen);
+          return "";
+        });
     assertEquals(records(12, 15), seen);
     assertEquals(
         new Refusal(
@@ -144,11 +143,10 @@ class LogServiceCorruptionTest {
     log.harm();
     List<String> seen = new ArrayList<>();
     Refusal refusal =
-        refused(
-            () -> {
-              log.see(0, seen);
-              return "";
-            });
+        refused(() -> {
+          log.see(0, seen);
+          return "";
+        });
     assertEquals(Status.Code.DATA_LOSS, refusal.code());
     assertEquals("DAMAGED_RANGE", refusal.reason());
     assertTrue(seen.size() >= 15 && seen.size() < 20, seen::toString);

@@ -149,17 +149,15 @@ abstract class LogServiceStreamsContract {
   @Test
   void tailFollowsUntilItIsCancelled() throws InterruptedException {
     append("old");
-    cancellable(
-        context -> {
-          Iterator<LogServiceTailResponse> parts =
-              client.logs.tail(tailing().setFollow(true).build());
-          assertEquals("old", parts.next().getRecord().getValue().getText());
-          append("new");
-          assertEquals("new", parts.next().getRecord().getValue().getText());
-          context.cancel(null);
-          StatusRuntimeException ended = assertThrows(StatusRuntimeException.class, parts::hasNext);
-          assertEquals(Status.Code.CANCELLED, ended.getStatus().getCode());
-        });
+    cancellable(context -> {
+      Iterator<LogServiceTailResponse> parts = client.logs.tail(tailing().setFollow(true).build());
+      assertEquals("old", parts.next().getRecord().getValue().getText());
+      append("new");
+      assertEquals("new", parts.next().getRecord().getValue().getText());
+      context.cancel(null);
+      StatusRuntimeException ended = assertThrows(StatusRuntimeException.class, parts::hasNext);
+      assertEquals(Status.Code.CANCELLED, ended.getStatus().getCode());
+    });
   }
 
   private static void cancellable(Consumer<Context.CancellableContext> work) {
@@ -202,31 +200,29 @@ abstract class LogServiceStreamsContract {
             "max_records", tailing().setMaxRecords(-1),
             "max_records_per_second", tailing().setMaxRecordsPerSecond(10_001),
             "max_payload_bytes", tailing().setMaxPayloadBytes(65_537));
-    wrong.forEach(
-        (field, request) -> {
-          Refusal refusal = refused(() -> values(request));
-          assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code());
-          assertEquals(Set.of(field), refusal.fields().keySet());
-        });
+    wrong.forEach((field, request) -> {
+      Refusal refusal = refused(() -> values(request));
+      assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code());
+      assertEquals(Set.of(field), refusal.fields().keySet());
+    });
     assertEquals(Status.Code.NOT_FOUND, refused(() -> values(tailing().setPartition(2))).code());
     assertEquals(Status.Code.NOT_FOUND, refused(() -> values(tailing().setTopic("nope"))).code());
   }
 
   @Test
   void tailsAreLimitedAndCancelledOnesFreeTheirSlots() {
-    cancellable(
-        context -> {
-          List<Iterator<LogServiceTailResponse>> open = new ArrayList<>();
-          append("old");
-          for (int i = 0; i < 20; i++) {
-            open.add(client.logs.tail(tailing().setFollow(true).build()));
-            open.getLast().next();
-          }
-          Refusal full = refused(() -> values(tailing()));
-          assertEquals(Status.Code.RESOURCE_EXHAUSTED, full.code());
-          assertEquals("LIMIT_REACHED", full.reason());
-          context.cancel(null);
-        });
+    cancellable(context -> {
+      List<Iterator<LogServiceTailResponse>> open = new ArrayList<>();
+      append("old");
+      for (int i = 0; i < 20; i++) {
+        open.add(client.logs.tail(tailing().setFollow(true).build()));
+        open.getLast().next();
+      }
+      Refusal full = refused(() -> values(tailing()));
+      assertEquals(Status.Code.RESOURCE_EXHAUSTED, full.code());
+      assertEquals("LIMIT_REACHED", full.reason());
+      context.cancel(null);
+    });
     long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (true) {
       try {
@@ -293,10 +289,8 @@ abstract class LogServiceStreamsContract {
           well);
     }
     Refusal own =
-        refused(
-            () ->
-                client.logs.repairPartition(
-                    request.clone().setTopic("__consumer_offsets").build()));
+        refused(() ->
+            client.logs.repairPartition(request.clone().setTopic("__consumer_offsets").build()));
     assertEquals(Status.Code.FAILED_PRECONDITION, own.code());
     assertEquals("NOT_POSSIBLE", own.reason());
     assertEquals(

@@ -369,11 +369,10 @@ class OffsetResetApplyTest extends GroupChangesBench {
       List<Future<String>> running = new ArrayList<>();
       for (int i = 0; i < threads; i++) {
         running.add(
-            pool.submit(
-                () -> {
-                  start.await();
-                  return work.call();
-                }));
+            pool.submit(() -> {
+              start.await();
+              return work.call();
+            }));
       }
       start.countDown();
       List<String> outcomes = new ArrayList<>();

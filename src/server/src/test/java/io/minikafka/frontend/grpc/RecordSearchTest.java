@@ -396,13 +396,12 @@ class RecordSearchTest {
     List<LocalRecords.Responses<?, ?>> tails = new ArrayList<>();
     try {
       var refusal =
-          refused(
-              () -> {
-                while (tails.size() < 100) {
-                  tails.add(records.start(in("busy").setFollow(true)));
-                }
-                return tails;
-              });
+          refused(() -> {
+            while (tails.size() < 100) {
+              tails.add(records.start(in("busy").setFollow(true)));
+            }
+            return tails;
+          });
       assertEquals("LIMIT_REACHED", refusal.reason());
       assertEquals(SearchEnd.SEARCH_END_COMPLETE, records.search(in("busy")).getEnd());
       tails.removeLast().close();

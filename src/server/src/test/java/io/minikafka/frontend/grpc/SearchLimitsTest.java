@@ -273,13 +273,12 @@ class SearchLimitsTest {
   private void fill(
       List<Responses<?, ?>> open, String user, RecordServiceSearchRequest.Builder request) {
     var refusal =
-        refused(
-            () -> {
-              while (open.size() < 100) {
-                open.add(start(user, request));
-              }
-              return open;
-            });
+        refused(() -> {
+          while (open.size() < 100) {
+            open.add(start(user, request));
+          }
+          return open;
+        });
     assertEquals("LIMIT_REACHED", refusal.reason());
   }
 }

@@ -69,20 +69,19 @@ class StreamingResponseTest {
   private Cancellable begin() {
     Multi<String> parts =
         Multi.createFrom()
-            .emitter(
-                out -> {
-                  StreamingResponse<Integer, String> flow =
-                      new StreamingResponse<>(
-                          feed,
-                          part -> "part " + 100 / part,
-                          refusal -> new IllegalStateException(refusal.error().name()),
-                          failure -> new IllegalStateException("failed: " + failure),
-                          outlet,
-                          out);
-                  flow.lettingGoOf(() -> letGo.add("timer"));
-                  flow.begin();
-                  flows.add(flow);
-                });
+            .emitter(out -> {
+              StreamingResponse<Integer, String> flow =
+                  new StreamingResponse<>(
+                      feed,
+                      part -> "part " + 100 / part,
+                      refusal -> new IllegalStateException(refusal.error().name()),
+                      failure -> new IllegalStateException("failed: " + failure),
+                      outlet,
+                      out);
+              flow.lettingGoOf(() -> letGo.add("timer"));
+              flow.begin();
+              flows.add(flow);
+            });
     return parts
         .subscribe()
         .with(told::add, failure -> told.add(failure.getMessage()), () -> told.add("end"));

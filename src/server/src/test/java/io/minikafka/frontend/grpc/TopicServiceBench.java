@@ -76,11 +76,10 @@ abstract class TopicServiceBench {
       List<Future<T>> running = new ArrayList<>();
       for (int i = 0; i < threads; i++) {
         running.add(
-            pool.submit(
-                () -> {
-                  start.await();
-                  return work.call();
-                }));
+            pool.submit(() -> {
+              start.await();
+              return work.call();
+            }));
       }
       start.countDown();
       List<T> outcomes = new ArrayList<>();

@@ -32,13 +32,12 @@ class TopicServiceConcurrentChangesTest extends TopicServiceBench {
             12,
             () -> {
               int count = next.incrementAndGet();
-              return outcome(
-                  () ->
-                      client.topics.addPartitions(
-                          TopicServiceAddPartitionsRequest.newBuilder()
-                              .setName("t")
-                              .setPartitionCount(count)
-                              .build()));
+              return outcome(() ->
+                  client.topics.addPartitions(
+                      TopicServiceAddPartitionsRequest.newBuilder()
+                          .setName("t")
+                          .setPartitionCount(count)
+                          .build()));
             });
     // The largest is never too late; who comes behind it is told that there are more already.
     assertTrue(
@@ -57,14 +56,13 @@ class TopicServiceConcurrentChangesTest extends TopicServiceBench {
             12,
             () -> {
               int number = next.incrementAndGet();
-              return outcome(
-                  () ->
-                      client.topics.updateConfig(
-                          TopicServiceUpdateConfigRequest.newBuilder()
-                              .setName("t")
-                              .putSet("segment.bytes", String.valueOf(2_000 + number))
-                              .putSet("retention.ms", String.valueOf(2_000 + number))
-                              .build()));
+              return outcome(() ->
+                  client.topics.updateConfig(
+                      TopicServiceUpdateConfigRequest.newBuilder()
+                          .setName("t")
+                          .putSet("segment.bytes", String.valueOf(2_000 + number))
+                          .putSet("retention.ms", String.valueOf(2_000 + number))
+                          .build()));
             });
     assertTrue(outcomes.stream().allMatch(String::isEmpty), outcomes::toString);
     Map<String, String> own = own(describe("t").getSettingsList());
@@ -112,13 +110,12 @@ class TopicServiceConcurrentChangesTest extends TopicServiceBench {
   }
 
   private String look() {
-    return outcome(
-        () -> {
-          TopicServiceDescribeResponse told = describe("t");
-          assertEquals(3, told.getPartitionsCount());
-          assertEquals(3, told.getTopic().getPartitionCount());
-          client.topics.list(TopicServiceListRequest.getDefaultInstance());
-        });
+    return outcome(() -> {
+      TopicServiceDescribeResponse told = describe("t");
+      assertEquals(3, told.getPartitionsCount());
+      assertEquals(3, told.getTopic().getPartitionCount());
+      client.topics.list(TopicServiceListRequest.getDefaultInstance());
+    });
   }
 
   /** The status of a refusal; empty for success. */

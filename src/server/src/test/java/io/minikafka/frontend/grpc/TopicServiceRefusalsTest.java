@@ -24,10 +24,9 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
   @Test
   void everyInvalidFieldOfACreationIsNamed() {
     Refusal refusal =
-        refused(
-            () ->
-                client.topics.create(
-                    client.request("../x", 0).putSettings("segment.bytes", "1").build()));
+        refused(() ->
+            client.topics.create(
+                client.request("../x", 0).putSettings("segment.bytes", "1").build()));
     assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code());
     assertEquals("INVALID_REQUEST", refusal.reason());
     assertEquals(
@@ -135,25 +134,22 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
     assertEquals(missing, refused(() -> describe("nobody")));
     assertEquals(
         missing,
-        refused(
-            () ->
-                client.topics.delete(
-                    TopicServiceDeleteRequest.newBuilder().setName("nobody").build())));
+        refused(() ->
+            client.topics.delete(
+                TopicServiceDeleteRequest.newBuilder().setName("nobody").build())));
     assertEquals(
         missing,
-        refused(
-            () ->
-                client.topics.updateConfig(
-                    TopicServiceUpdateConfigRequest.newBuilder().setName("nobody").build())));
+        refused(() ->
+            client.topics.updateConfig(
+                TopicServiceUpdateConfigRequest.newBuilder().setName("nobody").build())));
     assertEquals(
         missing,
-        refused(
-            () ->
-                client.topics.addPartitions(
-                    TopicServiceAddPartitionsRequest.newBuilder()
-                        .setName("nobody")
-                        .setPartitionCount(2)
-                        .build())));
+        refused(() ->
+            client.topics.addPartitions(
+                TopicServiceAddPartitionsRequest.newBuilder()
+                    .setName("nobody")
+                    .setPartitionCount(2)
+                    .build())));
     assertEquals(
         missing, refused(() -> client.topics.deleteRecords(deletion("nobody", 0, 0).build())));
   }
@@ -162,14 +158,13 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
   void settingThatIsBothSetAndResetIsRefused() {
     client.create("t", 1);
     Refusal refusal =
-        refused(
-            () ->
-                client.topics.updateConfig(
-                    TopicServiceUpdateConfigRequest.newBuilder()
-                        .setName("t")
-                        .putSet("retention.ms", "7")
-                        .addReset("retention.ms")
-                        .build()));
+        refused(() ->
+            client.topics.updateConfig(
+                TopicServiceUpdateConfigRequest.newBuilder()
+                    .setName("t")
+                    .putSet("retention.ms", "7")
+                    .addReset("retention.ms")
+                    .build()));
     assertEquals(Map.of("set[\"retention.ms\"]", "retention.ms is given twice"), refusal.fields());
   }
 }

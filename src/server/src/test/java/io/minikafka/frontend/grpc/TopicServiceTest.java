@@ -147,27 +147,22 @@ class TopicServiceTest extends TopicServiceBench {
             Map.of());
     assertEquals(
         forbidden,
-        refused(
-            () ->
-                client.topics.delete(
-                    TopicServiceDeleteRequest.newBuilder().setName("__minikafka_x").build())));
+        refused(() ->
+            client.topics.delete(
+                TopicServiceDeleteRequest.newBuilder().setName("__minikafka_x").build())));
     assertEquals(
         forbidden,
-        refused(
-            () ->
-                client.topics.updateConfig(
-                    TopicServiceUpdateConfigRequest.newBuilder()
-                        .setName("__minikafka_x")
-                        .build())));
+        refused(() ->
+            client.topics.updateConfig(
+                TopicServiceUpdateConfigRequest.newBuilder().setName("__minikafka_x").build())));
     assertEquals(
         forbidden,
-        refused(
-            () ->
-                client.topics.addPartitions(
-                    TopicServiceAddPartitionsRequest.newBuilder()
-                        .setName("__minikafka_x")
-                        .setPartitionCount(2)
-                        .build())));
+        refused(() ->
+            client.topics.addPartitions(
+                TopicServiceAddPartitionsRequest.newBuilder()
+                    .setName("__minikafka_x")
+                    .setPartitionCount(2)
+                    .build())));
     assertEquals(
         forbidden,
         refused(() -> client.topics.deleteRecords(deletion("__minikafka_x", 0, 0).build())));

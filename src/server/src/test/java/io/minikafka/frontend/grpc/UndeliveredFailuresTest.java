@@ -63,10 +63,9 @@ class UndeliveredFailuresTest {
   private static void failAfterCancellation(Throwable failure) {
     var cancelled = new CompletableFuture<Void>();
     Multi.createFrom()
-        .emitter(
-            out -> {
-              var _ = cancelled.thenRun(() -> out.fail(failure));
-            })
+        .emitter(out -> {
+          var _ = cancelled.thenRun(() -> out.fail(failure));
+        })
         .subscribe()
         .with(_ -> {})
         .cancel();

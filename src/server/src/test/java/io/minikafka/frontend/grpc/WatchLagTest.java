@@ -131,12 +131,10 @@ class WatchLagTest extends GroupChangesBench {
             Duration.newBuilder().setSeconds(-1).build(),
             Duration.newBuilder().setSeconds(Long.MAX_VALUE).setNanos(Integer.MAX_VALUE).build())) {
       var refusal =
-          refused(
-              () ->
-                  groups
-                      .watchLag(
-                          GroupServiceWatchLagRequest.newBuilder().setInterval(interval).build())
-                      .next());
+          refused(() ->
+              groups
+                  .watchLag(GroupServiceWatchLagRequest.newBuilder().setInterval(interval).build())
+                  .next());
       assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code());
       assertTrue(
           refusal.fields().getOrDefault("interval", "").contains("must be 100 to 3600000 ms"),

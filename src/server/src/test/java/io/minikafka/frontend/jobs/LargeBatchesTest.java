@@ -164,12 +164,11 @@ class LargeBatchesTest {
   private static List<String> jobs(int count, int bytes) {
     var random = new Random(1);
     return IntStream.range(0, count)
-        .mapToObj(
-            _ -> {
-              byte[] job = new byte[bytes / 2];
-              random.nextBytes(job);
-              return HexFormat.of().formatHex(job);
-            })
+        .mapToObj(_ -> {
+          byte[] job = new byte[bytes / 2];
+          random.nextBytes(job);
+          return HexFormat.of().formatHex(job);
+        })
         .toList();
   }
 

@@ -90,11 +90,10 @@ class SendLimitsTest {
     restart(2, 60_000);
     var reached = new CompletableFuture<Void>();
     var release = new CompletableFuture<Void>();
-    broker.beforeFsync(
-        () -> {
-          reached.complete(null);
-          release.join();
-        });
+    broker.beforeFsync(() -> {
+      reached.complete(null);
+      release.join();
+    });
     try {
       try (Socket _ = server.open(HALF + "def")) {
         Poll.await(reached::isDone);

@@ -130,11 +130,10 @@ class SendTest {
   private static CompletableFuture<HttpResponse<String>> sendUntilFsync(
       String path, CompletableFuture<Void> release) throws Exception {
     var reached = new CompletableFuture<Void>();
-    broker.beforeFsync(
-        () -> {
-          reached.complete(null);
-          release.join();
-        });
+    broker.beforeFsync(() -> {
+      reached.complete(null);
+      release.join();
+    });
     var response = server.send(server.request(path).POST(BodyPublishers.ofString("job")));
     Poll.await(reached::isDone);
     return response;
@@ -186,14 +185,13 @@ class SendTest {
             "%2009:00%20%5BAsia/Tokyo%5D", "T00:00:00Z",
             "+09:00+01:00", "T08:00:00Z",
             "T09:00:00.5+01:00", "T08:00:00.5Z")
-        .forEach(
-            (time, utc) -> {
-              var response = server.post(LATER + "?key=spaces&at=" + day + time, "job");
-              assertEquals(200, response.statusCode(), response.body());
-              assertEquals(
-                  Instant.parse(day + utc).toEpochMilli(),
-                  stored("mails.later", response, RawRecord::timestamp));
-            });
+        .forEach((time, utc) -> {
+          var response = server.post(LATER + "?key=spaces&at=" + day + time, "job");
+          assertEquals(200, response.statusCode(), response.body());
+          assertEquals(
+              Instant.parse(day + utc).toEpochMilli(),
+              stored("mails.later", response, RawRecord::timestamp));
+        });
   }
 
   @Test

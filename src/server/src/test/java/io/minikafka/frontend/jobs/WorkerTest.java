@@ -381,17 +381,16 @@ class WorkerTest {
     HttpResponse<String> first = worker.take();
     assertEquals(204, worker.settle(first, "release"));
     try (var java = javaWorker()) {
-      Poll.await(
-          () -> {
-            var records = java.poll(Duration.ofMillis(50));
-            for (var record : records) {
-              assertEquals(2, (int) record.deliveryCount().orElseThrow());
-              assertEquals(410, worker.settle(first, "accept"));
-              assertEquals(204, worker.next("0s").join().statusCode());
-              java.acknowledge(record, AcknowledgeType.RELEASE);
-            }
-            return !records.isEmpty();
-          });
+      Poll.await(() -> {
+        var records = java.poll(Duration.ofMillis(50));
+        for (var record : records) {
+          assertEquals(2, (int) record.deliveryCount().orElseThrow());
+          assertEquals(410, worker.settle(first, "accept"));
+          assertEquals(204, worker.next("0s").join().statusCode());
+          java.acknowledge(record, AcknowledgeType.RELEASE);
+        }
+        return !records.isEmpty();
+      });
     }
     assertEquals("job#3", name(worker.take()));
   }

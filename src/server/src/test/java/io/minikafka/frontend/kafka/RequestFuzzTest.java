@@ -57,10 +57,9 @@ class RequestFuzzTest {
             ApiKeys.OFFSET_COMMIT,
             ApiKeys.OFFSET_FETCH,
             ApiKeys.DESCRIBE_CONFIGS)
-        .flatMap(
-            api ->
-                api.allVersions().stream()
-                    .map(version -> KafkaWire.frame(samples.of(api, version), version, 1)));
+        .flatMap(api ->
+            api.allVersions().stream()
+                .map(version -> KafkaWire.frame(samples.of(api, version), version, 1)));
   }
 
   /** Off by default: Jazzer's instrumentation would slow every later test in the JVM. */

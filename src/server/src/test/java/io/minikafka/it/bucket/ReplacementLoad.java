@@ -45,10 +45,9 @@ public final class ReplacementLoad implements AutoCloseable {
     for (String kind : PRODUCERS) {
       long sent = figure(kind + " acknowledged") + RECORDS_PER_ROUND;
       for (String group : GROUPS) {
-        EngineBench.await(
-            () ->
-                !load.pause(10)
-                    || Math.min(figure(read(group, kind, 0)), figure(read(group, kind, 1))) > sent);
+        EngineBench.await(() ->
+            !load.pause(10)
+                || Math.min(figure(read(group, kind, 0)), figure(read(group, kind, 1))) > sent);
       }
     }
   }

@@ -200,9 +200,8 @@ class BackupTest {
               IntStream.range(0, 16).mapToObj(i -> new TopicPartition("t", i)).toList());
       long total = ends.values().stream().mapToLong(end -> end).sum();
       assertTrue(total >= acknowledged);
-      ends.forEach(
-          (partition, end) ->
-              assertEquals((total + 15 - partition.partition()) / 16, end, ends::toString));
+      ends.forEach((partition, end) ->
+          assertEquals((total + 15 - partition.partition()) / 16, end, ends::toString));
     }
   }
 

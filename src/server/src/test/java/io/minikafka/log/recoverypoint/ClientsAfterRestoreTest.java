@@ -91,9 +91,8 @@ class ClientsAfterRestoreTest {
             () ->
                 bucket
                     .newClient()
-                    .hook(
-                        (_, _) ->
-                            outage ? MemoryBucket.Fault.UNAVAILABLE : MemoryBucket.Fault.NONE),
+                    .hook((_, _) ->
+                        outage ? MemoryBucket.Fault.UNAVAILABLE : MemoryBucket.Fault.NONE),
             "bucket.recovery-point-interval-ms",
             "100");
     broker.createTopic("t", 2);
@@ -269,15 +268,14 @@ class ClientsAfterRestoreTest {
   private void takeLastRecoveryPoint() throws Exception {
     long nowMs = System.currentTimeMillis();
     Prefix prefix = new Prefix(bucket);
-    EngineBench.await(
-        () -> {
-          try {
-            List<OwnerKey> heads = prefix.heads();
-            return !heads.isEmpty() && prefix.readHead(heads.getLast()).timeMs() > nowMs;
-          } catch (IOException deletedMeanwhile) {
-            return false;
-          }
-        });
+    EngineBench.await(() -> {
+      try {
+        List<OwnerKey> heads = prefix.heads();
+        return !heads.isEmpty() && prefix.readHead(heads.getLast()).timeMs() > nowMs;
+      } catch (IOException deletedMeanwhile) {
+        return false;
+      }
+    });
     outage = true;
   }
 
@@ -353,11 +351,10 @@ class ClientsAfterRestoreTest {
             consumer.poll(POLL).forEach(record -> values.add(new String(record.value(), UTF_8)));
           } catch (LogTruncationException e) {
             e.divergentOffsets()
-                .forEach(
-                    (partition, offset) -> {
-                      errors.add("%s %s@%d".formatted(reset, partition, offset.offset()));
-                      consumer.seek(partition, offset);
-                    });
+                .forEach((partition, offset) -> {
+                  errors.add("%s %s@%d".formatted(reset, partition, offset.offset()));
+                  consumer.seek(partition, offset);
+                });
           }
         });
   }
@@ -423,9 +420,8 @@ class ClientsAfterRestoreTest {
           try {
             consumer
                 .poll(POLL)
-                .forEach(
-                    record ->
-                        values.add(UTF_8.decode(record.value().orElseThrow().buffer()).toString()));
+                .forEach(record ->
+                    values.add(UTF_8.decode(record.value().orElseThrow().buffer()).toString()));
           } catch (LogTruncatedException e) {
             errors.add("%s %s@%d".formatted(name, e.partition(), e.validTo()));
           }

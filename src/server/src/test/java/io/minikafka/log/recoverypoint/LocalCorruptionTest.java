@@ -142,14 +142,12 @@ class LocalCorruptionTest {
                 || (when == When.WHILE_STOPPED
                     && harm != Harm.REMOVE
                     && name.endsWith("00000.log"));
-        expected.forEach(
-            (part, value) -> {
-              boolean reported =
-                  point.problems().stream().anyMatch(one -> one.topic().equals(part));
-              if (!value.equals(restored.get(part)) && (bucketHasTheBytes || !reported)) {
-                wrong.add(name + " changed " + part);
-              }
-            });
+        expected.forEach((part, value) -> {
+          boolean reported = point.problems().stream().anyMatch(one -> one.topic().equals(part));
+          if (!value.equals(restored.get(part)) && (bucketHasTheBytes || !reported)) {
+            wrong.add(name + " changed " + part);
+          }
+        });
       }
     }
     assertEquals("", String.join("\n", wrong));

@@ -107,9 +107,8 @@ class MissingObjectsTest {
     assertContains("since the preview", outdated.toString());
     history
         .acceptLoss(Caller.BROKER, List.of(), true)
-        .thenCompose(
-            preview ->
-                preview.compose(shown -> history.acceptLoss(Caller.BROKER, shown.losses(), false)))
+        .thenCompose(preview ->
+            preview.compose(shown -> history.acceptLoss(Caller.BROKER, shown.losses(), false)))
         .join();
     await(() -> problems().isEmpty());
     assertEquals(List.of(0, 2, 3, 4, 5, 6), rig.consume());
@@ -161,14 +160,13 @@ class MissingObjectsTest {
     MemoryBucket client =
         rig.bucket
             .newClient()
-            .hook(
-                (operation, _) -> {
-                  if (operation == Operation.PUT && rig.broker != null) {
-                    assertDoesNotThrow(() -> rig.produce(5, 6));
-                    rig.close();
-                  }
-                  return MemoryBucket.Fault.NONE;
-                });
+            .hook((operation, _) -> {
+              if (operation == Operation.PUT && rig.broker != null) {
+                assertDoesNotThrow(() -> rig.produce(5, 6));
+                rig.close();
+              }
+              return MemoryBucket.Fault.NONE;
+            });
 
     new BucketRestore(client, Runnable::run, System::nanoTime)
         .runIfEmpty(new LocalDisk(), root.resolve("second"));

@@ -90,12 +90,11 @@ class BothLoopbacksTest {
   private ChannelFuture bind(String host, int port) {
     return new ServerBootstrap()
         .group(loop)
-        .channelFactory(
-            () -> {
-              ServerChannel socket = new NioServerSocketChannel();
-              new BothLoopbacks().postInitializeServerListenerChannel(socket);
-              return socket;
-            })
+        .channelFactory(() -> {
+          ServerChannel socket = new NioServerSocketChannel();
+          new BothLoopbacks().postInitializeServerListenerChannel(socket);
+          return socket;
+        })
         .childHandler(
             new ChannelInitializer<>() {
               @Override

@@ -165,32 +165,31 @@ class NetMemoryTest {
     for (int i = 0; i < threads; i++) {
       Random random = new Random(base + i);
       Thread.ofPlatform()
-          .start(
-              () -> {
-                for (int round = 0; round < rounds; round++) {
-                  int bytes = 1 + random.nextInt(random.nextBoolean() ? SMALL : LIMIT);
-                  CountDownLatch mine = new CountDownLatch(1);
-                  var frame = new Reservation(bytes, memory.nextArrival(), mine::countDown);
-                  if (!memory.reserve(frame, random.nextBoolean())) {
-                    if (random.nextInt(4) == 0) {
-                      memory.cancel(frame);
-                      continue;
-                    }
-                    try {
-                      if (!mine.await(20, TimeUnit.SECONDS)) {
-                        return;
-                      }
-                    } catch (InterruptedException e) {
-                      return;
-                    }
-                  }
-                  if (memory.usedBytes() > 2L * LIMIT + 4L * SMALL) {
-                    over.incrementAndGet();
-                  }
-                  memory.releaseFrame(bytes);
+          .start(() -> {
+            for (int round = 0; round < rounds; round++) {
+              int bytes = 1 + random.nextInt(random.nextBoolean() ? SMALL : LIMIT);
+              CountDownLatch mine = new CountDownLatch(1);
+              var frame = new Reservation(bytes, memory.nextArrival(), mine::countDown);
+              if (!memory.reserve(frame, random.nextBoolean())) {
+                if (random.nextInt(4) == 0) {
+                  memory.cancel(frame);
+                  continue;
                 }
-                done.countDown();
-              });
+                try {
+                  if (!mine.await(20, TimeUnit.SECONDS)) {
+                    return;
+                  }
+                } catch (InterruptedException e) {
+                  return;
+                }
+              }
+              if (memory.usedBytes() > 2L * LIMIT + 4L * SMALL) {
+                over.incrementAndGet();
+              }
+              memory.releaseFrame(bytes);
+            }
+            done.countDown();
+          });
     }
     assertTrue(done.await(60, TimeUnit.SECONDS), "somebody waits; replay with -Dseed=" + base);
     assertEquals(0, memory.usedBytes());

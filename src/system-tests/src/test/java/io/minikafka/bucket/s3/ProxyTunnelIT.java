@@ -43,13 +43,12 @@ class ProxyTunnelIT {
         var proxy = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       s3.script(ScriptedServer.error(404, "NoSuchBucket", ""));
       var _ =
-          threads.submit(
-              () -> {
-                while (true) {
-                  Socket client = proxy.accept();
-                  var _ = threads.submit(() -> tunnel(client, s3.port()));
-                }
-              });
+          threads.submit(() -> {
+            while (true) {
+              Socket client = proxy.accept();
+              var _ = threads.submit(() -> tunnel(client, s3.port()));
+            }
+          });
       Map<String, String> environment = s3.environment();
       environment.put("AWS_ENDPOINT_URL", "https://127.0.0.1:" + s3.port());
       environment.put("AWS_CA_BUNDLE", ca.cert().toString());

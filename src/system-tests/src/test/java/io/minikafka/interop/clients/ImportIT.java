@@ -362,11 +362,10 @@ class ImportIT {
     List<String> lines = new ArrayList<>();
     issuer
         .clientConfig(0, "admin")
-        .forEach(
-            (name, value) ->
-                lines.add(
-                    "spring.kafka.properties.%s=%s"
-                        .formatted(name, value instanceof Class<?> type ? type.getName() : value)));
+        .forEach((name, value) ->
+            lines.add(
+                "spring.kafka.properties.%s=%s"
+                    .formatted(name, value instanceof Class<?> type ? type.getName() : value)));
     Path file = Files.write(dir.resolve("application.properties"), lines);
     start(
             MINIKAFKA.with(
@@ -511,21 +510,19 @@ class ImportIT {
             Program.mirrorMaker()
                 .with("" + Files.writeString(dir.resolve("mm2.properties"), config)));
     for (String topic : List.of("back-large", "back-default", "back-small")) {
-      await(
-          () -> {
-            assertFalse(mirror.log().contains("RecordTooLarge"), mirror.log());
-            return admin.listTopics().names().get().contains(topic)
-                && read(SOURCE, topic, _ -> {}).equals("0..3");
-          });
+      await(() -> {
+        assertFalse(mirror.log().contains("RecordTooLarge"), mirror.log());
+        return admin.listTopics().names().get().contains(topic)
+            && read(SOURCE, topic, _ -> {}).equals("0..3");
+      });
       assertEquals(lines(target(), topic), lines(SOURCE, topic));
     }
     var partition = new TopicPartition("back-small", 0);
-    await(
-        () -> {
-          var commits = admin.listConsumerGroupOffsets("connect-sink");
-          var commit = commits.partitionsToOffsetAndMetadata().get().get(partition);
-          return commit != null && commit.offset() == 1;
-        });
+    await(() -> {
+      var commits = admin.listConsumerGroupOffsets("connect-sink");
+      var commit = commits.partitionsToOffsetAndMetadata().get().get(partition);
+      return commit != null && commit.offset() == 1;
+    });
   }
 
   @Test
@@ -607,10 +604,9 @@ class ImportIT {
     await(() -> !balances(SOURCE).values().stream().allMatch(one -> one.getLast() < 600));
     application.kill();
     transfer(SOURCE, 500, expected);
-    await(
-        () ->
-            admin.listTransactions().all().get().stream()
-                .allMatch(one -> one.state().name().matches("EMPTY|COMPLETE_.*")));
+    await(() ->
+        admin.listTransactions().all().get().stream()
+            .allMatch(one -> one.state().name().matches("EMPTY|COMPLETE_.*")));
 
     // The backlog makes each import last long enough to be killed while it copies.
     int backlog = 4000;

@@ -246,13 +246,12 @@ class LeakingApplicationIT {
   }
 
   private void awaitRefusal(String holder, int outputStart) throws Exception {
-    await(
-        () ->
-            broker
-                .output()
-                .substring(outputStart)
-                .lines()
-                .anyMatch(line -> line.contains("and refused") && line.contains(holder)));
+    await(() ->
+        broker
+            .output()
+            .substring(outputStart)
+            .lines()
+            .anyMatch(line -> line.contains("and refused") && line.contains(holder)));
   }
 
   private void assertDoctorBlamesOnly(String holder) throws Exception {

@@ -64,11 +64,10 @@ final class QuietJavaApplication implements AutoCloseable {
     for (var producer : producers) {
       producer.send(new ProducerRecord<>(topic, String.valueOf(sent++))).get();
     }
-    Poll.await(
-        () -> {
-          poll();
-          return read.size() == sent && workedOn.size() == sent;
-        });
+    Poll.await(() -> {
+      poll();
+      return read.size() == sent && workedOn.size() == sent;
+    });
   }
 
   void poll() {

@@ -209,14 +209,13 @@ class ScheduleClientsIT {
       var results =
           lines.stream()
               .map(line -> line.split(" ", -1))
-              .map(
-                  words ->
-                      new ProducerRecord<>(
-                          "later",
-                          null,
-                          Long.parseLong(words[1]),
-                          words[0],
-                          words.length > 2 ? words[2] : null))
+              .map(words ->
+                  new ProducerRecord<>(
+                      "later",
+                      null,
+                      Long.parseLong(words[1]),
+                      words[0],
+                      words.length > 2 ? words[2] : null))
               .map(producer::send)
               .toList();
       for (var result : results) {

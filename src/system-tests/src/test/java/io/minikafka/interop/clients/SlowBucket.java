@@ -52,9 +52,8 @@ public enum SlowBucket {
   }
 
   private static void delayMs(BucketProxy proxy, ToLongFunction<String> byKind) {
-    proxy.slow(
-        kind ->
-            new BucketProxy.Speed(
-                Duration.ofMillis(byKind.applyAsLong(kind)), Double.POSITIVE_INFINITY));
+    proxy.slow(kind ->
+        new BucketProxy.Speed(
+            Duration.ofMillis(byKind.applyAsLong(kind)), Double.POSITIVE_INFINITY));
   }
 }

@@ -64,10 +64,9 @@ class StreamsExactlyOnceIT {
   /** Keeps sending until the application has committed more than had been sent before. */
   private void awaitProgressUnderLoad() throws Exception {
     int before = bank.sent();
-    bank.readUntil(
-        () -> {
-          bank.sendTransfer();
-          return bank.applied() > before;
-        });
+    bank.readUntil(() -> {
+      bank.sendTransfer();
+      return bank.applied() > before;
+    });
   }
 }

@@ -118,11 +118,10 @@ record FaultRounds(Program program, List<ObservedGroup> groups, Path log) {
       var results = new ExecutorCompletionService<T>(threads);
       for (T item : items) {
         var _ =
-            results.submit(
-                () -> {
-                  step.run(item);
-                  return item;
-                });
+            results.submit(() -> {
+              step.run(item);
+              return item;
+            });
       }
       try {
         for (int i = 0; i < items.size(); i++) {

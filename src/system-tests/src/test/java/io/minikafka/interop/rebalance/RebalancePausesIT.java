@@ -102,11 +102,11 @@ class RebalancePausesIT {
     var table =
         new StringBuilder(
             """
-        The longest pause in seconds: the median, and each round.
+            The longest pause in seconds: the median, and each round.
 
-        | Client | Protocol | Fault | Healthy member | On Kafka | Partition | On Kafka |
-        |---|---|---|---|---|---|---|
-        """);
+            | Client | Protocol | Fault | Healthy member | On Kafka | Partition | On Kafka |
+            |---|---|---|---|---|---|---|
+            """);
     for (Row row : rows) {
       Scenario scenario = row.ours.scenario;
       table.append(

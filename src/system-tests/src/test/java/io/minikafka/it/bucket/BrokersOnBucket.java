@@ -64,10 +64,9 @@ abstract class BrokersOnBucket {
   }
 
   static Broker leaderOf(List<Broker> candidates) throws Exception {
-    await(
-        () ->
-            candidates.getFirst().hasPrinted(" serves: ")
-                || candidates.getLast().hasPrinted(" serves: "));
+    await(() ->
+        candidates.getFirst().hasPrinted(" serves: ")
+            || candidates.getLast().hasPrinted(" serves: "));
     return candidates.getFirst().hasPrinted(" serves: ")
         ? candidates.getFirst()
         : candidates.getLast();
@@ -226,11 +225,10 @@ abstract class BrokersOnBucket {
         consumer.seek(ORDERS, 0);
         long end = consumer.endOffsets(List.of(ORDERS)).get(ORDERS);
         List<String> read = new ArrayList<>();
-        await(
-            () -> {
-              consumer.poll(Duration.ofMillis(500)).forEach(record -> read.add(record.key()));
-              return consumer.position(ORDERS) >= end;
-            });
+        await(() -> {
+          consumer.poll(Duration.ofMillis(500)).forEach(record -> read.add(record.key()));
+          return consumer.position(ORDERS) >= end;
+        });
         assertEquals(acknowledged, read);
       }
       return this;

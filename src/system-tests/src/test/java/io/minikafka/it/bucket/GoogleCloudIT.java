@@ -87,15 +87,14 @@ class GoogleCloudIT extends BrokersOnBucket {
   /** Waits until a restore would return everything that has been acknowledged. */
   private static void awaitRecoveryPoint(Broker broker) throws Exception {
     long start = System.nanoTime();
-    await(
-        () -> {
-          double waitedSeconds = (System.nanoTime() - start) / 1e9;
-          return broker
-              .get("/q/metrics")
-              .body()
-              .lines()
-              .filter(line -> line.startsWith(AGE))
-              .anyMatch(line -> Double.parseDouble(line.substring(AGE.length())) < waitedSeconds);
-        });
+    await(() -> {
+      double waitedSeconds = (System.nanoTime() - start) / 1e9;
+      return broker
+          .get("/q/metrics")
+          .body()
+          .lines()
+          .filter(line -> line.startsWith(AGE))
+          .anyMatch(line -> Double.parseDouble(line.substring(AGE.length())) < waitedSeconds);
+    });
   }
 }

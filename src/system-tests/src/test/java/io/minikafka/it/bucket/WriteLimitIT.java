@@ -62,11 +62,10 @@ class WriteLimitIT extends BrokersOnMinio {
 
   private Broker startStandby(Broker leader) throws Exception {
     Broker standby = start().prints(" stands by: ");
-    await(
-        () ->
-            Launcher.runCommand(Map.of(), command("cluster", "status", "--check", leader.admin()))
-                    .exitCode()
-                == 0);
+    await(() ->
+        Launcher.runCommand(Map.of(), command("cluster", "status", "--check", leader.admin()))
+                .exitCode()
+            == 0);
     return standby;
   }
 

@@ -124,23 +124,23 @@ class ApplyIT {
     Result result =
         apply(
             """
-        topics:
-          - name: valid
-          - name: old
-            partitions: 2
-            config:
-              retention.ms: 1e3
-          - name: typo
-            config:
-              segment.ms: 1h
-              retension.ms: 1d
-        groups: [{name: g, config: {share.renew.acknowledge.enable: no}}]
-        acls: [{principal: a, topic: t, operations: reed}]
-        users:
-          - {name: a, passwordEnv: secret-3}
-          - {name: b, passwordFile: missing}
-          - {name: admin, passwordFile: first}
-        """);
+            topics:
+              - name: valid
+              - name: old
+                partitions: 2
+                config:
+                  retention.ms: 1e3
+              - name: typo
+                config:
+                  segment.ms: 1h
+                  retension.ms: 1d
+            groups: [{name: g, config: {share.renew.acknowledge.enable: no}}]
+            acls: [{principal: a, topic: t, operations: reed}]
+            users:
+              - {name: a, passwordEnv: secret-3}
+              - {name: b, passwordFile: missing}
+              - {name: admin, passwordFile: first}
+            """);
     IntStream.of(4, 6, 10, 11, 12, 14, 15, 16)
         .forEach(line -> fails(result, "line " + line + ": "));
     fails(result, "no changes made: 8 errors");
@@ -404,9 +404,9 @@ class ApplyIT {
     String rotated =
         file(
             """
-        users: [{name: ci, passwordFile: second}, {name: later, passwordFile: first}]
-        acls: [{principal: ci, cluster: true, operations: alter}]
-        """);
+            users: [{name: ci, passwordFile: second}, {name: later, passwordFile: first}]
+            acls: [{principal: ci, cluster: true, operations: alter}]
+            """);
     assertTrue(
         ok(run("ci", "first", "apply", "--prune", "-f", rotated))
             .endsWith("updated user ci: password\n4 changes made\n"));

@@ -158,11 +158,10 @@ class BenchIT {
   }
 
   private static void assertNoneEmpty(Row row, List<Column> columns) {
-    columns.forEach(
-        column ->
-            assertFalse(
-                row.text(column).isEmpty(),
-                () -> column + " of " + row.text(Column.EXPERIMENT) + " is empty"));
+    columns.forEach(column ->
+        assertFalse(
+            row.text(column).isEmpty(),
+            () -> column + " of " + row.text(Column.EXPERIMENT) + " is empty"));
   }
 
   @Test

@@ -114,11 +114,10 @@ class ClosedPipeIT {
   }
 
   private void awaitTwice(String field) throws Exception {
-    Poll.await(
-        () -> {
-          String group = rig.run("group", "describe", "g", "--output", "json").out();
-          return group.indexOf(field) < group.lastIndexOf(field);
-        });
+    Poll.await(() -> {
+      String group = rig.run("group", "describe", "g", "--output", "json").out();
+      return group.indexOf(field) < group.lastIndexOf(field);
+    });
   }
 
   @ParameterizedTest

@@ -36,7 +36,8 @@ class ScheduleCommandsIT {
       assertEquals(0, rig.shell("echo x | MINIKAFKA produce later --key a --at " + due).exitCode());
       String json =
           """
-          "schedule":{"targetTopic":"007","paused":false,"nextDueTime":"%s","latenessSeconds":0,"blockedReason":"the target '007' does not exist"""
+          "schedule":{"targetTopic":"007","paused":false,"nextDueTime":"%s","latenessSeconds":0,"blockedReason":"the target '007' does not exist\
+          """
               .formatted(due);
       Poll.await(() -> rig.ok("topic", "describe", "later", "--output", "json").contains(json));
       assertContains("jobs wait: the target '007'", rig.ok("topic", "describe", "later"));
@@ -185,11 +186,10 @@ class ScheduleCommandsIT {
     try (var rig = new CommandLineRig(dir)) {
       rig.ok("topic", "create", "jobs");
       Poll.await(() -> rig.run("doctor").out().contains("the schedule is paused"));
-      Poll.await(
-          () ->
-              rig.broker()
-                  .body("/q/metrics")
-                  .matches("(?s).*\\nminikafka_schedule_lateness_seconds [1-9].*"));
+      Poll.await(() ->
+          rig.broker()
+              .body("/q/metrics")
+              .matches("(?s).*\\nminikafka_schedule_lateness_seconds [1-9].*"));
       assertEquals("", rig.ok("consume", "jobs"));
     }
   }

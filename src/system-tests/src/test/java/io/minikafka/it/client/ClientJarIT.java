@@ -65,10 +65,8 @@ class ClientJarIT {
               .filter(entry -> !entry.isDirectory())
               .map(ZipEntry::getName)
               .filter(name -> !name.equals("META-INF/MANIFEST.MF"))
-              .filter(
-                  name ->
-                      !name.matches(
-                          "io/minikafka/((codec|record|protocol|client)/.+|[^/]+\\.class)"))
+              .filter(name ->
+                  !name.matches("io/minikafka/((codec|record|protocol|client)/.+|[^/]+\\.class)"))
               .toList();
       assertEquals(List.of(), strangers);
     }

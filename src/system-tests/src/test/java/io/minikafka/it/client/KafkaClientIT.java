@@ -65,11 +65,10 @@ class KafkaClientIT {
     try (var consumer =
         new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of("t"));
-      Poll.await(
-          () -> {
-            consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
-            return values.size() >= expected.length;
-          });
+      Poll.await(() -> {
+        consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+        return values.size() >= expected.length;
+      });
       consumer.commitSync();
     }
     assertEquals(List.of(expected), values);

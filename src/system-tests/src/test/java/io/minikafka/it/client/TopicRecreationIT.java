@@ -155,14 +155,13 @@ public class TopicRecreationIT {
     Thread thread =
         Thread.ofPlatform()
             .name(name)
-            .start(
-                () -> {
-                  try {
-                    work.run();
-                  } catch (Exception | AssertionError e) {
-                    violations.add(name + " ended: " + e);
-                  }
-                });
+            .start(() -> {
+              try {
+                work.run();
+              } catch (Exception | AssertionError e) {
+                violations.add(name + " ended: " + e);
+              }
+            });
     clients.add(thread);
   }
 

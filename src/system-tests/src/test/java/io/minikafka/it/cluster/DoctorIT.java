@@ -206,13 +206,10 @@ class DoctorIT {
                   .readTree(result.out())
                   .path("findings")
                   .valueStream()
-                  .anyMatch(
-                      one ->
-                          one.path("severity").asText().equals("broken")
-                              && one.path("check").asText().equals(check)
-                              && Pattern.compile(cause)
-                                  .matcher(one.path("message").asText())
-                                  .find());
+                  .anyMatch(one ->
+                      one.path("severity").asText().equals("broken")
+                          && one.path("check").asText().equals(check)
+                          && Pattern.compile(cause).matcher(one.path("message").asText()).find());
         });
   }
 

@@ -33,19 +33,17 @@ public record Operator(String adminAddress) {
   }
 
   ClusterServiceDescribeResponse status(int timeoutS) {
-    return call(
-        channel ->
-            ClusterServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(timeoutS, SECONDS)
-                .describe(ClusterServiceDescribeRequest.getDefaultInstance()));
+    return call(channel ->
+        ClusterServiceGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(timeoutS, SECONDS)
+            .describe(ClusterServiceDescribeRequest.getDefaultInstance()));
   }
 
   public BucketServiceDescribeResponse bucketStatus() {
-    return call(
-        channel ->
-            BucketServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(Node.LIMIT_S, SECONDS)
-                .describe(BucketServiceDescribeRequest.getDefaultInstance()));
+    return call(channel ->
+        BucketServiceGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(Node.LIMIT_S, SECONDS)
+            .describe(BucketServiceDescribeRequest.getDefaultInstance()));
   }
 
   private <T> T call(Function<ManagedChannel, T> request) {

@@ -139,7 +139,8 @@ public final class PrivateNetwork implements AutoCloseable {
         """
         link add %1$s type veth peer name port%2$d netns %3$d
         address add %4$s%2$d/24 dev %1$s
-        link set %1$s up"""
+        link set %1$s up\
+        """
             .formatted(link, port, bridge, subnet));
     ip(enter(bridge), "link set port%d master bridge up".formatted(port));
     return subnet + port;

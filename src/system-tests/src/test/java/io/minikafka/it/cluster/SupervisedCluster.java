@@ -212,10 +212,9 @@ public final class SupervisedCluster implements AutoCloseable {
   public OptionalLong usableBytes() {
     return status().stream()
         .filter(status -> status.hasUsableBytes() && status.getStorageNodesCount() == 3)
-        .filter(
-            status ->
-                status.getStorageNodesList().stream()
-                    .allMatch(node -> node.getState() == StorageNodeState.STORAGE_NODE_STATE_UP))
+        .filter(status ->
+            status.getStorageNodesList().stream()
+                .allMatch(node -> node.getState() == StorageNodeState.STORAGE_NODE_STATE_UP))
         .mapToLong(ClusterServiceDescribeResponse::getUsableBytes)
         .findAny();
   }

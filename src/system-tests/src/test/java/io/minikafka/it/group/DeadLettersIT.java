@@ -72,11 +72,10 @@ public class DeadLettersIT {
       rig.broker().kill();
       rig.startAgain();
       createDeadLetterTopic(rig);
-      await(
-          () ->
-              rig.run("group", "dead-letters", "g", "--output", "json")
-                  .out()
-                  .contains("\"sourceOffset\":4"));
+      await(() ->
+          rig.run("group", "dead-letters", "g", "--output", "json")
+              .out()
+              .contains("\"sourceOffset\":4"));
 
       assertFails(2, "--yes", rig.run("group", "redrive", "g"));
       assertFails(2, "PARTITION:OFFSET", rig.run("group", "redrive", "g", "--letter", "1"));

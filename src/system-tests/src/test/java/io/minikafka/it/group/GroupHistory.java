@@ -65,12 +65,11 @@ final class GroupHistory {
 
   List<Commit> commits() {
     List<Commit> commits = new ArrayList<>();
-    byMember.forEach(
-        (member, lines) ->
-            lines.stream()
-                .filter(told -> told.word().equals("committed"))
-                .map(told -> new Commit(member.name(), told.partition(), told.number(1)))
-                .forEach(commits::add));
+    byMember.forEach((member, lines) ->
+        lines.stream()
+            .filter(told -> told.word().equals("committed"))
+            .map(told -> new Commit(member.name(), told.partition(), told.number(1)))
+            .forEach(commits::add));
     return commits;
   }
 
@@ -118,10 +117,9 @@ final class GroupHistory {
   /** Whether it was told after a pause and belongs to the poll that had returned before it. */
   private boolean inHand(Line line) {
     return line.member.pauses().stream()
-        .anyMatch(
-            pause ->
-                line.told.nanos() >= pause.fromNs()
-                    && firstPoll(line.member, pause).contains(line.told));
+        .anyMatch(pause ->
+            line.told.nanos() >= pause.fromNs()
+                && firstPoll(line.member, pause).contains(line.told));
   }
 
   /** What was told of the first poll after a pause, up to its end or a loss. */
@@ -146,11 +144,10 @@ final class GroupHistory {
    */
   List<String> deliveriesAfterAPause(int sessionMs) {
     List<String> wrong = new ArrayList<>();
-    byMember.forEach(
-        (member, lines) ->
-            member.pauses().stream()
-                .filter(pause -> pause.isLongerThan(sessionMs))
-                .forEach(pause -> wrong.addAll(deliveries(member, lines, pause))));
+    byMember.forEach((member, lines) ->
+        member.pauses().stream()
+            .filter(pause -> pause.isLongerThan(sessionMs))
+            .forEach(pause -> wrong.addAll(deliveries(member, lines, pause))));
     return wrong;
   }
 
@@ -177,19 +174,18 @@ final class GroupHistory {
   /** Pauses longer than the session after which the member did not tell that it lost everything. */
   List<String> pausesThatWentUnnoticed(int sessionMs) {
     List<String> wrong = new ArrayList<>();
-    byMember.forEach(
-        (member, lines) -> {
-          for (Pause pause : member.pauses()) {
-            boolean tooLong = pause.isLongerThan(sessionMs);
-            boolean had = owns(lines, pause.fromNs());
-            boolean noticed =
-                lines.stream()
-                    .anyMatch(told -> told.nanos() > pause.toNs() && told.word().equals("lost"));
-            if (tooLong && had && !noticed && member.killedNs() == Long.MAX_VALUE) {
-              wrong.add(member.name() + " was stopped too long and lost nothing");
-            }
-          }
-        });
+    byMember.forEach((member, lines) -> {
+      for (Pause pause : member.pauses()) {
+        boolean tooLong = pause.isLongerThan(sessionMs);
+        boolean had = owns(lines, pause.fromNs());
+        boolean noticed =
+            lines.stream()
+                .anyMatch(told -> told.nanos() > pause.toNs() && told.word().equals("lost"));
+        if (tooLong && had && !noticed && member.killedNs() == Long.MAX_VALUE) {
+          wrong.add(member.name() + " was stopped too long and lost nothing");
+        }
+      }
+    });
     return wrong;
   }
 

@@ -131,9 +131,8 @@ final class MemberProgram {
 
   private void commit(Map<TopicPartition, CommittedOffset> next) {
     consumer.commitSync(next);
-    next.forEach(
-        (partition, offset) ->
-            tell("committed %d %d".formatted(partition.partition(), offset.offset())));
+    next.forEach((partition, offset) ->
+        tell("committed %d %d".formatted(partition.partition(), offset.offset())));
   }
 
   private void tell(String what) {

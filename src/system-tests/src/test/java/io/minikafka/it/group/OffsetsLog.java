@@ -85,22 +85,20 @@ final class OffsetsLog {
         case NativeMemberRecord member -> {
           List<Integer> now =
               member.owned().stream().map(each -> each.partition().partition()).toList();
-          owned.forEach(
-              (other, theirs) -> {
-                if (!other.equals(member.key())) {
-                  theirs.stream()
-                      .filter(now::contains)
-                      .forEach(
-                          partition ->
-                              wrong.add(
-                                  "%d of %s and %s at %d"
-                                      .formatted(
-                                          partition,
-                                          other.member(),
-                                          member.key().member(),
-                                          entry.timestamp)));
-                }
-              });
+          owned.forEach((other, theirs) -> {
+            if (!other.equals(member.key())) {
+              theirs.stream()
+                  .filter(now::contains)
+                  .forEach(partition ->
+                      wrong.add(
+                          "%d of %s and %s at %d"
+                              .formatted(
+                                  partition,
+                                  other.member(),
+                                  member.key().member(),
+                                  entry.timestamp)));
+            }
+          });
           owned.put(member.key(), now);
         }
         case GroupRecord.Tombstone(MemberKey key) -> owned.remove(key);

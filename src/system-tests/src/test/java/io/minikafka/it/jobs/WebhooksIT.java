@@ -38,14 +38,14 @@ class WebhooksIT {
 
   private static String alertmanagerConfig() {
     return """
-      route: {receiver: queue, group_wait: 0s}
-      receivers:
-        - name: queue
-          webhook_configs:
-            - url: %s/topics/alerts/records
-              http_config:
-                basic_auth: {username: hooks, password: "%s"}
-      """
+    route: {receiver: queue, group_wait: 0s}
+    receivers:
+      - name: queue
+        webhook_configs:
+          - url: %s/topics/alerts/records
+            http_config:
+              basic_auth: {username: hooks, password: "%s"}
+    """
         .formatted(url(), PASSWORD);
   }
 

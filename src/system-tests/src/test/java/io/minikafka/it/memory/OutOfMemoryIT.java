@@ -71,12 +71,11 @@ class OutOfMemoryIT {
       for (int i = 0; i < 12; i++) {
         senders.add(
             Thread.ofPlatform()
-                .start(
-                    () -> {
-                      for (int round = 0; round < rounds; round++) {
-                        served.addAndGet(sendWhole(broker.port(), bearable) ? 1 : 0);
-                      }
-                    }));
+                .start(() -> {
+                  for (int round = 0; round < rounds; round++) {
+                    served.addAndGet(sendWhole(broker.port(), bearable) ? 1 : 0);
+                  }
+                }));
       }
       for (Thread sender : senders) {
         sender.join();

@@ -208,13 +208,12 @@ record ApiProbes(SecuredBroker broker, UUID topicId, String planToken) {
     var type = streaming(method);
     try (var context = Context.current().withCancellation()) {
       var responses =
-          context.call(
-              () ->
-                  ClientCalls.blockingServerStreamingCall(
-                      broker.as(user),
-                      type,
-                      CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS),
-                      request));
+          context.call(() ->
+              ClientCalls.blockingServerStreamingCall(
+                  broker.as(user),
+                  type,
+                  CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS),
+                  request));
       String first = responses.hasNext() ? responses.next().toString() : "";
       if (!method.isServerStreaming()) {
         assertFalse(responses.hasNext());

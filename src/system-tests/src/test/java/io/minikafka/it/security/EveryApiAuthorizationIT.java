@@ -126,11 +126,10 @@ public class EveryApiAuthorizationIT {
   @TestFactory
   Stream<DynamicTest> nativeProtocol() {
     return Calls.ALL.stream()
-        .map(
-            call ->
-                dynamicTest(
-                    call.toString(),
-                    () -> check("native " + call.api(), user -> probes.nativeCall(call, user))));
+        .map(call ->
+            dynamicTest(
+                call.toString(),
+                () -> check("native " + call.api(), user -> probes.nativeCall(call, user))));
   }
 
   @TestFactory
@@ -163,14 +162,13 @@ public class EveryApiAuthorizationIT {
     return Stream.concat(
             AdminDescriptors.methods().stream(),
             ServerReflectionProto.getDescriptor().getServices().getFirst().getMethods().stream())
-        .map(
-            method ->
-                dynamicTest(
-                    method.getFullName(),
-                    () ->
-                        check(
-                            method.getService().getName() + " " + method.getName(),
-                            user -> probes.grpc(method, user))));
+        .map(method ->
+            dynamicTest(
+                method.getFullName(),
+                () ->
+                    check(
+                        method.getService().getName() + " " + method.getName(),
+                        user -> probes.grpc(method, user))));
   }
 
   private void check(String api, Probe probe) throws Exception {

@@ -126,18 +126,17 @@ class TlsErrorsIT {
       List<Executable> checks = new ArrayList<>();
       for (int port : List.of(broker.port(), broker.httpPort())) {
         // Unlike Java, OpenSSL sends the name as it is given.
-        checks.add(
-            () ->
-                assertMentions(
-                    "Verification: OK(?s).*Cipher is TLS",
-                    Launcher.runCommand(
-                            Map.of(),
-                            List.of(
-                                "sh",
-                                "-c",
-                                "openssl s_client -connect 127.0.0.1:%d -servername localhost. -CAfile %s </dev/null"
-                                    .formatted(port, ca.cert())))
-                        .out()));
+        checks.add(() ->
+            assertMentions(
+                "Verification: OK(?s).*Cipher is TLS",
+                Launcher.runCommand(
+                        Map.of(),
+                        List.of(
+                            "sh",
+                            "-c",
+                            "openssl s_client -connect 127.0.0.1:%d -servername localhost. -CAfile %s </dev/null"
+                                .formatted(port, ca.cert())))
+                    .out()));
       }
       for (String command :
           List.of(

@@ -246,10 +246,9 @@ class TlsIT {
     List<String> sent = Files.readAllLines(records);
     try (var producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-      sent.forEach(
-          line -> {
-            var _ = producer.send(new ProducerRecord<>(topic, line));
-          });
+      sent.forEach(line -> {
+        var _ = producer.send(new ProducerRecord<>(topic, line));
+      });
     }
     List<String> received = new ArrayList<>();
     try (var consumer =

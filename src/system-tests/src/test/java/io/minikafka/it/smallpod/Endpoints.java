@@ -49,20 +49,19 @@ record Endpoints(int port, int httpPort, Optional<Path> caFile) {
 
   Map<String, Object> kafkaConfig() {
     Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", HOST + ":" + port));
-    caFile.ifPresent(
-        file ->
-            config.putAll(
-                Map.of(
-                    "security.protocol",
-                    "SASL_SSL",
-                    "sasl.mechanism",
-                    "SCRAM-SHA-256",
-                    "sasl.jaas.config",
-                    JAAS,
-                    "ssl.truststore.type",
-                    "PEM",
-                    "ssl.truststore.location",
-                    file.toString())));
+    caFile.ifPresent(file ->
+        config.putAll(
+            Map.of(
+                "security.protocol",
+                "SASL_SSL",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                JAAS,
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.location",
+                file.toString())));
     return config;
   }
 
@@ -91,10 +90,8 @@ record Endpoints(int port, int httpPort, Optional<Path> caFile) {
             : InsecureChannelCredentials.create();
     var headers = new Metadata();
     authorization(user)
-        .ifPresent(
-            value ->
-                headers.put(
-                    Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), value));
+        .ifPresent(value ->
+            headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), value));
     return Grpc.newChannelBuilderForAddress(HOST, httpPort, credentials)
         .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
         .build();

@@ -70,18 +70,17 @@ final class Pods implements AutoCloseable {
   }
 
   void print() {
-    pods.forEach(
-        (name, pod) -> {
-          for (int i = 0; i < pod.anonymous.size(); i++) {
-            LongSummaryStatistics bytes = pod.anonymous.get(i);
-            System.out.printf(
-                "%s, half hour %d: mean %.1f and peak %d anonymous MiB%n",
-                name, i + 1, bytes.getAverage() / (1 << 20), bytes.getMax() >> 20);
-          }
-          System.out.printf(
-              "%s: peak %d of %d MiB with the kernel's memory%n",
-              name, pod.total.getMax() >> 20, memoryMib);
-        });
+    pods.forEach((name, pod) -> {
+      for (int i = 0; i < pod.anonymous.size(); i++) {
+        LongSummaryStatistics bytes = pod.anonymous.get(i);
+        System.out.printf(
+            "%s, half hour %d: mean %.1f and peak %d anonymous MiB%n",
+            name, i + 1, bytes.getAverage() / (1 << 20), bytes.getMax() >> 20);
+      }
+      System.out.printf(
+          "%s: peak %d of %d MiB with the kernel's memory%n",
+          name, pod.total.getMax() >> 20, memoryMib);
+    });
   }
 
   /**
@@ -89,13 +88,12 @@ final class Pods implements AutoCloseable {
    * memory.
    */
   void assertPeaks() {
-    pods.forEach(
-        (name, pod) -> {
-          long peakMib = (memoryMib < 512 ? pod.peakAnonymousBytes() : pod.total.getMax()) >> 20;
-          assertTrue(
-              peakMib > 0 && peakMib < memoryMib * 9 / 10,
-              () -> "%s peaked at %d of %d MiB".formatted(name, peakMib, memoryMib));
-        });
+    pods.forEach((name, pod) -> {
+      long peakMib = (memoryMib < 512 ? pod.peakAnonymousBytes() : pod.total.getMax()) >> 20;
+      assertTrue(
+          peakMib > 0 && peakMib < memoryMib * 9 / 10,
+          () -> "%s peaked at %d of %d MiB".formatted(name, peakMib, memoryMib));
+    });
   }
 
   @Override

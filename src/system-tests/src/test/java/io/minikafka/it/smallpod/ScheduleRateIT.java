@@ -265,15 +265,13 @@ class ScheduleRateIT {
     try (var producer = producer();
         var consumer = consumerFrom(0)) {
       var sending =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < NEAR_JOBS; i++) {
-                  long dueMs = System.currentTimeMillis() + 2_000;
-                  var _ =
-                      producer.send(new ProducerRecord<>("later", null, dueMs, "near" + i, VALUE));
-                  LockSupport.parkNanos(10_000_000);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < NEAR_JOBS; i++) {
+              long dueMs = System.currentTimeMillis() + 2_000;
+              var _ = producer.send(new ProducerRecord<>("later", null, dueMs, "near" + i, VALUE));
+              LockSupport.parkNanos(10_000_000);
+            }
+          });
       PATIENT.until(
           lateMs::size,
           () -> {

@@ -254,11 +254,10 @@ class SmallPodIT {
     assertEquals(143, exitCode, output);
     assertAll(
         failures.stream()
-            .map(
-                failure ->
-                    () -> {
-                      throw failure;
-                    }));
+            .map(failure ->
+                () -> {
+                  throw failure;
+                }));
     assertFalse(output.contains("ERROR"), output);
   }
 

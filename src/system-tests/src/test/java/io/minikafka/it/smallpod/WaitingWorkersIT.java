@@ -90,14 +90,13 @@ class WaitingWorkersIT {
   }
 
   private void sendAndAwaitJob(HttpClient client) throws Exception {
-    Poll.await(
-        () -> {
-          try {
-            return post(client, "topics/mails/records").statusCode() == 200;
-          } catch (IOException replaced) {
-            return false;
-          }
-        });
+    Poll.await(() -> {
+      try {
+        return post(client, "topics/mails/records").statusCode() == 200;
+      } catch (IOException replaced) {
+        return false;
+      }
+    });
     Poll.await(() -> count("200") > 0);
   }
 

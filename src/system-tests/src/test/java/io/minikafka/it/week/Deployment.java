@@ -180,16 +180,15 @@ final class Deployment implements AutoCloseable {
   Broker leader() throws Exception {
     List<Broker> leaders = new ArrayList<>();
     boolean found =
-        eventually(
-            () -> {
-              leaders.clear();
-              for (Broker broker : brokers) {
-                if (broker.hasTakenOver()) {
-                  leaders.add(broker);
-                }
-              }
-              return leaders.size() == 1;
-            });
+        eventually(() -> {
+          leaders.clear();
+          for (Broker broker : brokers) {
+            if (broker.hasTakenOver()) {
+              leaders.add(broker);
+            }
+          }
+          return leaders.size() == 1;
+        });
     assertTrue(found, () -> "the leaders are " + leaders);
     return leaders.getFirst();
   }

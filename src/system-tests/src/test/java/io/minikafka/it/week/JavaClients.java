@@ -38,15 +38,14 @@ final class JavaClients implements ClientRunner {
     Map<String, Object> config = access.kafkaConfig(client.user);
     config.put("client.id", client.name());
     running.add(client);
-    return threads.submit(
-        () -> {
-          switch (client.role) {
-            case PRODUCER -> produce(client, config);
-            case TRANSACTIONAL -> repeat(client, () -> transact(client, config));
-            case QUEUE -> work(client, config);
-            default -> consume(client, config);
-          }
-        });
+    return threads.submit(() -> {
+      switch (client.role) {
+        case PRODUCER -> produce(client, config);
+        case TRANSACTIONAL -> repeat(client, () -> transact(client, config));
+        case QUEUE -> work(client, config);
+        default -> consume(client, config);
+      }
+    });
   }
 
   /** Does not wait for acknowledgements, so an outage leaves a backlog that must stay in order. */
@@ -147,14 +146,11 @@ final class JavaClients implements ClientRunner {
             records.forEach(job -> worker.acknowledge(job, jobs.process(job)));
             worker
                 .commitSync()
-                .forEach(
-                    (partition, error) ->
-                        error.ifPresentOrElse(
-                            cause -> history.error(client, cause),
-                            () ->
-                                records
-                                    .records(partition.topicPartition())
-                                    .forEach(jobs::confirmed)));
+                .forEach((partition, error) ->
+                    error.ifPresentOrElse(
+                        cause -> history.error(client, cause),
+                        () ->
+                            records.records(partition.topicPartition()).forEach(jobs::confirmed)));
           });
     }
   }

@@ -146,17 +146,16 @@ final class LogAudit {
       var ends = new HashMap<>(uncommitted.endOffsets(Access.partitions(uncommitted, topics)));
       consumer.assign(ends.keySet());
       boolean complete =
-          deployment.eventually(
-              () -> {
-                for (var record : consumer.poll(Duration.ofSeconds(1))) {
-                  log.add(
-                      new Stored(
-                          new TopicPartition(record.topic(), record.partition()),
-                          RecordId.parse(record.value())));
-                }
-                ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
-                return ends.isEmpty();
-              });
+          deployment.eventually(() -> {
+            for (var record : consumer.poll(Duration.ofSeconds(1))) {
+              log.add(
+                  new Stored(
+                      new TopicPartition(record.topic(), record.partition()),
+                      RecordId.parse(record.value())));
+            }
+            ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
+            return ends.isEmpty();
+          });
       assertTrue(complete, () -> "cannot read up to " + ends);
     }
     return log;

@@ -56,11 +56,10 @@ final class Progress {
     await(
         waiting.keySet(),
         consumer -> history.unreceived(consumer, waiting.get(consumer)).isEmpty());
-    waiting.forEach(
-        (consumer, records) ->
-            report.expectNone(
-                "group " + consumer.group() + " has skipped records or stalled",
-                history.unreceived(consumer, records)));
+    waiting.forEach((consumer, records) ->
+        report.expectNone(
+            "group " + consumer.group() + " has skipped records or stalled",
+            history.unreceived(consumer, records)));
   }
 
   /** The stored records, without the jobs that wait for a redrive. */
@@ -71,16 +70,15 @@ final class Progress {
   /** Leaves the clients that time out in the set. */
   private void await(Set<Client> waiting, Predicate<Client> isDone) throws Exception {
     long start = System.nanoTime();
-    deployment.eventually(
-        () -> {
-          List<Client> done = waiting.stream().filter(isDone).toList();
-          long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
-          if (!done.isEmpty() && seconds >= 10) {
-            Report.log("  " + done + " took " + seconds + " s");
-          }
-          done.forEach(waiting::remove);
-          return waiting.isEmpty();
-        });
+    deployment.eventually(() -> {
+      List<Client> done = waiting.stream().filter(isDone).toList();
+      long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+      if (!done.isEmpty() && seconds >= 10) {
+        Report.log("  " + done + " took " + seconds + " s");
+      }
+      done.forEach(waiting::remove);
+      return waiting.isEmpty();
+    });
     failed.addAll(waiting);
   }
 }

@@ -59,17 +59,15 @@ final class SteadyTraffic {
       history.expectErrors(true);
     }
     logs()
-        .forEach(
-            (name, text) ->
-                text.substring(logged.get(name).length())
-                    .lines()
-                    .filter(WARNING.asPredicate())
-                    .filter(DENIAL.asPredicate().negate())
-                    .forEach(line -> report.violation(name + " warns in steady traffic", line)));
+        .forEach((name, text) ->
+            text.substring(logged.get(name).length())
+                .lines()
+                .filter(WARNING.asPredicate())
+                .filter(DENIAL.asPredicate().negate())
+                .forEach(line -> report.violation(name + " warns in steady traffic", line)));
     connected.keySet().removeAll(connections().keySet());
-    connected.forEach(
-        (id, client) ->
-            report.violation(client + " was disconnected in steady traffic", "connection " + id));
+    connected.forEach((id, client) ->
+        report.violation(client + " was disconnected in steady traffic", "connection " + id));
   }
 
   /**

@@ -161,23 +161,21 @@ final class Steps implements AutoCloseable {
     var members = admin.describeConsumerGroups(List.of(group)).all().get().get(group).members();
     return members.size() == 3
         && members.stream()
-            .allMatch(
-                member ->
-                    member
-                        .targetAssignment()
-                        .orElseThrow()
-                        .topicPartitions()
-                        .containsAll(member.assignment().topicPartitions()));
+            .allMatch(member ->
+                member
+                    .targetAssignment()
+                    .orElseThrow()
+                    .topicPartitions()
+                    .containsAll(member.assignment().topicPartitions()));
   }
 
   private void addPartition(String topic) throws Exception {
     deployment.run("topic alter " + topic + " --partitions " + resources.addPartition(topic));
     // Unless the broker assigns its partitions, a client takes five minutes to notice a new one.
-    clients.restart(
-        client ->
-            client.topics().contains(topic)
-                && client.role != Client.Role.CONSUMER_PROTOCOL
-                && client.role != Client.Role.QUEUE);
+    clients.restart(client ->
+        client.topics().contains(topic)
+            && client.role != Client.Role.CONSUMER_PROTOCOL
+            && client.role != Client.Role.QUEUE);
   }
 
   private void changeConfigs() throws Exception {
@@ -283,11 +281,10 @@ final class Steps implements AutoCloseable {
     List<RecordId> failed = history.unreceived(Client.WORKERS, progress.due());
     String line = "group redrive workers --yes";
     boolean done =
-        deployment.eventually(
-            () -> {
-              deployment.attempt(line);
-              return history.unreceived(Client.WORKERS, failed).isEmpty();
-            });
+        deployment.eventually(() -> {
+          deployment.attempt(line);
+          return history.unreceived(Client.WORKERS, failed).isEmpty();
+        });
     if (!done) {
       throw new AssertionError("failed jobs did not run again: " + deployment.attempt(line));
     }

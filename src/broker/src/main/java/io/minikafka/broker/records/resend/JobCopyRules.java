@@ -64,16 +64,14 @@ public final class JobCopyRules {
   CompletableFuture<Result<Original>> require(
       Caller caller, Topic source, Topic destination, Original record) {
     return select(caller, source, destination, List.of(record))
-        .thenApply(
-            result ->
-                result.flatMap(
-                    selected ->
-                        selected.isEmpty()
-                            ? Result.refused(
-                                BrokerError.STATE_MOVED,
-                                "offset %d of schedule '%s' is not a waiting job; it was delivered, cancelled or replaced, or its transaction is open"
-                                    .formatted(record.offset(), source.name()))
-                            : Result.done(record)));
+        .thenApply(result ->
+            result.flatMap(selected ->
+                selected.isEmpty()
+                    ? Result.refused(
+                        BrokerError.STATE_MOVED,
+                        "offset %d of schedule '%s' is not a waiting job; it was delivered, cancelled or replaced, or its transaction is open"
+                            .formatted(record.offset(), source.name()))
+                    : Result.done(record)));
   }
 
   static long timestampOfCopy(Topic source, Topic destination, long timestamp, long nowMs) {

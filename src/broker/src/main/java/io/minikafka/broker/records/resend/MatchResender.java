@@ -102,9 +102,8 @@ final class MatchResender {
 
   private void add(SearchPage page) {
     page.records()
-        .forEach(
-            record ->
-                unsent.add(new Original(record.partition(), record.offset(), record.timestamp())));
+        .forEach(record ->
+            unsent.add(new Original(record.partition(), record.offset(), record.timestamp())));
     skipped.addAll(page.skipped());
     if (page.end().isPresent()) {
       then(selector.select(List.copyOf(unsent)), selected -> onSelected(selected, page));
@@ -167,12 +166,11 @@ final class MatchResender {
   private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
     var _ =
         step.thenAcceptAsync(next, executor)
-            .exceptionally(
-                failure -> {
-                  onEnd.run();
-                  result.completeExceptionally(failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              onEnd.run();
+              result.completeExceptionally(failure);
+              return null;
+            });
   }
 
   private void finish(SearchPage last) {

@@ -95,24 +95,20 @@ public final class RecordResender {
     Runnable onSent =
         () -> {
           log(what, to, caller);
-          change.applied(
-              event ->
-                  event
-                      .topic(from.topic())
-                      .detail("source", from.topic())
-                      .detail("partition", from.partition())
-                      .detail("offset", from.offset()));
+          change.applied(event ->
+              event
+                  .topic(from.topic())
+                  .detail("source", from.topic())
+                  .detail("partition", from.partition())
+                  .detail("offset", from.offset()));
         };
     var record = new Original(from.partition(), from.offset(), 0);
     return request(caller, from.topic(), from.expected(), to, new KeyPlacement())
-        .compose(
-            request ->
-                enqueue(
-                    () ->
-                        checkJob(caller, from, to.topic())
-                            .thenCompose(
-                                checked ->
-                                    checked.compose(_ -> sendOne(request, record, onSent)))));
+        .compose(request ->
+            enqueue(() ->
+                checkJob(caller, from, to.topic())
+                    .thenCompose(
+                        checked -> checked.compose(_ -> sendOne(request, record, onSent)))));
   }
 
   private CompletableFuture<Result<AppendedRecord>> sendOne(
@@ -128,11 +124,10 @@ public final class RecordResender {
   public CompletableFuture<Result<OptionalLong>> checkJob(Caller caller, Location from, String to) {
     return locator
         .topic(to)
-        .compose(
-            destination ->
-                locator
-                    .locate(from.topic(), from.expected(), from.partition())
-                    .compose(source -> checkJob(caller, source, from.offset(), destination)));
+        .compose(destination ->
+            locator
+                .locate(from.topic(), from.expected(), from.partition())
+                .compose(source -> checkJob(caller, source, from.offset(), destination)));
   }
 
   private CompletableFuture<Result<OptionalLong>> checkJob(
@@ -146,9 +141,8 @@ public final class RecordResender {
                     source, offset, in -> new Original(source.number(), offset, in.timestamp)),
             executor)
         .thenCompose(read -> read.compose(one -> jobRules.require(caller, source.topic(), to, one)))
-        .thenApply(
-            checked ->
-                checked.map(one -> OptionalLong.of(timestampOfCopy(source, to, one.timestamp()))));
+        .thenApply(checked ->
+            checked.map(one -> OptionalLong.of(timestampOfCopy(source, to, one.timestamp()))));
   }
 
   private long timestampOfCopy(Target source, Topic to, long timestamp) {
@@ -188,17 +182,14 @@ public final class RecordResender {
     MatchResender.Selector selector =
         matches ->
             writable(to)
-                .compose(
-                    destination ->
-                        locator
-                            .topic(topic)
-                            .compose(
-                                source -> jobRules.select(caller, source, destination, matches)));
+                .compose(destination ->
+                    locator
+                        .topic(topic)
+                        .compose(source -> jobRules.select(caller, source, destination, matches)));
     return request(caller, topic, expected, to, keys)
         .flatMap(_ -> search.get())
-        .compose(
-            feed ->
-                new MatchResender(feed, selector, sender, mayContinue, onEnd, executor).start());
+        .compose(feed ->
+            new MatchResender(feed, selector, sender, mayContinue, onEnd, executor).start());
   }
 
   private static void log(String what, Destination to, Caller caller) {
@@ -211,13 +202,12 @@ public final class RecordResender {
   private Result<Topic> writable(Destination to) {
     return locator
         .locate(to.topic(), to.partition().orElse(0))
-        .flatMap(
-            target ->
-                target.topic().isInternal()
-                    ? Result.refused(
-                        BrokerError.FORBIDDEN,
-                        "topic '%s' is internal and cannot be written".formatted(to.topic()))
-                    : Result.done(target.topic()));
+        .flatMap(target ->
+            target.topic().isInternal()
+                ? Result.refused(
+                    BrokerError.FORBIDDEN,
+                    "topic '%s' is internal and cannot be written".formatted(to.topic()))
+                : Result.done(target.topic()));
   }
 
   private static boolean isWithinQuota(Caller caller, Destination to) {
@@ -227,23 +217,19 @@ public final class RecordResender {
   private Result<Request> request(
       Caller caller, String from, TopicPrecondition expected, Destination to, KeyPlacement keys) {
     return writable(to)
-        .flatMap(
-            topic ->
-                locator
-                    .topic(from)
-                    .flatMap(expected::require)
-                    .map(source -> new Request(caller, source, topic, to, keys)));
+        .flatMap(topic ->
+            locator
+                .topic(from)
+                .flatMap(expected::require)
+                .map(source -> new Request(caller, source, topic, to, keys)));
   }
 
   private synchronized <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> window) {
     CompletableFuture<T> result = new CompletableFuture<>();
     last =
         last.thenComposeAsync(_ -> result.isDone() ? result : window.get(), executor)
-            .handle(
-                (done, failure) ->
-                    failure == null
-                        ? result.complete(done)
-                        : result.completeExceptionally(failure));
+            .handle((done, failure) ->
+                failure == null ? result.complete(done) : result.completeExceptionally(failure));
     return result;
   }
 
@@ -261,13 +247,12 @@ public final class RecordResender {
         .thenComposeAsync(window::send, executor)
         // Closing a shared arena stops every thread briefly; not on a flush thread.
         .whenCompleteAsync((_, _) -> arena.close(), executor)
-        .thenApply(
-            outcomes -> {
-              outcomes.stream()
-                  .filter(one -> one instanceof Result.Done<?>(AppendedRecord.Done _))
-                  .forEach(_ -> onSent.run());
-              return outcomes;
-            });
+        .thenApply(outcomes -> {
+          outcomes.stream()
+              .filter(one -> one instanceof Result.Done<?>(AppendedRecord.Done _))
+              .forEach(_ -> onSent.run());
+          return outcomes;
+        });
   }
 
   /** Copies records up to the one that fails, or that reaches the window's size or the quota. */

@@ -132,11 +132,10 @@ public final class LogScanner {
 
   private void readUnlessDown(Target target, long to, int maxBytes, Visitor visitor)
       throws IOException {
-    unlessDown(
-        () -> {
-          read(target, to, maxBytes, visitor);
-          return true;
-        });
+    unlessDown(() -> {
+      read(target, to, maxBytes, visitor);
+      return true;
+    });
   }
 
   private <T> T unlessDown(NonBlockingReader.Read<T> read) throws IOException {

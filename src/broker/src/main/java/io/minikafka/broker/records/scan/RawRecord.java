@@ -177,11 +177,10 @@ public record RawRecord(
     put(out, key);
     if (size.count > 0) {
       out.putInt(size.count);
-      headers.forEach(
-          (name, content) -> {
-            put(out.putInt(length(name)), name);
-            put(out.putInt(length(content)), content);
-          });
+      headers.forEach((name, content) -> {
+        put(out.putInt(length(name)), name);
+        put(out.putInt(length(content)), content);
+      });
     }
     put(out, value);
     out.putInt(at + Entry.LENGTH, out.position() - at - Entry.HEADER_BYTES);

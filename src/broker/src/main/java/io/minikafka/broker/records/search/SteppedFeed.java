@@ -36,20 +36,19 @@ public abstract class SteppedFeed<T> implements Feed<T> {
   }
 
   protected final void resume(CompletableFuture<Result<Optional<T>>> response) {
-    executor.execute(
-        () -> {
-          try {
-            if (closed.get()) {
-              response.complete(Result.done(Optional.empty()));
-            } else {
-              step(response);
-            }
-          } catch (SchemaPendingException e) {
-            var _ = e.fetched().whenComplete((_, _) -> resume(response));
-          } catch (RuntimeException | Error e) {
-            response.completeExceptionally(e);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        if (closed.get()) {
+          response.complete(Result.done(Optional.empty()));
+        } else {
+          step(response);
+        }
+      } catch (SchemaPendingException e) {
+        var _ = e.fetched().whenComplete((_, _) -> resume(response));
+      } catch (RuntimeException | Error e) {
+        response.completeExceptionally(e);
+      }
+    });
   }
 
   @Override

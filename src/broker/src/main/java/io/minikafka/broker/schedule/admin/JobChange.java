@@ -92,10 +92,9 @@ final class JobChange {
     var write = new Write();
     return schedules
         .betweenSteps(schedule.topic(), write::append)
-        .thenCompose(
-            result ->
-                result.compose(
-                    statuses -> write.isFull ? run() : completedFuture(Result.done(statuses))));
+        .thenCompose(result ->
+            result.compose(
+                statuses -> write.isFull ? run() : completedFuture(Result.done(statuses))));
   }
 
   private final class Write {
@@ -112,19 +111,17 @@ final class JobChange {
       Arena arena = Arena.ofShared();
       return schedule
           .partition()
-          .appendExclusively(
-              () ->
-                  lookup.catchUp().thenApplyAsync(read -> prepare(read, finished, arena), executor))
+          .appendExclusively(() ->
+              lookup.catchUp().thenApplyAsync(read -> prepare(read, finished, arena), executor))
           .whenComplete((_, _) -> arena.close())
-          .thenApply(
-              refused -> {
-                if (refused.isPresent()) {
-                  return Result.refused(refused.get().refusal());
-                }
-                changedJobs += batches.size();
-                written.ifPresent(write -> writes.add(schedule.partition(), write));
-                return statuses.map(this::asBefore);
-              });
+          .thenApply(refused -> {
+            if (refused.isPresent()) {
+              return Result.refused(refused.get().refusal());
+            }
+            changedJobs += batches.size();
+            written.ifPresent(write -> writes.add(schedule.partition(), write));
+            return statuses.map(this::asBefore);
+          });
     }
 
     private List<CheckedBatch> prepare(Result<Boolean> read, FinishedJobs finished, Arena arena) {

@@ -128,20 +128,19 @@ final class JobListing extends SteppedFeed<JobPage> {
         dependencies
             .schedules
             .finishedJobs(schedule.topic())
-            .whenComplete(
-                (result, failure) -> {
-                  switch (result) {
-                    case null -> response.completeExceptionally(Objects.requireNonNull(failure));
-                    case Result.Refused<FinishedJobs>(Refusal why) ->
-                        response.complete(Result.refused(why));
-                    case Result.Done<FinishedJobs>(FinishedJobs finished) -> {
-                      pass = new Pass(finished, schedule.partition().highWatermark());
-                      window.clear();
-                      scan.seek(0);
-                      resume(response);
-                    }
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              switch (result) {
+                case null -> response.completeExceptionally(Objects.requireNonNull(failure));
+                case Result.Refused<FinishedJobs>(Refusal why) ->
+                    response.complete(Result.refused(why));
+                case Result.Done<FinishedJobs>(FinishedJobs finished) -> {
+                  pass = new Pass(finished, schedule.partition().highWatermark());
+                  window.clear();
+                  scan.seek(0);
+                  resume(response);
+                }
+              }
+            });
   }
 
   private void scanMore(Pass current, CompletableFuture<Result<Optional<JobPage>>> response) {

@@ -122,18 +122,17 @@ final class JobLookup {
     var _ =
         completedFuture(end)
             .thenApplyAsync(this::step, executor)
-            .whenComplete(
-                (error, failure) -> {
-                  if (error == null) {
-                    result.completeExceptionally(failure);
-                  } else if (error.isPresent()) {
-                    result.complete(Result.refused(error.get()));
-                  } else if (next >= end) {
-                    result.complete(Result.done(true));
-                  } else {
-                    readTo(end, result);
-                  }
-                });
+            .whenComplete((error, failure) -> {
+              if (error == null) {
+                result.completeExceptionally(failure);
+              } else if (error.isPresent()) {
+                result.complete(Result.refused(error.get()));
+              } else if (next >= end) {
+                result.complete(Result.done(true));
+              } else {
+                readTo(end, result);
+              }
+            });
   }
 
   private Optional<Refusal> step(long end) {
@@ -193,11 +192,10 @@ final class JobLookup {
     }
     return Result.done(
         seen.stream()
-            .map(
-                status ->
-                    status.job().filter(job -> missing.containsKey(job.offset())).isPresent()
-                        ? JobStatus.NOT_FOUND
-                        : status)
+            .map(status ->
+                status.job().filter(job -> missing.containsKey(job.offset())).isPresent()
+                    ? JobStatus.NOT_FOUND
+                    : status)
             .toList());
   }
 

@@ -81,14 +81,12 @@ public final class ScheduleAdministration {
             schedules, dependencies.executor, dependencies.timers, windowJobs);
     long bytes = (long) windowJobs * Window.JOB_BYTES + 2 * JobListing.PAGE_BYTES;
     return locate(query.search().topic(), expected)
-        .flatMap(
-            schedule ->
-                searches.scan(
-                    caller,
-                    query.search(),
-                    bytes,
-                    (matcher, release) ->
-                        new JobListing(schedule, query, matcher, listing, release)));
+        .flatMap(schedule ->
+            searches.scan(
+                caller,
+                query.search(),
+                bytes,
+                (matcher, release) -> new JobListing(schedule, query, matcher, listing, release)));
   }
 
   public CompletableFuture<Result<List<JobStatus>>> describeJobs(
@@ -101,14 +99,12 @@ public final class ScheduleAdministration {
       Caller caller, String name, List<Original> records) {
     var versions = records.stream().map(one -> new Position(one.timestamp(), one.offset()));
     return describeJobs(caller, name, new JobSelection.Versions(versions.toList(), 0))
-        .thenApply(
-            result ->
-                result.map(
-                    statuses ->
-                        IntStream.range(0, records.size())
-                            .filter(i -> statuses.get(i).state() == JobStatus.State.WAITING)
-                            .mapToObj(records::get)
-                            .toList()));
+        .thenApply(result ->
+            result.map(statuses ->
+                IntStream.range(0, records.size())
+                    .filter(i -> statuses.get(i).state() == JobStatus.State.WAITING)
+                    .mapToObj(records::get)
+                    .toList()));
   }
 
   private CompletableFuture<Result<List<JobStatus>>> describe(Target schedule, JobLookup lookup) {
@@ -190,20 +186,19 @@ public final class ScheduleAdministration {
       return completedFuture(Result.refused(Refusal.invalid("selection", message)));
     }
     return locate(name, expected)
-        .compose(
-            schedule -> {
-              var lookup =
-                  new JobLookup(
-                      schedule,
-                      writes,
-                      selection,
-                      dependencies.executor,
-                      dependencies.timers::nanoTime);
-              return searches.withMemory(
-                  caller,
-                  (long) selection.size() * JobLookup.JOB_BYTES,
-                  () -> then(lookup.start(), _ -> use.apply(schedule, lookup)));
-            });
+        .compose(schedule -> {
+          var lookup =
+              new JobLookup(
+                  schedule,
+                  writes,
+                  selection,
+                  dependencies.executor,
+                  dependencies.timers::nanoTime);
+          return searches.withMemory(
+              caller,
+              (long) selection.size() * JobLookup.JOB_BYTES,
+              () -> then(lookup.start(), _ -> use.apply(schedule, lookup)));
+        });
   }
 
   /** After a pause, the result waits for the copies that are in flight. */
@@ -262,14 +257,12 @@ public final class ScheduleAdministration {
   private Result<Target> locate(String name, TopicPrecondition expected) {
     return new Locator(topics)
         .locate(name, expected, 0)
-        .flatMap(
-            found ->
-                found.topic().entry().own().isSchedule()
-                    ? Result.done(found)
-                    : Result.refused(
-                        BrokerError.NOT_POSSIBLE,
-                        "topic '%s' is not a schedule; see 'minikafka schedule list'"
-                            .formatted(name)));
+        .flatMap(found ->
+            found.topic().entry().own().isSchedule()
+                ? Result.done(found)
+                : Result.refused(
+                    BrokerError.NOT_POSSIBLE,
+                    "topic '%s' is not a schedule; see 'minikafka schedule list'".formatted(name)));
   }
 
   private static <T, R> CompletableFuture<Result<R>> then(

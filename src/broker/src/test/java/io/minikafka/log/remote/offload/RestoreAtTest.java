@@ -154,12 +154,11 @@ class RestoreAtTest {
     bucket
         .objects()
         .entrySet()
-        .removeIf(
-            object -> {
-              String text = new String(object.getValue(), StandardCharsets.ISO_8859_1);
-              return object.getKey().startsWith("data/")
-                  && (text.contains(";1;1;") || text.contains(";11;11;"));
-            });
+        .removeIf(object -> {
+          String text = new String(object.getValue(), StandardCharsets.ISO_8859_1);
+          return object.getKey().startsWith("data/")
+              && (text.contains(";1;1;") || text.contains(";11;11;"));
+        });
     extract(Optional.empty(), true);
     start();
 

@@ -85,23 +85,21 @@ public final class BucketRegistry implements BrokerRegistry {
 
   @Override
   public void publish(BrokerStatus self, Map<Use, Instant> certificates) throws IOException {
-    update(
-        entries -> {
-          NodeReport.Entry stored = entries.get(self.address());
-          if (stored != null) {
-            own.onRead(stored.fields());
-          }
-          if (withdrawn || (stored != null && isCurrent(stored, self))) {
-            return false;
-          }
-          ClockSample now = clocks.get();
-          Properties fields = own.fields(self);
-          fields.setProperty(WRITTEN, Long.toString(now.serverMs()));
-          var report =
-              new NodeReport(now.serverMs(), self.reason(), Optional.of(now), certificates);
-          entries.put(self.address(), new NodeReport.Entry(report, fields));
-          return true;
-        });
+    update(entries -> {
+      NodeReport.Entry stored = entries.get(self.address());
+      if (stored != null) {
+        own.onRead(stored.fields());
+      }
+      if (withdrawn || (stored != null && isCurrent(stored, self))) {
+        return false;
+      }
+      ClockSample now = clocks.get();
+      Properties fields = own.fields(self);
+      fields.setProperty(WRITTEN, Long.toString(now.serverMs()));
+      var report = new NodeReport(now.serverMs(), self.reason(), Optional.of(now), certificates);
+      entries.put(self.address(), new NodeReport.Entry(report, fields));
+      return true;
+    });
     own.onStored();
   }
 

@@ -138,13 +138,12 @@ class PacedMembershipTest {
 
   @Test
   void renewalsOfAlmostThreeSecondsKeepTheLease() throws IOException {
-    server.hook(
-        (operation, key) -> {
-          Fault fault = limit.before(operation, key);
-          nowMs += 2_900;
-          assertTrue(a.election.holdsLease());
-          return fault;
-        });
+    server.hook((operation, key) -> {
+      Fault fault = limit.before(operation, key);
+      nowMs += 2_900;
+      assertTrue(a.election.holdsLease());
+      return fault;
+    });
     for (int i = 0; i < 5; i++) {
       assertTrue(a.election.renew());
     }

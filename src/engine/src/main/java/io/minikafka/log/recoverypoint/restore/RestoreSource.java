@@ -131,12 +131,11 @@ public final class RestoreSource implements Restore.Source {
     long oldestMs = history.entries().stream().mapToLong(HistoryEntry::timeMs).min().orElseThrow();
     return history
         .at(options.at().get().toEpochMilli())
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "%s has no recovery point at or before %s, and nothing was restored; its oldest is of %s"
-                        .formatted(
-                            prefix.bucket(), options.at().get(), Instant.ofEpochMilli(oldestMs))));
+        .orElseThrow(() ->
+            new IOException(
+                "%s has no recovery point at or before %s, and nothing was restored; its oldest is of %s"
+                    .formatted(
+                        prefix.bucket(), options.at().get(), Instant.ofEpochMilli(oldestMs))));
   }
 
   @Override

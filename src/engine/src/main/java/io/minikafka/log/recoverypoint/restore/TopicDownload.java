@@ -96,16 +96,14 @@ public final class TopicDownload {
     List<String> losses = new ArrayList<>();
     source.point.problems().stream()
         .filter(problem -> problem.topic().equals(name))
-        .forEach(
-            problem ->
-                losses.add("partition %d: %s".formatted(problem.partition(), problem.message())));
+        .forEach(problem ->
+            losses.add("partition %d: %s".formatted(problem.partition(), problem.message())));
     source.index.losses().stream()
         .filter(loss -> loss.id().topicId().equals(topicId))
-        .forEach(
-            loss ->
-                losses.add(
-                    "offsets %d to %d of partition %d were lost before this point"
-                        .formatted(loss.from(), loss.to() - 1, loss.id().partition())));
+        .forEach(loss ->
+            losses.add(
+                "offsets %d to %d of partition %d were lost before this point"
+                    .formatted(loss.from(), loss.to() - 1, loss.id().partition())));
     for (PointIndex.Partition partition : partitions) {
       for (OffsetRange range : missing.in(partition.remote(), partition.keptFrom())) {
         losses.add(
@@ -124,11 +122,10 @@ public final class TopicDownload {
           public void onFile(String path) throws IOException {
             PartitionId owner =
                 PointIndex.owner(path)
-                    .orElseThrow(
-                        () ->
-                            new IOException(
-                                "the recovery point is corrupt: invalid path '%.200s'"
-                                    .formatted(path)));
+                    .orElseThrow(() ->
+                        new IOException(
+                            "the recovery point is corrupt: invalid path '%.200s'"
+                                .formatted(path)));
             progress.advance(0);
             files.create(owner.partition(), path.substring(path.lastIndexOf('/') + 1));
           }

@@ -108,9 +108,8 @@ public record ClusterMarker(
     }
     return used.stream()
         .findFirst()
-        .map(
-            generation ->
-                new ClusterMarker(State.ACTIVE, generation, "", 0, DEFAULT_TIMEOUT_MS, null));
+        .map(generation ->
+            new ClusterMarker(State.ACTIVE, generation, "", 0, DEFAULT_TIMEOUT_MS, null));
   }
 
   /** Those that have objects. */
@@ -144,11 +143,10 @@ public record ClusterMarker(
     byte[] content = PropertiesText.encode(fields);
     String stored =
         ConditionalWrites.put(bucket, KEY, etag, content)
-            .orElseThrow(
-                () ->
-                    new BucketException(
-                        BucketException.Kind.UNAVAILABLE,
-                        "another broker or restore has just changed %s/%s".formatted(bucket, KEY)));
+            .orElseThrow(() ->
+                new BucketException(
+                    BucketException.Kind.UNAVAILABLE,
+                    "another broker or restore has just changed %s/%s".formatted(bucket, KEY)));
     return new ClusterMarker(state, generation, clusterId, takeovers, timeoutMs, stored);
   }
 }

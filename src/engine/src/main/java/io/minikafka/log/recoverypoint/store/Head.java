@@ -34,11 +34,10 @@ public record Head(
           field("deleteDelayMs", Codecs.U64, Head::deleteDelayMs));
 
   byte[] encode() throws IOException {
-    return WITH_HISTORY.encode(
-        out -> {
-          out.write(CODEC, this);
-          out.write(PointHistory.CODEC, history);
-        });
+    return WITH_HISTORY.encode(out -> {
+      out.write(CODEC, this);
+      out.write(PointHistory.CODEC, history);
+    });
   }
 
   static Head decode(String location, byte[] object) throws IOException {

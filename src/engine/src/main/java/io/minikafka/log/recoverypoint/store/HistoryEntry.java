@@ -97,10 +97,8 @@ public record HistoryEntry(
   /** Whether the point keeps a topic's records beyond their retention. */
   public boolean keepsAllOf(UUID topicId) {
     return events.stream()
-        .anyMatch(
-            event ->
-                event.kind != Kind.RESTART
-                    && (event.topic.isEmpty() || event.topicId.equals(topicId)));
+        .anyMatch(event ->
+            event.kind != Kind.RESTART && (event.topic.isEmpty() || event.topicId.equals(topicId)));
   }
 
   /** The IDs of its list of files and its index. */

@@ -36,13 +36,12 @@ public record OwnerKey(int generation, long term, UUID writer, long sequence)
       return Optional.empty();
     }
     return Prefix.id(parts.group(3))
-        .map(
-            writer ->
-                new OwnerKey(
-                    Integer.parseInt(parts.group(1)),
-                    Long.parseLong(parts.group(2)),
-                    writer,
-                    Long.parseLong(parts.group(4))));
+        .map(writer ->
+            new OwnerKey(
+                Integer.parseInt(parts.group(1)),
+                Long.parseLong(parts.group(2)),
+                writer,
+                Long.parseLong(parts.group(4))));
   }
 
   OwnerKey next() {

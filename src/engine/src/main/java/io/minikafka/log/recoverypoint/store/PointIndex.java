@@ -145,17 +145,16 @@ public record PointIndex(List<Topic> topics, List<Pack> packs, List<Loss> losses
   public CheckpointEntry apply(CheckpointEntry entry) {
     return partition(entry.id())
         .filter(kept -> kept.keptFrom > kept.start)
-        .map(
-            kept ->
-                new CheckpointEntry(
-                    entry.id(),
-                    entry.logEpoch(),
-                    kept.keptFrom,
-                    entry.durable(),
-                    entry.openOffset(),
-                    entry.end(),
-                    kept.isExpired() ? 0 : entry.endPosition(),
-                    kept.isExpired() ? 0 : entry.lastMarkerCrc()))
+        .map(kept ->
+            new CheckpointEntry(
+                entry.id(),
+                entry.logEpoch(),
+                kept.keptFrom,
+                entry.durable(),
+                entry.openOffset(),
+                entry.end(),
+                kept.isExpired() ? 0 : entry.endPosition(),
+                kept.isExpired() ? 0 : entry.lastMarkerCrc()))
         .orElse(entry);
   }
 

@@ -69,14 +69,13 @@ final class PointIndexFormat {
           field("partitions", Codecs.list(partition), Topic::partitions));
 
   byte[] encode(PointIndex index) throws IOException {
-    return FORMAT.encode(
-        out -> {
-          out.write(packs, index.packs());
-          out.write(LOSSES, index.losses());
-          for (Topic one : index.topics()) {
-            out.write(topic, one);
-          }
-        });
+    return FORMAT.encode(out -> {
+      out.write(packs, index.packs());
+      out.write(LOSSES, index.losses());
+      for (Topic one : index.topics()) {
+        out.write(topic, one);
+      }
+    });
   }
 
   PointIndex decode(String location, byte[] object) throws IOException {

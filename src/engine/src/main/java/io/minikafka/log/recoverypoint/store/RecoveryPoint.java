@@ -62,14 +62,13 @@ public record RecoveryPoint(
   public record Extent(Pack pack, int position, int length, long checksum) {}
 
   byte[] encode() throws IOException {
-    return FORMAT.encode(
-        out -> {
-          out.write(ArchiveFormat.MANIFEST_PAYLOAD, manifest);
-          out.write(PROBLEMS, problems);
-          for (File file : files) {
-            out.write(FILE, file);
-          }
-        });
+    return FORMAT.encode(out -> {
+      out.write(ArchiveFormat.MANIFEST_PAYLOAD, manifest);
+      out.write(PROBLEMS, problems);
+      for (File file : files) {
+        out.write(FILE, file);
+      }
+    });
   }
 
   static RecoveryPoint decode(String location, byte[] object) throws IOException {

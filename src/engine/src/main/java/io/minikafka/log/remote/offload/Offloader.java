@@ -280,13 +280,12 @@ public final class Offloader {
     Map<UUID, Set<RemoteSegment>> versions = new HashMap<>();
     ids.forEach(id -> versions.put(id, new HashSet<>()));
     versions.keySet().removeAll(bucket.store().uploading());
-    forEachUsed(
-        segment -> {
-          Set<RemoteSegment> known = versions.get(segment.id());
-          if (known != null) {
-            known.add(segment);
-          }
-        });
+    forEachUsed(segment -> {
+      Set<RemoteSegment> known = versions.get(segment.id());
+      if (known != null) {
+        known.add(segment);
+      }
+    });
     return versions;
   }
 

@@ -54,11 +54,10 @@ class OffloadLimitTest {
       }
       store.flush(1);
     }
-    bucket.hook(
-        (_, _) -> {
-          awaitResponse();
-          return MemoryBucket.Fault.NONE;
-        });
+    bucket.hook((_, _) -> {
+      awaitResponse();
+      return MemoryBucket.Fault.NONE;
+    });
     bench.directory.startOffloading(() -> owned);
     bench.advanceMs(1_000);
     // The check spreads its uploads over the next second.
@@ -92,12 +91,11 @@ class OffloadLimitTest {
   void largeSegmentsMoveAFewAtATime(long segmentMib, int concurrent) throws Exception {
     var limit = new OffloadLimit();
     for (int i = 0; i < 64; i++) {
-      runUntilItWaits(
-          () -> {
-            try (var _ = limit.acquire(1, segmentMib << 20)) {
-              awaitResponse();
-            }
-          });
+      runUntilItWaits(() -> {
+        try (var _ = limit.acquire(1, segmentMib << 20)) {
+          awaitResponse();
+        }
+      });
     }
     assertEquals(concurrent, inFlight.size());
     for (int i = 0; i < 64; i++) {

@@ -69,11 +69,10 @@ final class OffloadRig {
 
   void respond(MemoryBucket.Fault fault) {
     requests = 0;
-    bucket.hook(
-        (_, _) -> {
-          requests++;
-          return fault;
-        });
+    bucket.hook((_, _) -> {
+      requests++;
+      return fault;
+    });
   }
 
   void start() throws IOException {

@@ -246,12 +246,11 @@ class OffloadTest {
     start(SETTINGS);
     rig.fill(2);
     List<Integer> inUse = new ArrayList<>();
-    rig.bucket.hook(
-        (_, _) -> {
-          inUse.add(rig.bench.directory.remoteSegmentIds().orElseThrow().size());
-          rig.store.trimTo(10);
-          return Fault.NONE;
-        });
+    rig.bucket.hook((_, _) -> {
+      inUse.add(rig.bench.directory.remoteSegmentIds().orElseThrow().size());
+      rig.store.trimTo(10);
+      return Fault.NONE;
+    });
     rig.waitSeconds(2);
     assertEquals(Set.of(1), Set.copyOf(inUse));
     assertEquals(Optional.of(Set.of()), rig.bench.directory.remoteSegmentIds());

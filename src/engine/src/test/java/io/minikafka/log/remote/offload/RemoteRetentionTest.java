@@ -138,12 +138,11 @@ class RemoteRetentionTest {
   @Test
   void aLimitThatIsRemovedDuringTheDownloadDeletesNothing() throws IOException {
     OffloadRig rig = filled(OffloadRig.SETTINGS);
-    rig.bucket.hook(
-        (_, _) -> {
-          rig.requests++;
-          rig.configure(OffloadRig.SETTINGS);
-          return Fault.NONE;
-        });
+    rig.bucket.hook((_, _) -> {
+      rig.requests++;
+      rig.configure(OffloadRig.SETTINGS);
+      return Fault.NONE;
+    });
     rig.requests = 0;
     rig.configure(SMALL);
     rig.waitSeconds(120);

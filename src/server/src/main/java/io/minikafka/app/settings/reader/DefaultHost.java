@@ -60,10 +60,9 @@ public final class DefaultHost {
     }
     return remoteClients(settings)
         .or(() -> remoteBrokers(settings))
-        .map(
-            cause ->
-                "%s, but without security the broker listens only on localhost; %s. If everything runs on this machine, set MINIKAFKA_HOST=localhost"
-                    .formatted(cause, HOW_TO_OPEN));
+        .map(cause ->
+            "%s, but without security the broker listens only on localhost; %s. If everything runs on this machine, set MINIKAFKA_HOST=localhost"
+                .formatted(cause, HOW_TO_OPEN));
   }
 
   private static Optional<String> remoteClients(BrokerSettings settings) {
@@ -73,12 +72,10 @@ public final class DefaultHost {
         // This setting is for clients that arrive through a proxy on the broker's machine.
         .filter(one -> !one.isDefault() || settings.kafka().advertiseLoopback())
         .findFirst()
-        .map(
-            one ->
-                one.isDefault()
-                    ? "minikafka.advertised-host is " + one.advertised().host()
-                    : "the listener %s is advertised as %s"
-                        .formatted(one.name(), one.advertised()));
+        .map(one ->
+            one.isDefault()
+                ? "minikafka.advertised-host is " + one.advertised().host()
+                : "the listener %s is advertised as %s".formatted(one.name(), one.advertised()));
   }
 
   /** May ask the name service. */

@@ -37,18 +37,14 @@ public final class AuditMessages {
     // Without the time, because a relative one moves between pages.
     PageToken token = PageToken.of("AuditService/List", filter.user(), filter.topic(), action);
     return Paging.size(request.getPageSize())
-        .compose(
-            size ->
-                token
-                    .name(request.getPageToken())
-                    .compose(
-                        from ->
-                            reader
-                                .list(filter, size, offsets(from))
-                                .thenApply(
-                                    page ->
-                                        Result.done(
-                                            response(page, token, reader.audit().isEnabled())))));
+        .compose(size ->
+            token
+                .name(request.getPageToken())
+                .compose(from ->
+                    reader
+                        .list(filter, size, offsets(from))
+                        .thenApply(page ->
+                            Result.done(response(page, token, reader.audit().isEnabled())))));
   }
 
   private static long millis(Timestamp time) {

@@ -23,10 +23,9 @@ public final class DeadLetterMessages {
 
   public static List<LetterRange> ranges(List<DeadLetterRange> ranges) {
     return ranges.stream()
-        .map(
-            one ->
-                new LetterRange(
-                    one.getTopic(), one.getPartition(), one.getFromOffset(), one.getToOffset()))
+        .map(one ->
+            new LetterRange(
+                one.getTopic(), one.getPartition(), one.getFromOffset(), one.getToOffset()))
         .toList();
   }
 
@@ -55,14 +54,13 @@ public final class DeadLetterMessages {
 
   private static List<DeadLetterRange> messages(List<LetterRange> ranges) {
     return ranges.stream()
-        .map(
-            one ->
-                DeadLetterRange.newBuilder()
-                    .setTopic(one.topic())
-                    .setPartition(one.partition())
-                    .setFromOffset(one.from())
-                    .setToOffset(one.to())
-                    .build())
+        .map(one ->
+            DeadLetterRange.newBuilder()
+                .setTopic(one.topic())
+                .setPartition(one.partition())
+                .setFromOffset(one.from())
+                .setToOffset(one.to())
+                .build())
         .toList();
   }
 

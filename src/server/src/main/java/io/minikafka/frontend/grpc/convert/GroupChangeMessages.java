@@ -33,12 +33,11 @@ public final class GroupChangeMessages {
 
   public static List<PartitionSelection> selections(List<TopicPartitions> partitions) {
     return partitions.stream()
-        .map(
-            one ->
-                new PartitionSelection(
-                    one.getTopic(),
-                    TopicPrecondition.ofId(one.getExpectedTopicId()),
-                    one.getPartitionsList()))
+        .map(one ->
+            new PartitionSelection(
+                one.getTopic(),
+                TopicPrecondition.ofId(one.getExpectedTopicId()),
+                one.getPartitionsList()))
         .toList();
   }
 
@@ -58,9 +57,8 @@ public final class GroupChangeMessages {
       case OFFSETS ->
           new ResetTarget.Offsets(
               request.getOffsets().getOffsetsList().stream()
-                  .map(
-                      one ->
-                          new PartitionOffset(one.getTopic(), one.getPartition(), one.getOffset()))
+                  .map(one ->
+                      new PartitionOffset(one.getTopic(), one.getPartition(), one.getOffset()))
                   .toList());
       case TARGET_NOT_SET -> new ResetTarget.None();
     };
@@ -105,14 +103,13 @@ public final class GroupChangeMessages {
   public static List<io.minikafka.admin.v1.CommittedPartition> committed(
       List<CommittedPartition> offsets) {
     return offsets.stream()
-        .map(
-            one ->
-                io.minikafka.admin.v1.CommittedPartition.newBuilder()
-                    .setTopic(one.topic())
-                    .setPartition(one.partition())
-                    .setOffset(one.offset())
-                    .setMetadata(one.metadata())
-                    .build())
+        .map(one ->
+            io.minikafka.admin.v1.CommittedPartition.newBuilder()
+                .setTopic(one.topic())
+                .setPartition(one.partition())
+                .setOffset(one.offset())
+                .setMetadata(one.metadata())
+                .build())
         .toList();
   }
 
@@ -150,15 +147,14 @@ public final class GroupChangeMessages {
   public static List<GroupSetting> settings(GroupConfig config) {
     return GroupConfigKey.settable().stream()
         .filter(config::isListed)
-        .map(
-            key ->
-                GroupSetting.newBuilder()
-                    .setKey(key.key())
-                    .setValue(config.value(key))
-                    .setOverridden(config.overrides().containsKey(key))
-                    .setAllowed(key.bounds())
-                    .setDescription(key.doc())
-                    .build())
+        .map(key ->
+            GroupSetting.newBuilder()
+                .setKey(key.key())
+                .setValue(config.value(key))
+                .setOverridden(config.overrides().containsKey(key))
+                .setAllowed(key.bounds())
+                .setDescription(key.doc())
+                .build())
         .toList();
   }
 }

@@ -81,15 +81,14 @@ public final class GroupMessages {
         .setAt(timestamp(report.at()))
         .addAllGroups(
             report.groups().stream()
-                .map(
-                    one ->
-                        io.minikafka.admin.v1.GroupLag.newBuilder()
-                            .setGroup(group(one))
-                            .addAllPartitions(
-                                one.partitions().stream()
-                                    .map(partition -> watched(lag(partition)))
-                                    .toList())
-                            .build())
+                .map(one ->
+                    io.minikafka.admin.v1.GroupLag.newBuilder()
+                        .setGroup(group(one))
+                        .addAllPartitions(
+                            one.partitions().stream()
+                                .map(partition -> watched(lag(partition)))
+                                .toList())
+                        .build())
                 .toList())
         .setMore(report.more())
         .build();
@@ -152,28 +151,25 @@ public final class GroupMessages {
             .setDeletedUnreadRecords(lag.deletedUnread())
             .setOfflineReason(lag.offline());
     lag.commit()
-        .ifPresent(
-            commit ->
-                message
-                    .setCommittedOffset(commit.offset())
-                    .setCommittedAt(timestamp(Instant.ofEpochMilli(commit.committedAtMs())))
-                    .setMetadata(commit.metadata()));
+        .ifPresent(commit ->
+            message
+                .setCommittedOffset(commit.offset())
+                .setCommittedAt(timestamp(Instant.ofEpochMilli(commit.committedAtMs())))
+                .setMetadata(commit.metadata()));
     lag.blocking()
-        .ifPresent(
-            open ->
-                message
-                    .getBlockingTransactionBuilder()
-                    .setProducerId(open.producerId())
-                    .setLastStableOffset(open.firstOffset())
-                    .setStartedAt(timestamp(Instant.ofEpochMilli(open.startedMs()))));
+        .ifPresent(open ->
+            message
+                .getBlockingTransactionBuilder()
+                .setProducerId(open.producerId())
+                .setLastStableOffset(open.firstOffset())
+                .setStartedAt(timestamp(Instant.ofEpochMilli(open.startedMs()))));
     lag.inFlight().ifPresent(message::setInFlightRecords);
     lag.commit()
         .filter(_ -> lag.inFlight().isPresent())
-        .ifPresent(
-            commit ->
-                message
-                    .setDelayedRecords(commit.count(DeliveredRange::awaitsRetry))
-                    .setWaitingRecords(commit.count(DeliveredRange::awaitsDeadLetter)));
+        .ifPresent(commit ->
+            message
+                .setDelayedRecords(commit.count(DeliveredRange::awaitsRetry))
+                .setWaitingRecords(commit.count(DeliveredRange::awaitsDeadLetter)));
     lag.lagRecords().ifPresent(message::setLagRecords);
     lag.lagMs().ifPresent(ms -> message.setLagTime(duration(ms)));
     lag.deletionInMs().ifPresent(ms -> message.setTimeUntilDeletion(duration(ms)));

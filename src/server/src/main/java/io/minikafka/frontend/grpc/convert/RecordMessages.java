@@ -134,11 +134,8 @@ public final class RecordMessages {
     }
     field
         .json()
-        .ifPresent(
-            json ->
-                message
-                    .setDecoded(text(json, of).toStringUtf8())
-                    .setDecodedSizeBytes(json.length()));
+        .ifPresent(json ->
+            message.setDecoded(text(json, of).toStringUtf8()).setDecodedSizeBytes(json.length()));
     return message.build();
   }
 

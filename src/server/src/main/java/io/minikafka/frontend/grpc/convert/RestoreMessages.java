@@ -53,15 +53,13 @@ public final class RestoreMessages {
     var deleted = visible.stream().filter(TopicHistory.Point::deleted).map(TopicHistory.Point::id);
     return trail
         .deleters(deleted.collect(Collectors.toSet()))
-        .thenApply(
-            users -> {
-              var response = TopicServiceListPointsResponse.newBuilder();
-              visible.forEach(
-                  one ->
-                      response.addPoints(
-                          point(one).toBuilder().setDeletedBy(users.getOrDefault(one.id(), ""))));
-              return response.build();
-            });
+        .thenApply(users -> {
+          var response = TopicServiceListPointsResponse.newBuilder();
+          visible.forEach(one ->
+              response.addPoints(
+                  point(one).toBuilder().setDeletedBy(users.getOrDefault(one.id(), ""))));
+          return response.build();
+        });
   }
 
   private static TopicPoint point(TopicHistory.Point point) {
@@ -102,13 +100,12 @@ public final class RestoreMessages {
             .setPlanDigest(outcome.digest());
     outcome
         .suspended()
-        .forEach(
-            one ->
-                result
-                    .addSuspendedSettingsBuilder()
-                    .setKey(one.key())
-                    .setValue(one.value())
-                    .setPreviousValue(one.previous()));
+        .forEach(one ->
+            result
+                .addSuspendedSettingsBuilder()
+                .setKey(one.key())
+                .setValue(one.value())
+                .setPreviousValue(one.previous()));
     return result.build();
   }
 }

@@ -30,12 +30,11 @@ public final class SchemaMessages {
         constant(SchemaType.values(), "type", message.getType()).orElse(SchemaType.AVRO),
         message.getText(),
         message.getReferencesList().stream()
-            .map(
-                one ->
-                    new Reference(
-                        one.getName(),
-                        one.getSubject(),
-                        one.getVersion() == 0 ? RegistryReads.LATEST : one.getVersion()))
+            .map(one ->
+                new Reference(
+                    one.getName(),
+                    one.getSubject(),
+                    one.getVersion() == 0 ? RegistryReads.LATEST : one.getVersion()))
             .toList());
   }
 
@@ -44,13 +43,12 @@ public final class SchemaMessages {
         SchemaDefinition.newBuilder().setType(schema.type().name()).setText(schema.text());
     schema
         .references()
-        .forEach(
-            one ->
-                message
-                    .addReferencesBuilder()
-                    .setName(one.name())
-                    .setSubject(one.subject())
-                    .setVersion(one.version()));
+        .forEach(one ->
+            message
+                .addReferencesBuilder()
+                .setName(one.name())
+                .setSubject(one.subject())
+                .setVersion(one.version()));
     return message.build();
   }
 
@@ -74,10 +72,9 @@ public final class SchemaMessages {
         request.getNormalize(),
         level(request.getCompatibility()),
         request.getAssumedList().stream()
-            .map(
-                one ->
-                    new Verification.Assumed(
-                        one.getSubject(), one.getVersion(), schema(one.getSchema())))
+            .map(one ->
+                new Verification.Assumed(
+                    one.getSubject(), one.getVersion(), schema(one.getSchema())))
             .toList(),
         request.getId());
   }
@@ -90,9 +87,8 @@ public final class SchemaMessages {
     outcome.registered().ifPresent(found -> message.setRegistered(version(found)));
     outcome
         .incompatibilities()
-        .forEach(
-            one ->
-                message.addIncompatibilitiesBuilder().setPath(one.path()).setReason(one.reason()));
+        .forEach(one ->
+            message.addIncompatibilitiesBuilder().setPath(one.path()).setReason(one.reason()));
     return message.build();
   }
 

@@ -133,12 +133,11 @@ public final class SearchRequests {
         "ranges",
         "must not name a partition twice");
     return ranges.stream()
-        .map(
-            range ->
-                new Search.Range(
-                    range.getPartition(),
-                    number("ranges.from_offset", range.hasFromOffset(), range.getFromOffset()),
-                    number("ranges.to_offset", range.hasToOffset(), range.getToOffset())))
+        .map(range ->
+            new Search.Range(
+                range.getPartition(),
+                number("ranges.from_offset", range.hasFromOffset(), range.getFromOffset()),
+                number("ranges.to_offset", range.hasToOffset(), range.getToOffset())))
         .toList();
   }
 
@@ -146,11 +145,9 @@ public final class SearchRequests {
     check(headers.size() <= MAX_HEADERS, "headers", "must not have more than " + MAX_HEADERS);
     return headers.stream()
         .limit(MAX_HEADERS)
-        .map(
-            header ->
-                new Search.HeaderCondition(
-                    header.getKey(),
-                    pattern("headers.value", header.hasValue(), header.getValue())))
+        .map(header ->
+            new Search.HeaderCondition(
+                header.getKey(), pattern("headers.value", header.hasValue(), header.getValue())))
         .toList();
   }
 

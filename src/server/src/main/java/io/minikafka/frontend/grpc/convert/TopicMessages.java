@@ -73,11 +73,10 @@ public final class TopicMessages {
     TopicUsage.Builder sum = TopicUsage.newBuilder();
     for (PartitionDescription one : partitions) {
       one.stats()
-          .ifPresent(
-              stats ->
-                  sum.setSizeBytes(sum.getSizeBytes() + stats.bytes())
-                      .setRemoteBytes(sum.getRemoteBytes() + stats.remoteBytes())
-                      .setSegmentCount(sum.getSegmentCount() + stats.segments()));
+          .ifPresent(stats ->
+              sum.setSizeBytes(sum.getSizeBytes() + stats.bytes())
+                  .setRemoteBytes(sum.getRemoteBytes() + stats.remoteBytes())
+                  .setSegmentCount(sum.getSegmentCount() + stats.segments()));
       sum.setRecordCount(sum.getRecordCount() + one.highWatermark() - one.logStart())
           .setOfflinePartitionCount(
               sum.getOfflinePartitionCount() + (one.offline().isEmpty() ? 0 : 1))
@@ -133,12 +132,11 @@ public final class TopicMessages {
         .forEach(range -> message.addDamage(LogMessages.range(range)));
     partition
         .stats()
-        .ifPresent(
-            stats ->
-                message
-                    .setSizeBytes(stats.bytes())
-                    .setRemoteBytes(stats.remoteBytes())
-                    .setSegmentCount(stats.segments()));
+        .ifPresent(stats ->
+            message
+                .setSizeBytes(stats.bytes())
+                .setRemoteBytes(stats.remoteBytes())
+                .setSegmentCount(stats.segments()));
     return message.build();
   }
 

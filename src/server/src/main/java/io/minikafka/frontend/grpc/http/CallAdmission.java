@@ -32,11 +32,10 @@ public class CallAdmission {
     int headerBytes = RequestSizeLimit.bytes(request.headers()) + request.uri().length();
     // Only plain responses have a length. ResponseMemory counts those of gRPC.
     var responseBytes = new AtomicLong();
-    routing.addHeadersEndHandler(
-        _ -> {
-          String length = routing.response().headers().get(HttpHeaders.CONTENT_LENGTH);
-          responseBytes.set(length == null ? 0 : Long.parseLong(length));
-        });
+    routing.addHeadersEndHandler(_ -> {
+      String length = routing.response().headers().get(HttpHeaders.CONTENT_LENGTH);
+      responseBytes.set(length == null ? 0 : Long.parseLong(length));
+    });
     LongSupplier bytes =
         JobPaths.contains(routing.normalizedPath())
             ? () -> headerBytes + BODY_COPIES * unboundedJobBytes(routing)

@@ -83,14 +83,12 @@ public class CallAuthentication {
     CompletableFuture<Void> over = HttpExchange.current().over();
     var _ = over.thenRun(() -> checking.cancel(false));
     var _ =
-        checking.thenAccept(
-            result ->
-                loop.runOnContext(
-                    _ -> {
-                      if (!over.isDone()) {
-                        proceed(routing, AuthenticationResult.of(result));
-                      }
-                    }));
+        checking.thenAccept(result ->
+            loop.runOnContext(_ -> {
+              if (!over.isDone()) {
+                proceed(routing, AuthenticationResult.of(result));
+              }
+            }));
   }
 
   private static void proceed(RoutingContext routing, AuthenticationResult result) {
@@ -120,15 +118,14 @@ public class CallAuthentication {
               .subject()
               .flatMap(authenticator::certificateSubject)
               .map(Result::done)
-              .orElseGet(
-                  () ->
-                      Result.refused(
-                          authenticator.refuse(
-                              source,
-                              Authenticator.whyRequired(
-                                  request.isSSL(),
-                                  client.subject(),
-                                  AuthenticationResult.CREDENTIALS)))));
+              .orElseGet(() ->
+                  Result.refused(
+                      authenticator.refuse(
+                          source,
+                          Authenticator.whyRequired(
+                              request.isSSL(),
+                              client.subject(),
+                              AuthenticationResult.CREDENTIALS)))));
     }
     if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
       return authenticator.token(source, header.substring(BEARER.length()).strip());

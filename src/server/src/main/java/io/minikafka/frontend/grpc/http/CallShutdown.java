@@ -45,12 +45,11 @@ public class CallShutdown {
     }
 
     void reset() {
-      loop.runOnContext(
-          ignored -> {
-            if (!exchange.response().ended()) {
-              exchange.response().reset(NO_ERROR);
-            }
-          });
+      loop.runOnContext(ignored -> {
+        if (!exchange.response().ended()) {
+          exchange.response().reset(NO_ERROR);
+        }
+      });
     }
   }
 

@@ -47,16 +47,15 @@ final class ForwardedCall {
     if (authority != null) {
       call.authority(authority);
     }
-    exchange.addEndHandler(
-        ended -> {
-          if (ended.failed() || !request.isEnded()) {
-            cancel(call);
-          }
-          if (!request.isEnded()) {
-            // Discards the rest of a refused body, because most clients read only after sending.
-            request.handler(null).resume();
-          }
-        });
+    exchange.addEndHandler(ended -> {
+      if (ended.failed() || !request.isEnded()) {
+        cancel(call);
+      }
+      if (!request.isEnded()) {
+        // Discards the rest of a refused body, because most clients read only after sending.
+        request.handler(null).resume();
+      }
+    });
     call.response()
         .onSuccess(result -> respond(exchange, result))
         .onFailure(cause -> abort(exchange, cause));
@@ -88,25 +87,22 @@ final class ForwardedCall {
         .pipe()
         .endOnComplete(false)
         .to(response)
-        .onSuccess(
-            _ -> {
-              result.trailers().forEach((name, value) -> response.putTrailer(name, value));
-              response.end();
-            })
-        .onFailure(
-            cause -> {
-              abort(exchange, cause);
-              cancel(result.request());
-            });
+        .onSuccess(_ -> {
+          result.trailers().forEach((name, value) -> response.putTrailer(name, value));
+          response.end();
+        })
+        .onFailure(cause -> {
+          abort(exchange, cause);
+          cancel(result.request());
+        });
   }
 
   private static void copy(MultiMap from, MultiMap to) {
-    from.forEach(
-        (name, value) -> {
-          if (!name.startsWith(":") && !HOP_BY_HOP.contains(name.toLowerCase(Locale.ROOT))) {
-            to.add(name, value);
-          }
-        });
+    from.forEach((name, value) -> {
+      if (!name.startsWith(":") && !HOP_BY_HOP.contains(name.toLowerCase(Locale.ROOT))) {
+        to.add(name, value);
+      }
+    });
   }
 
   private static void abort(RoutingContext exchange, Throwable cause) {

@@ -87,11 +87,10 @@ final class LeaderConnection {
                 .setURI(request.uri())
                 .setConnectTimeout(CONNECT_TIMEOUT_MS))
         // The response reports a failure, which Vert.x would otherwise log too.
-        .map(
-            call -> {
-              call.connection().exceptionHandler(_ -> {});
-              return call.exceptionHandler(_ -> {});
-            });
+        .map(call -> {
+          call.connection().exceptionHandler(_ -> {});
+          return call.exceptionHandler(_ -> {});
+        });
   }
 
   private Optional<Route> route() {

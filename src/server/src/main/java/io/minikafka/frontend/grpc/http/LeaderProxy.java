@@ -136,14 +136,13 @@ public class LeaderProxy {
     private void send(Future<HttpClientRequest> opening) {
       opening
           .onFailure(_ -> retryLater())
-          .onSuccess(
-              call -> {
-                if (finish()) {
-                  ForwardedCall.send(exchange, call.putHeader(FORWARDED, "true"));
-                } else {
-                  ForwardedCall.cancel(call);
-                }
-              });
+          .onSuccess(call -> {
+            if (finish()) {
+              ForwardedCall.send(exchange, call.putHeader(FORWARDED, "true"));
+            } else {
+              ForwardedCall.cancel(call);
+            }
+          });
     }
 
     private void retryLater() {

@@ -139,11 +139,10 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
     return topics
         .updateDefaults(call.caller(), scope, changes(resource), validateOnly)
         .thenApply(AdminErrors::of)
-        .thenApply(
-            outcome ->
-                outcome.is(Errors.INVALID_CONFIG)
-                    ? AdminErrors.invalidRequest(outcome.message())
-                    : outcome);
+        .thenApply(outcome ->
+            outcome.is(Errors.INVALID_CONFIG)
+                ? AdminErrors.invalidRequest(outcome.message())
+                : outcome);
   }
 
   private CompletableFuture<ApiError> alterGroup(

@@ -64,11 +64,8 @@ record ClusterHandler(KafkaBroker broker) {
     if (all || types.contains(ConfigResource.Type.TOPIC)) {
       broker.topics().stream()
           .filter(topic -> call.access().seesTopic(topic.name()))
-          .forEach(
-              topic ->
-                  response
-                      .configResources()
-                      .add(resource(ConfigResource.Type.TOPIC, topic.name())));
+          .forEach(topic ->
+              response.configResources().add(resource(ConfigResource.Type.TOPIC, topic.name())));
     }
     if (all || types.contains(ConfigResource.Type.GROUP)) {
       var groups = broker.controls().groups().configs().list();

@@ -70,12 +70,11 @@ final class Configs {
   List<Config> ofTopic(TopicSettings settings) {
     return Arrays.stream(SettingKey.values())
         .filter(key -> !isListedOnlyIfSet(key) || settings.own().containsKey(key))
-        .map(
-            key -> {
-              List<DescribeConfigsSynonym> synonyms = synonyms(key, settings);
-              boolean readOnly = kafkaRejects(key, synonyms.getFirst().value());
-              return config(key.key(), key, readOnly, synonyms);
-            })
+        .map(key -> {
+          List<DescribeConfigsSynonym> synonyms = synonyms(key, settings);
+          boolean readOnly = kafkaRejects(key, synonyms.getFirst().value());
+          return config(key.key(), key, readOnly, synonyms);
+        })
         .toList();
   }
 
@@ -101,16 +100,15 @@ final class Configs {
         .dynamicDefaults()
         .cluster()
         .own()
-        .forEach(
-            (key, value) -> {
-              String name = key.brokerConfig().orElse(key.key());
-              configs.add(
-                  config(
-                      name,
-                      key,
-                      false,
-                      List.of(synonym(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG))));
-            });
+        .forEach((key, value) -> {
+          String name = key.brokerConfig().orElse(key.key());
+          configs.add(
+              config(
+                  name,
+                  key,
+                  false,
+                  List.of(synonym(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG))));
+        });
     return configs;
   }
 

@@ -93,9 +93,8 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
     Map<String, SettingChange> settings = new LinkedHashMap<>();
     topic
         .configs()
-        .forEach(
-            config ->
-                settings.put(config.name(), SettingChange.set(config.name(), config.value())));
+        .forEach(config ->
+            settings.put(config.name(), SettingChange.set(config.name(), config.value())));
     return broker
         .controls()
         .topics()
@@ -105,29 +104,28 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
             partitions(topic),
             List.copyOf(settings.values()),
             validateOnly)
-        .thenApply(
-            outcome -> {
-              CreatableTopicResult result = result(topic, AdminErrors.of(outcome), call);
-              if (outcome instanceof Result.Done<TopicDescription>(var created)) {
-                TopicEntry entry = created.entry();
-                result.setTopicId(KafkaBroker.uuid(entry.id()));
-                if (call.access().allows(DESCRIBE_CONFIGS, TOPIC, topic.name())) {
-                  result
-                      .setNumPartitions(entry.partitions())
-                      .setReplicationFactor((short) 1)
-                      .setConfigs(shared.computeIfAbsent(entry.own(), this::describe));
-                } else {
-                  result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
-                }
-                if (topic.replicationFactor() > 1 && !validateOnly) {
-                  LOG.log(
-                      System.Logger.Level.WARNING,
-                      "Topic '%s' was requested with replication factor %d, which has no effect; only cluster mode stores more than one copy"
-                          .formatted(topic.name(), topic.replicationFactor()));
-                }
-              }
-              return result;
-            });
+        .thenApply(outcome -> {
+          CreatableTopicResult result = result(topic, AdminErrors.of(outcome), call);
+          if (outcome instanceof Result.Done<TopicDescription>(var created)) {
+            TopicEntry entry = created.entry();
+            result.setTopicId(KafkaBroker.uuid(entry.id()));
+            if (call.access().allows(DESCRIBE_CONFIGS, TOPIC, topic.name())) {
+              result
+                  .setNumPartitions(entry.partitions())
+                  .setReplicationFactor((short) 1)
+                  .setConfigs(shared.computeIfAbsent(entry.own(), this::describe));
+            } else {
+              result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+            }
+            if (topic.replicationFactor() > 1 && !validateOnly) {
+              LOG.log(
+                  System.Logger.Level.WARNING,
+                  "Topic '%s' was requested with replication factor %d, which has no effect; only cluster mode stores more than one copy"
+                      .formatted(topic.name(), topic.replicationFactor()));
+            }
+          }
+          return result;
+        });
   }
 
   private ApiError check(CreatableTopic topic, int node) {
@@ -172,13 +170,12 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
 
   private List<CreatableTopicConfigs> describe(TopicSettings settings) {
     return configs.ofTopic(settings).stream()
-        .map(
-            config ->
-                new CreatableTopicConfigs()
-                    .setName(config.name())
-                    .setValue(config.value())
-                    .setReadOnly(config.readOnly())
-                    .setConfigSource(config.source()))
+        .map(config ->
+            new CreatableTopicConfigs()
+                .setName(config.name())
+                .setValue(config.value())
+                .setReadOnly(config.readOnly())
+                .setConfigSource(config.source()))
         .toList();
   }
 

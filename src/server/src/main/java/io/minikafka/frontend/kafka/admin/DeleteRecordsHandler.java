@@ -28,24 +28,22 @@ record DeleteRecordsHandler(KafkaBroker broker) implements KafkaHandler<DeleteRe
   public void handle(DeleteRecordsRequestData request, KafkaCall call) {
     call.respond(
         RequestItems.inOrder(request.topics(), topic -> delete(topic, call))
-            .thenApply(
-                results -> {
-                  var response = new DeleteRecordsResponseData();
-                  response.topics().addAll(results);
-                  return response;
-                }));
+            .thenApply(results -> {
+              var response = new DeleteRecordsResponseData();
+              response.topics().addAll(results);
+              return response;
+            }));
   }
 
   private CompletableFuture<DeleteRecordsTopicResult> delete(
       DeleteRecordsTopic topic, KafkaCall call) {
     return RequestItems.inOrder(
             topic.partitions(), partition -> delete(topic.name(), partition, call))
-        .thenApply(
-            partitions -> {
-              var result = new DeleteRecordsTopicResult().setName(topic.name());
-              result.partitions().addAll(partitions);
-              return result;
-            });
+        .thenApply(partitions -> {
+          var result = new DeleteRecordsTopicResult().setName(topic.name());
+          result.partitions().addAll(partitions);
+          return result;
+        });
   }
 
   private CompletableFuture<DeleteRecordsPartitionResult> delete(
@@ -64,14 +62,13 @@ record DeleteRecordsHandler(KafkaBroker broker) implements KafkaHandler<DeleteRe
         .controls()
         .topics()
         .deleteRecords(call.caller(), topic, List.of(start), false)
-        .thenApply(
-            outcome ->
-                switch (outcome) {
-                  case Result.Done<List<LogStart>>(var starts) ->
-                      result.setLowWatermark(starts.getFirst().offset());
-                  case Result.Refused<List<LogStart>>(var refusal) ->
-                      result.setErrorCode(call.noteError(KafkaErrors.of(refusal.error())));
-                });
+        .thenApply(outcome ->
+            switch (outcome) {
+              case Result.Done<List<LogStart>>(var starts) ->
+                  result.setLowWatermark(starts.getFirst().offset());
+              case Result.Refused<List<LogStart>>(var refusal) ->
+                  result.setErrorCode(call.noteError(KafkaErrors.of(refusal.error())));
+            });
   }
 
   private Errors check(String name, LogStart start) {

@@ -33,12 +33,11 @@ record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTop
                 topic -> topic,
                 topic -> delete(topic, call),
                 (topic, error) -> result(topic, error, call))
-            .thenApply(
-                results -> {
-                  var response = new DeleteTopicsResponseData();
-                  response.responses().addAll(results);
-                  return response;
-                }));
+            .thenApply(results -> {
+              var response = new DeleteTopicsResponseData();
+              response.responses().addAll(results);
+              return response;
+            }));
   }
 
   private CompletableFuture<DeletableTopicResult> delete(DeleteTopicState topic, KafkaCall call) {
@@ -65,11 +64,10 @@ record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTop
         .topics()
         .delete(call.caller(), found.get().id())
         .thenApply(AdminErrors::of)
-        .thenApply(
-            error ->
-                result(topic, error.is(Errors.UNKNOWN_TOPIC_OR_PARTITION) ? unknown : error, call)
-                    .setName(found.get().name())
-                    .setTopicId(KafkaBroker.uuid(found.get().id())));
+        .thenApply(error ->
+            result(topic, error.is(Errors.UNKNOWN_TOPIC_OR_PARTITION) ? unknown : error, call)
+                .setName(found.get().name())
+                .setTopicId(KafkaBroker.uuid(found.get().id())));
   }
 
   /** As in Kafka, deletion by id does not need DESCRIBE. */

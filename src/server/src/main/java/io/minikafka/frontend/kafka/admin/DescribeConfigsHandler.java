@@ -111,16 +111,15 @@ record DescribeConfigsHandler(KafkaBroker broker, Configs configs)
   private static List<DescribeConfigsResourceResult> entries(
       DescribeConfigsRequestData request, List<Configs.Config> configs) {
     return configs.stream()
-        .map(
-            config ->
-                new DescribeConfigsResourceResult()
-                    .setName(config.name())
-                    .setValue(config.value())
-                    .setConfigSource(config.source())
-                    .setConfigType(config.type().id())
-                    .setReadOnly(config.readOnly())
-                    .setSynonyms(request.includeSynonyms() ? config.synonyms() : List.of())
-                    .setDocumentation(request.includeDocumentation() ? config.doc() : null))
+        .map(config ->
+            new DescribeConfigsResourceResult()
+                .setName(config.name())
+                .setValue(config.value())
+                .setConfigSource(config.source())
+                .setConfigType(config.type().id())
+                .setReadOnly(config.readOnly())
+                .setSynonyms(request.includeSynonyms() ? config.synonyms() : List.of())
+                .setDocumentation(request.includeDocumentation() ? config.doc() : null))
         .toList();
   }
 }

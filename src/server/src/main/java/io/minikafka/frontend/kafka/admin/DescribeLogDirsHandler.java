@@ -28,15 +28,14 @@ record DescribeLogDirsHandler(KafkaBroker broker)
             .controls()
             .broker()
             .describe()
-            .thenApply(
-                outcome -> {
-                  var result =
-                      outcome instanceof Result.Done<BrokerDescription>(var description)
-                          ? describe(request, description.disk(), call.access())
-                          : new DescribeLogDirsResult()
-                              .setErrorCode(call.noteError(AdminErrors.of(outcome).error()));
-                  return new DescribeLogDirsResponseData().setResults(List.of(result));
-                }));
+            .thenApply(outcome -> {
+              var result =
+                  outcome instanceof Result.Done<BrokerDescription>(var description)
+                      ? describe(request, description.disk(), call.access())
+                      : new DescribeLogDirsResult()
+                          .setErrorCode(call.noteError(AdminErrors.of(outcome).error()));
+              return new DescribeLogDirsResponseData().setResults(List.of(result));
+            }));
   }
 
   private DescribeLogDirsResult describe(
@@ -49,12 +48,11 @@ record DescribeLogDirsHandler(KafkaBroker broker)
     for (Topic topic : broker.topics()) {
       List<DescribeLogDirsPartition> sizes =
           selected(request, topic)
-              .map(
-                  partition ->
-                      new DescribeLogDirsPartition()
-                          .setPartitionIndex(partition.id().partition())
-                          .setPartitionSize(
-                              partition.maintenance().stats().map(LogStats::localBytes).orElse(0L)))
+              .map(partition ->
+                  new DescribeLogDirsPartition()
+                      .setPartitionIndex(partition.id().partition())
+                      .setPartitionSize(
+                          partition.maintenance().stats().map(LogStats::localBytes).orElse(0L)))
               .toList();
       if (!sizes.isEmpty() && access.seesTopic(topic.name())) {
         result.topics().add(new DescribeLogDirsTopic().setName(topic.name()).setPartitions(sizes));

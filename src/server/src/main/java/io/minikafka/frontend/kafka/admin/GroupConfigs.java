@@ -16,15 +16,14 @@ final class GroupConfigs {
   static List<Configs.Config> of(GroupConfig config) {
     return Arrays.stream(GroupConfigKey.values())
         .filter(config::isListed)
-        .map(
-            key ->
-                new Configs.Config(
-                    key.key(),
-                    config.value(key),
-                    ConfigType.valueOf(key.type().name()),
-                    false,
-                    key.doc(),
-                    synonyms(config, key)))
+        .map(key ->
+            new Configs.Config(
+                key.key(),
+                config.value(key),
+                ConfigType.valueOf(key.type().name()),
+                false,
+                key.doc(),
+                synonyms(config, key)))
         .toList();
   }
 

@@ -59,12 +59,11 @@ public final class RequestItems {
     CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     for (List<T> batch : items.stream().gather(Gatherers.windowFixed(batchSize)).toList()) {
       last =
-          last.thenCompose(
-              _ -> {
-                List<CompletableFuture<R>> running = batch.stream().map(process).toList();
-                return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
-                    .thenRun(() -> running.forEach(one -> results.add(one.resultNow())));
-              });
+          last.thenCompose(_ -> {
+            List<CompletableFuture<R>> running = batch.stream().map(process).toList();
+            return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> running.forEach(one -> results.add(one.resultNow())));
+          });
     }
     return last.thenApply(_ -> results);
   }

@@ -143,19 +143,17 @@ public final class BatchEncoder implements FetchEncoder {
     data.topics()
         .coldReader()
         .orElse(data.worker())
-        .execute(
-            () -> {
-              try {
-                if (partition.read(offset, 1, true)
-                    instanceof ReadResult.Entries(Blob intact, long _)) {
-                  intact.release();
-                }
-              } catch (IOException e) {
-                LOG.log(
-                    Level.DEBUG, "Cannot verify a corrupt entry; the next fetch tries again", e);
-              } finally {
-                checking.remove(partition);
-              }
-            });
+        .execute(() -> {
+          try {
+            if (partition.read(offset, 1, true)
+                instanceof ReadResult.Entries(Blob intact, long _)) {
+              intact.release();
+            }
+          } catch (IOException e) {
+            LOG.log(Level.DEBUG, "Cannot verify a corrupt entry; the next fetch tries again", e);
+          } finally {
+            checking.remove(partition);
+          }
+        });
   }
 }

@@ -61,16 +61,15 @@ record DescribeProducersHandler(KafkaBroker broker)
     return result.setActiveProducers(
         found.get().producers().stream()
             .filter(ProducerState::hasWritten)
-            .map(
-                state ->
-                    producer(state)
-                        .setCurrentTxnStartOffset(
-                            found
-                                .get()
-                                .transactionIndex()
-                                .open(state.id())
-                                .map(OpenTransaction::firstOffset)
-                                .orElse(-1L)))
+            .map(state ->
+                producer(state)
+                    .setCurrentTxnStartOffset(
+                        found
+                            .get()
+                            .transactionIndex()
+                            .open(state.id())
+                            .map(OpenTransaction::firstOffset)
+                            .orElse(-1L)))
             .toList());
   }
 

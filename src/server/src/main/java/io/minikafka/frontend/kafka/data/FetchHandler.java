@@ -108,9 +108,8 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     for (var topic : request.forgottenTopicsData()) {
       topic
           .partitions()
-          .forEach(
-              number ->
-                  forgotten.add(new PartitionKey(uuid(topic.topicId()), topic.topic(), number)));
+          .forEach(number ->
+              forgotten.add(new PartitionKey(uuid(topic.topicId()), topic.topic(), number)));
     }
     if (!session.update(updates, full ? List.of() : forgotten)) {
       return false;

@@ -101,12 +101,11 @@ final class ImportOperation {
         results.add(
             append
                 .begin(() -> parts.add(new Part(append, records.buffer())))
-                .thenAccept(
-                    outcome -> {
-                      if (outcome instanceof Result.Refused<?>(var why)) {
-                        fail(result, KafkaErrors.of(why.error()), why.message());
-                      }
-                    }));
+                .thenAccept(outcome -> {
+                  if (outcome instanceof Result.Refused<?>(var why)) {
+                    fail(result, KafkaErrors.of(why.error()), why.message());
+                  }
+                }));
       }
     }
   }

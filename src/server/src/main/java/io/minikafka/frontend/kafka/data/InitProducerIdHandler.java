@@ -30,12 +30,11 @@ record InitProducerIdHandler(KafkaBroker broker)
               request.transactionalId(),
               spare -> new TransactionRequest.Init(current, request.transactionTimeoutMs(), spare));
       call.respond(
-          registered.thenApply(
-              outcome ->
-                  new InitProducerIdResponseData()
-                      .setErrorCode(outcome.error(call.version() >= FENCED_SINCE).code())
-                      .setProducerId(outcome.producer().id())
-                      .setProducerEpoch(outcome.producer().epoch())));
+          registered.thenApply(outcome ->
+              new InitProducerIdResponseData()
+                  .setErrorCode(outcome.error(call.version() >= FENCED_SINCE).code())
+                  .setProducerId(outcome.producer().id())
+                  .setProducerEpoch(outcome.producer().epoch())));
     } else {
       call.respond(
           broker.data().producerIds().allocate().thenApply(InitProducerIdHandler::response));

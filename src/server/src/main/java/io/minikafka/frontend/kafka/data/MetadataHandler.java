@@ -86,11 +86,10 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
   private MetadataResponseTopic byId(Uuid id, Access access) {
     return broker
         .consumable(id)
-        .map(
-            topic ->
-                access.denies(DESCRIBE, TOPIC, topic.name())
-                    ? failed(null, Errors.TOPIC_AUTHORIZATION_FAILED).setTopicId(id)
-                    : describe(topic))
+        .map(topic ->
+            access.denies(DESCRIBE, TOPIC, topic.name())
+                ? failed(null, Errors.TOPIC_AUTHORIZATION_FAILED).setTopicId(id)
+                : describe(topic))
         .orElseGet(() -> failed(null, Errors.UNKNOWN_TOPIC_ID).setTopicId(id));
   }
 
@@ -105,13 +104,11 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
     }
     call.respond(
         CompletableFuture.allOf(creations.values().toArray(CompletableFuture<?>[]::new))
-            .thenApply(
-                _ ->
-                    response(
-                        request,
-                        call,
-                        names.stream()
-                            .map(name -> lookUp(name, creations.get(name), call.access())))));
+            .thenApply(_ ->
+                response(
+                    request,
+                    call,
+                    names.stream().map(name -> lookUp(name, creations.get(name), call.access())))));
   }
 
   /**
@@ -132,12 +129,11 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
     int partitions = topics.partitionsForAutoCreation(name, broker.options().defaultPartitions());
     return topics
         .create(call.caller(), name, partitions, List.of(), false)
-        .thenApply(
-            result ->
-                result instanceof Result.Refused<?>(Refusal refusal)
-                        && refusal.error() == BrokerError.LIMIT_REACHED
-                    ? limitError(name, call.caller())
-                    : Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        .thenApply(result ->
+            result instanceof Result.Refused<?>(Refusal refusal)
+                    && refusal.error() == BrokerError.LIMIT_REACHED
+                ? limitError(name, call.caller())
+                : Errors.UNKNOWN_TOPIC_OR_PARTITION);
   }
 
   /** The response carries no message, and librdkafka reports only a timeout. */
@@ -214,15 +210,13 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
     if (request.includeClusterAuthorizedOperations()) {
       response.setClusterAuthorizedOperations(AuthorizedOperations.cluster(call.access()));
     }
-    topics.forEach(
-        topic -> {
-          if (request.includeTopicAuthorizedOperations() && topic.name() != null) {
-            topic.setTopicAuthorizedOperations(
-                AuthorizedOperations.topic(call.access(), topic.name()));
-          }
-          call.noteError(Errors.forCode(topic.errorCode()));
-          response.topics().add(topic);
-        });
+    topics.forEach(topic -> {
+      if (request.includeTopicAuthorizedOperations() && topic.name() != null) {
+        topic.setTopicAuthorizedOperations(AuthorizedOperations.topic(call.access(), topic.name()));
+      }
+      call.noteError(Errors.forCode(topic.errorCode()));
+      response.topics().add(topic);
+    });
     return response;
   }
 }

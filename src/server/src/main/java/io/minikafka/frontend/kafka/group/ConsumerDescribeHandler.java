@@ -35,14 +35,12 @@ record ConsumerDescribeHandler(KafkaBroker broker) {
         broker
             .data()
             .coordinator()
-            .query(
-                groups ->
-                    names.stream().map(name -> describe(groups, name, request, call)).toList())
-            .exceptionally(
-                cause ->
-                    names.stream()
-                        .map(name -> failure(name, GroupAdminHandler.unavailable(cause), call))
-                        .toList())
+            .query(groups ->
+                names.stream().map(name -> describe(groups, name, request, call)).toList())
+            .exceptionally(cause ->
+                names.stream()
+                    .map(name -> failure(name, GroupAdminHandler.unavailable(cause), call))
+                    .toList())
             .thenApply(new ConsumerGroupDescribeResponseData()::setGroups));
   }
 

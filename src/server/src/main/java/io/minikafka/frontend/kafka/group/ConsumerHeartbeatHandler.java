@@ -151,9 +151,8 @@ final class ConsumerHeartbeatHandler {
   private static Assignment assignment(Set<PartitionId> partitions) {
     List<TopicPartitions> topics = new ArrayList<>();
     GroupViews.byTopic(partitions)
-        .forEach(
-            (id, indexes) ->
-                topics.add(new TopicPartitions().setTopicId(id).setPartitions(indexes)));
+        .forEach((id, indexes) ->
+            topics.add(new TopicPartitions().setTopicId(id).setPartitions(indexes)));
     return new Assignment().setTopicPartitions(topics);
   }
 

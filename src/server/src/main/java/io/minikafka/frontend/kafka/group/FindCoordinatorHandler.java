@@ -33,19 +33,17 @@ record FindCoordinatorHandler(KafkaBroker broker) {
             ? broker
                 .data()
                 .coordinator()
-                .query(
-                    groups ->
-                        found.stream()
-                            .map(one -> checkLimit(one, groups.transactions(), call))
-                            .toList())
+                .query(groups ->
+                    found.stream()
+                        .map(one -> checkLimit(one, groups.transactions(), call))
+                        .toList())
                 .exceptionally(_ -> found)
             : CompletableFuture.completedFuture(found);
     call.respond(
-        checked.thenApply(
-            all ->
-                batched
-                    ? new FindCoordinatorResponseData().setCoordinators(all)
-                    : unbatched(all.getFirst())));
+        checked.thenApply(all ->
+            batched
+                ? new FindCoordinatorResponseData().setCoordinators(all)
+                : unbatched(all.getFirst())));
   }
 
   /** InitProducerId enforces the limit, but only this response has a message to name it. */

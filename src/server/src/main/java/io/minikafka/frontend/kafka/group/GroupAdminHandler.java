@@ -44,16 +44,14 @@ final class GroupAdminHandler {
     List<String> names = request.groups().stream().distinct().toList();
     call.respond(
         coordinator
-            .query(
-                groups ->
-                    names.stream().map(name -> describe(groups, name, request, call)).toList())
-            .exceptionally(
-                failure -> {
-                  short error = call.noteError(unavailable(failure));
-                  return names.stream()
-                      .map(name -> new DescribedGroup().setGroupId(name).setErrorCode(error))
-                      .toList();
-                })
+            .query(groups ->
+                names.stream().map(name -> describe(groups, name, request, call)).toList())
+            .exceptionally(failure -> {
+              short error = call.noteError(unavailable(failure));
+              return names.stream()
+                  .map(name -> new DescribedGroup().setGroupId(name).setErrorCode(error))
+                  .toList();
+            })
             .thenApply(new DescribeGroupsResponseData()::setGroups));
   }
 
@@ -83,15 +81,13 @@ final class GroupAdminHandler {
     var response = new ListGroupsResponseData();
     call.respond(
         coordinator
-            .query(
-                groups ->
-                    new GroupViews(broker, groups)
-                        .list()
-                        .filter(group -> call.access().seesGroup(group.groupId()))
-                        .filter(
-                            group ->
-                                states.test(group.groupState()) && types.test(group.groupType()))
-                        .toList())
+            .query(groups ->
+                new GroupViews(broker, groups)
+                    .list()
+                    .filter(group -> call.access().seesGroup(group.groupId()))
+                    .filter(
+                        group -> states.test(group.groupState()) && types.test(group.groupType()))
+                    .toList())
             .thenApply(response::setGroups)
             .exceptionally(failure -> response.setErrorCode(unavailable(failure).code())));
   }
@@ -107,12 +103,11 @@ final class GroupAdminHandler {
         request.groupsNames().stream().distinct().map(name -> delete(name, call)).toList();
     call.respond(
         CoordinatorCalls.all(deletions)
-            .thenApply(
-                results -> {
-                  var response = new DeleteGroupsResponseData();
-                  response.results().addAll(results);
-                  return response;
-                }));
+            .thenApply(results -> {
+              var response = new DeleteGroupsResponseData();
+              response.results().addAll(results);
+              return response;
+            }));
   }
 
   private CompletableFuture<DeletableGroupResult> delete(String name, KafkaCall call) {
@@ -126,14 +121,12 @@ final class GroupAdminHandler {
         .controls()
         .deletions()
         .group(call.caller(), name, "", false)
-        .thenApply(
-            result ->
-                result instanceof Result.Refused<?>(var why)
-                    ? KafkaErrors.ofDeleteGroups(why.error())
-                    : Errors.NONE)
-        .thenApply(
-            error ->
-                new DeletableGroupResult().setGroupId(name).setErrorCode(call.noteError(error)));
+        .thenApply(result ->
+            result instanceof Result.Refused<?>(var why)
+                ? KafkaErrors.ofDeleteGroups(why.error())
+                : Errors.NONE)
+        .thenApply(error ->
+            new DeletableGroupResult().setGroupId(name).setErrorCode(call.noteError(error)));
   }
 
   static Errors unavailable(Throwable failure) {

@@ -37,13 +37,12 @@ record GroupViews(KafkaBroker broker, Groups groups) {
 
   Stream<ListedGroup> list() {
     return groups.list().stream()
-        .map(
-            group ->
-                new ListedGroup()
-                    .setGroupId(group.group())
-                    .setGroupType(type(group))
-                    .setProtocolType(protocolType(group))
-                    .setGroupState(state(group)));
+        .map(group ->
+            new ListedGroup()
+                .setGroupId(group.group())
+                .setGroupType(type(group))
+                .setProtocolType(protocolType(group))
+                .setGroupState(state(group)));
   }
 
   Optional<DescribedGroup> describe(String name) {

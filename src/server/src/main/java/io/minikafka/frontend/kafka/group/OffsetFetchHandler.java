@@ -61,11 +61,10 @@ final class OffsetFetchHandler {
     Map<String, CompletableFuture<OffsetFetchResponseGroup>> groups = new LinkedHashMap<>();
     request
         .groups()
-        .forEach(
-            group ->
-                groups.computeIfAbsent(
-                    group.groupId(),
-                    _ -> checkMember(group, fetch(group, request.requireStable(), call), call)));
+        .forEach(group ->
+            groups.computeIfAbsent(
+                group.groupId(),
+                _ -> checkMember(group, fetch(group, request.requireStable(), call), call)));
     call.respond(
         CoordinatorCalls.all(List.copyOf(groups.values()))
             .thenApply(new OffsetFetchResponseData()::setGroups));
@@ -93,31 +92,29 @@ final class OffsetFetchHandler {
                     ticket, request.groupId(), new KafkaOffsetFetch(List.copyOf(wanted.keySet()))),
             done::complete,
             result -> Reply.answer((GroupResult.Offsets) result));
-    return done.thenApply(
-        reply -> {
-          switch (reply) {
-            case Reply.Answer(GroupResult.Offsets(var offsets, var pending)) -> {
-              Set<PartitionId> unstable = stable ? pending : Set.of();
-              if (everything) {
-                response.setTopics(byTopic(offsets, unstable, call));
-              } else {
-                offsets.forEach(
-                    one ->
-                        fill(Objects.requireNonNull(wanted.get(one.partition())), one, unstable));
-              }
-            }
-            case Reply.Failure(var why) -> {
-              short error = call.noteError(KafkaErrors.ofGroupMember(why.error()));
-              if (call.version() < FIRST_TOP_LEVEL_ERROR_VERSION) {
-                wanted.values().forEach(partition -> partition.setErrorCode(error));
-              } else {
-                response.setErrorCode(error).setTopics(List.of());
-              }
-            }
-            case Reply.Abandoned() -> call.abandon();
+    return done.thenApply(reply -> {
+      switch (reply) {
+        case Reply.Answer(GroupResult.Offsets(var offsets, var pending)) -> {
+          Set<PartitionId> unstable = stable ? pending : Set.of();
+          if (everything) {
+            response.setTopics(byTopic(offsets, unstable, call));
+          } else {
+            offsets.forEach(
+                one -> fill(Objects.requireNonNull(wanted.get(one.partition())), one, unstable));
           }
-          return response;
-        });
+        }
+        case Reply.Failure(var why) -> {
+          short error = call.noteError(KafkaErrors.ofGroupMember(why.error()));
+          if (call.version() < FIRST_TOP_LEVEL_ERROR_VERSION) {
+            wanted.values().forEach(partition -> partition.setErrorCode(error));
+          } else {
+            response.setErrorCode(error).setTopics(List.of());
+          }
+        }
+        case Reply.Abandoned() -> call.abandon();
+      }
+      return response;
+    });
   }
 
   /** Replaces the offsets with an error if a KIP-848 member sent the wrong id or epoch. */

@@ -61,20 +61,19 @@ public final class AclHandler {
     call.respond(
         authorizer
             .compose(acls -> acls.create(call.caller(), valid(parsed), false))
-            .thenApply(
-                stored -> {
-                  var response = new CreateAclsResponseData();
-                  for (Result<Acl> one : parsed) {
-                    ApiError error = error(one.flatMap(_ -> stored));
-                    response
-                        .results()
-                        .add(
-                            new AclCreationResult()
-                                .setErrorCode(call.noteError(error.error()))
-                                .setErrorMessage(error.message()));
-                  }
-                  return response;
-                }));
+            .thenApply(stored -> {
+              var response = new CreateAclsResponseData();
+              for (Result<Acl> one : parsed) {
+                ApiError error = error(one.flatMap(_ -> stored));
+                response
+                    .results()
+                    .add(
+                        new AclCreationResult()
+                            .setErrorCode(call.noteError(error.error()))
+                            .setErrorMessage(error.message()));
+              }
+              return response;
+            }));
   }
 
   private static Result<Acl> parse(CreateAclsRequestData.AclCreation sent) {
@@ -105,15 +104,13 @@ public final class AclHandler {
             .setOperation(request.operation())
             .setPermissionType(request.permissionType());
     Result<List<AclBinding>> found =
-        authorizer.flatMap(
-            acls ->
-                filter(sent)
-                    .map(
-                        filter ->
-                            acls.list().stream()
-                                .map(AclHandler::binding)
-                                .filter(filter::matches)
-                                .toList()));
+        authorizer.flatMap(acls ->
+            filter(sent)
+                .map(filter ->
+                    acls.list().stream()
+                        .map(AclHandler::binding)
+                        .filter(filter::matches)
+                        .toList()));
     ApiError error = error(found);
     var response =
         new DescribeAclsResponseData()

@@ -60,13 +60,11 @@ public final class ScramCredentialsHandler {
             ? users.list().stream().map(User::name)
             : request.users().stream().map(UserName::name);
     Map<String, DescribeUserScramCredentialsResult> results = new LinkedHashMap<>();
-    names.forEach(
-        name ->
-            results.merge(
-                name,
-                description(name),
-                (_, _) ->
-                    notDescribed(name, Errors.DUPLICATE_RESOURCE, "The user is listed twice")));
+    names.forEach(name ->
+        results.merge(
+            name,
+            description(name),
+            (_, _) -> notDescribed(name, Errors.DUPLICATE_RESOURCE, "The user is listed twice")));
     call.respond(
         new DescribeUserScramCredentialsResponseData().setResults(List.copyOf(results.values())));
   }
@@ -103,14 +101,12 @@ public final class ScramCredentialsHandler {
         () -> refuse(Errors.DUPLICATE_RESOURCE, "A request can alter only one credential per user");
     request
         .deletions()
-        .forEach(
-            item ->
-                changes.merge(item.name(), () -> delete(item, call.caller()), (_, _) -> duplicate));
+        .forEach(item ->
+            changes.merge(item.name(), () -> delete(item, call.caller()), (_, _) -> duplicate));
     request
         .upsertions()
-        .forEach(
-            item ->
-                changes.merge(item.name(), () -> upsert(item, call.caller()), (_, _) -> duplicate));
+        .forEach(item ->
+            changes.merge(item.name(), () -> upsert(item, call.caller()), (_, _) -> duplicate));
     call.respond(
         RequestItems.inOrder(
                 changes.entrySet(),
@@ -118,12 +114,11 @@ public final class ScramCredentialsHandler {
                     change
                         .getValue()
                         .get()
-                        .thenApply(
-                            error ->
-                                new AlterUserScramCredentialsResult()
-                                    .setUser(change.getKey())
-                                    .setErrorCode(call.noteError(error.error()))
-                                    .setErrorMessage(error.message())))
+                        .thenApply(error ->
+                            new AlterUserScramCredentialsResult()
+                                .setUser(change.getKey())
+                                .setErrorCode(call.noteError(error.error()))
+                                .setErrorMessage(error.message())))
             .thenApply(new AlterUserScramCredentialsResponseData()::setResults));
   }
 

@@ -118,10 +118,9 @@ final class ShareFetchHandler {
         named.add(id);
         partition
             .acknowledgementBatches()
-            .forEach(
-                one ->
-                    acknowledgements.add(
-                        id, one.firstOffset(), one.lastOffset(), one.acknowledgeTypes()));
+            .forEach(one ->
+                acknowledgements.add(
+                    id, one.firstOffset(), one.lastOffset(), one.acknowledgeTypes()));
       }
     }
     int epoch = request.shareSessionEpoch();

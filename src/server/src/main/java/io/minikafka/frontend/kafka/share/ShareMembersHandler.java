@@ -100,11 +100,10 @@ record ShareMembersHandler(KafkaBroker broker) {
     return new ShareGroupHeartbeatResponseData.Assignment()
         .setTopicPartitions(
             existing(topics)
-                .map(
-                    topic ->
-                        new ShareGroupHeartbeatResponseData.TopicPartitions()
-                            .setTopicId(KafkaBroker.uuid(topic.id()))
-                            .setPartitions(numbers(topic)))
+                .map(topic ->
+                    new ShareGroupHeartbeatResponseData.TopicPartitions()
+                        .setTopicId(KafkaBroker.uuid(topic.id()))
+                        .setPartitions(numbers(topic)))
                 .toList());
   }
 
@@ -120,20 +119,16 @@ record ShareMembersHandler(KafkaBroker broker) {
         broker
             .data()
             .coordinator()
-            .query(
-                groups ->
-                    names.stream()
-                        .map(
-                            name ->
-                                describe(name, ShareProtocol.describe(groups, name), request, call))
-                        .toList())
-            .exceptionally(
-                cause -> {
-                  Errors error =
-                      KafkaErrors.ofCoordinator(
-                          Coordinator.RefusedException.refusal(cause).error());
-                  return names.stream().map(name -> undescribed(name, error, call)).toList();
-                })
+            .query(groups ->
+                names.stream()
+                    .map(
+                        name -> describe(name, ShareProtocol.describe(groups, name), request, call))
+                    .toList())
+            .exceptionally(cause -> {
+              Errors error =
+                  KafkaErrors.ofCoordinator(Coordinator.RefusedException.refusal(cause).error());
+              return names.stream().map(name -> undescribed(name, error, call)).toList();
+            })
             .thenApply(new ShareGroupDescribeResponseData()::setGroups));
   }
 
@@ -186,12 +181,11 @@ record ShareMembersHandler(KafkaBroker broker) {
     return new ShareGroupDescribeResponseData.Assignment()
         .setTopicPartitions(
             existing(topics)
-                .map(
-                    topic ->
-                        new ShareGroupDescribeResponseData.TopicPartitions()
-                            .setTopicId(KafkaBroker.uuid(topic.id()))
-                            .setTopicName(topic.name())
-                            .setPartitions(numbers(topic)))
+                .map(topic ->
+                    new ShareGroupDescribeResponseData.TopicPartitions()
+                        .setTopicId(KafkaBroker.uuid(topic.id()))
+                        .setTopicName(topic.name())
+                        .setPartitions(numbers(topic)))
                 .toList());
   }
 

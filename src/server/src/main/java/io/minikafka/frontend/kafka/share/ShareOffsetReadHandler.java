@@ -52,17 +52,16 @@ record ShareOffsetReadHandler(KafkaBroker broker) {
         .controls()
         .groups()
         .describe(asked.groupId())
-        .thenApply(
-            result ->
-                switch (result) {
-                  case Result.Refused<GroupReport>(var why)
-                      when why.error() != BrokerError.UNKNOWN_GROUP ->
-                      group.setErrorCode(call.noteError(KafkaErrors.ofCoordinator(why.error())));
-                  case Result.Done<GroupReport>(var report)
-                      when report.lag().summary().isShareGroup() ->
-                      group.setTopics(topics(asked, report.lag().partitions(), call));
-                  default -> group.setTopics(topics(asked, List.of(), call));
-                });
+        .thenApply(result ->
+            switch (result) {
+              case Result.Refused<GroupReport>(var why)
+                  when why.error() != BrokerError.UNKNOWN_GROUP ->
+                  group.setErrorCode(call.noteError(KafkaErrors.ofCoordinator(why.error())));
+              case Result.Done<GroupReport>(var report)
+                  when report.lag().summary().isShareGroup() ->
+                  group.setTopics(topics(asked, report.lag().partitions(), call));
+              default -> group.setTopics(topics(asked, List.of(), call));
+            });
   }
 
   private List<DescribeShareGroupOffsetsResponseTopic> topics(
@@ -75,32 +74,27 @@ record ShareOffsetReadHandler(KafkaBroker broker) {
     } else {
       known.keySet().stream()
           .filter(name -> call.access().seesTopic(name.topic()))
-          .forEach(
-              name ->
-                  wanted
-                      .computeIfAbsent(name.topic(), _ -> new ArrayList<>())
-                      .add(name.partition()));
+          .forEach(name ->
+              wanted.computeIfAbsent(name.topic(), _ -> new ArrayList<>()).add(name.partition()));
     }
     List<DescribeShareGroupOffsetsResponseTopic> topics = new ArrayList<>();
-    wanted.forEach(
-        (name, numbers) -> {
-          var topic = new DescribeShareGroupOffsetsResponseTopic().setTopicName(name);
-          boolean denied = call.access().denies(DESCRIBE, TOPIC, name);
-          if (!denied) {
-            broker.topic(name).ifPresent(found -> topic.setTopicId(KafkaBroker.uuid(found.id())));
-          }
-          for (int number : numbers) {
-            topic
-                .partitions()
-                .add(
-                    partition(denied ? null : known.get(new TopicPartition(name, number)))
-                        .setPartitionIndex(number)
-                        .setErrorCode(
-                            call.noteError(
-                                denied ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.NONE)));
-          }
-          topics.add(topic);
-        });
+    wanted.forEach((name, numbers) -> {
+      var topic = new DescribeShareGroupOffsetsResponseTopic().setTopicName(name);
+      boolean denied = call.access().denies(DESCRIBE, TOPIC, name);
+      if (!denied) {
+        broker.topic(name).ifPresent(found -> topic.setTopicId(KafkaBroker.uuid(found.id())));
+      }
+      for (int number : numbers) {
+        topic
+            .partitions()
+            .add(
+                partition(denied ? null : known.get(new TopicPartition(name, number)))
+                    .setPartitionIndex(number)
+                    .setErrorCode(
+                        call.noteError(denied ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.NONE)));
+      }
+      topics.add(topic);
+    });
     return topics;
   }
 

@@ -74,11 +74,10 @@ record ShareOffsetWriteHandler(KafkaBroker broker) {
     } else {
       call.respond(
           reset(request.groupId(), offsets, call)
-              .thenApply(
-                  result ->
-                      result instanceof Result.Refused<?>(Refusal why)
-                          ? response.setErrorCode(code(why)).setErrorMessage(why.message())
-                          : response));
+              .thenApply(result ->
+                  result instanceof Result.Refused<?>(Refusal why)
+                      ? response.setErrorCode(code(why)).setErrorMessage(why.message())
+                      : response));
     }
   }
 
@@ -93,9 +92,8 @@ record ShareOffsetWriteHandler(KafkaBroker broker) {
         .thenApply(result -> result.flatMap(ShareOffsetWriteHandler::created))
         .thenCompose(
             result -> result.compose(_ -> resets.plan(call.access(), group, List.of(), target)))
-        .thenCompose(
-            result ->
-                result.compose(plan -> resets.apply(call.caller(), plan.token(), false, false)));
+        .thenCompose(result ->
+            result.compose(plan -> resets.apply(call.caller(), plan.token(), false, false)));
   }
 
   private static Result<GroupResult> created(GroupResult result) {
@@ -128,14 +126,13 @@ record ShareOffsetWriteHandler(KafkaBroker broker) {
     }
     call.respond(
         delete(request.groupId(), selected, call)
-            .thenApply(
-                result ->
-                    switch (result) {
-                      case Result.Done<List<CommittedPartition>>(var deleted) ->
-                          markUnused(response, deleted);
-                      case Result.Refused<List<CommittedPartition>>(Refusal why) ->
-                          response.setErrorCode(code(why)).setErrorMessage(why.message());
-                    }));
+            .thenApply(result ->
+                switch (result) {
+                  case Result.Done<List<CommittedPartition>>(var deleted) ->
+                      markUnused(response, deleted);
+                  case Result.Refused<List<CommittedPartition>>(Refusal why) ->
+                      response.setErrorCode(code(why)).setErrorMessage(why.message());
+                }));
   }
 
   private CompletableFuture<Result<List<CommittedPartition>>> delete(
@@ -149,17 +146,15 @@ record ShareOffsetWriteHandler(KafkaBroker broker) {
         .coordinator()
         .query(groups -> ShareProtocol.describe(groups, group).isPresent() ? nothing : unknown)
         .exceptionally(GroupInspection::refused)
-        .thenCompose(
-            found ->
-                found.compose(
-                    _ ->
-                        topics.isEmpty()
-                            ? CompletableFuture.completedFuture(nothing)
-                            : broker
-                                .controls()
-                                .deletions()
-                                .offsets(call.caller(), group, topics, "", false)
-                                .thenApply(result -> result.map(GroupDeletion.Deleted::offsets))));
+        .thenCompose(found ->
+            found.compose(_ ->
+                topics.isEmpty()
+                    ? CompletableFuture.completedFuture(nothing)
+                    : broker
+                        .controls()
+                        .deletions()
+                        .offsets(call.caller(), group, topics, "", false)
+                        .thenApply(result -> result.map(GroupDeletion.Deleted::offsets))));
   }
 
   private static DeleteShareGroupOffsetsResponseData markUnused(

@@ -65,11 +65,10 @@ record ProducerHandler(KafkaBroker broker) {
     var add = new TransactionRequest.AddPartitions(producer, partitions);
     call.respond(
         TransactionCalls.send(broker, call, request.v3AndBelowTransactionalId(), add)
-            .thenApply(
-                outcome -> {
-                  valid.forEach(result -> result.setPartitionErrorCode(code(outcome, call)));
-                  return response;
-                }));
+            .thenApply(outcome -> {
+              valid.forEach(result -> result.setPartitionErrorCode(code(outcome, call)));
+              return response;
+            }));
   }
 
   void addOffsets(AddOffsetsToTxnRequestData request, KafkaCall call) {
@@ -92,12 +91,11 @@ record ProducerHandler(KafkaBroker broker) {
             ? TransactionCalls.sendWithSpareId(broker, call, request.transactionalId(), end)
             : TransactionCalls.send(broker, call, request.transactionalId(), end.apply(-1));
     call.respond(
-        ended.thenApply(
-            outcome ->
-                new EndTxnResponseData()
-                    .setErrorCode(code(outcome, call))
-                    .setProducerId(outcome.producer().id())
-                    .setProducerEpoch(outcome.producer().epoch())));
+        ended.thenApply(outcome ->
+            new EndTxnResponseData()
+                .setErrorCode(code(outcome, call))
+                .setProducerId(outcome.producer().id())
+                .setProducerEpoch(outcome.producer().epoch())));
   }
 
   private static short code(TransactionCalls.Outcome outcome, KafkaCall call) {

@@ -123,12 +123,11 @@ record TransactionAdminHandler(KafkaBroker broker) {
           .topic(partition.topicId())
           .map(Topic::name)
           .filter(call.access()::seesTopic)
-          .ifPresent(
-              name ->
-                  topics
-                      .computeIfAbsent(name, new TopicData()::setTopic)
-                      .partitions()
-                      .add(partition.partition()));
+          .ifPresent(name ->
+              topics
+                  .computeIfAbsent(name, new TopicData()::setTopic)
+                  .partitions()
+                  .add(partition.partition()));
     }
     result.topics().addAll(topics.values());
     return result
@@ -147,15 +146,14 @@ record TransactionAdminHandler(KafkaBroker broker) {
             .data()
             .coordinator()
             .query(groups -> query.apply(groups.transactions()))
-            .whenComplete(
-                (found, failure) -> {
-                  if (failure != null) {
-                    call.fail(Errors.COORDINATOR_NOT_AVAILABLE);
-                  } else {
-                    call.respond(
-                        CompletableFuture.completedFuture(found)
-                            .thenApplyAsync(response, broker.data().worker()));
-                  }
-                });
+            .whenComplete((found, failure) -> {
+              if (failure != null) {
+                call.fail(Errors.COORDINATOR_NOT_AVAILABLE);
+              } else {
+                call.respond(
+                    CompletableFuture.completedFuture(found)
+                        .thenApplyAsync(response, broker.data().worker()));
+              }
+            });
   }
 }

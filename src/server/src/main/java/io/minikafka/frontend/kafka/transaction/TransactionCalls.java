@@ -57,12 +57,11 @@ public final class TransactionCalls {
         .data()
         .producerIds()
         .allocate()
-        .thenCompose(
-            allocated ->
-                allocated instanceof Result.Done<Long>(Long spare)
-                    ? send(broker, call, id, request.apply(spare))
-                    : CompletableFuture.completedFuture(
-                        new Outcome(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
+        .thenCompose(allocated ->
+            allocated instanceof Result.Done<Long>(Long spare)
+                ? send(broker, call, id, request.apply(spare))
+                : CompletableFuture.completedFuture(
+                    new Outcome(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
   }
 
   static Outcome outcome(KafkaCall call, String id, Result<GroupResult> reply) {

@@ -79,13 +79,12 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
     }
     call.respond(
         send(request, call, offsets)
-            .thenApply(
-                errors -> {
-                  for (int i = 0; i < valid.size(); i++) {
-                    valid.get(i).setErrorCode(call.noteError(errors.get(i)));
-                  }
-                  return response;
-                }));
+            .thenApply(errors -> {
+              for (int i = 0; i < valid.size(); i++) {
+                valid.get(i).setErrorCode(call.noteError(errors.get(i)));
+              }
+              return response;
+            }));
   }
 
   private CompletableFuture<List<Errors>> send(
@@ -109,18 +108,17 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
             ? broker.data().coordinator().ask(event)
             : new AuditedRequests(broker.data())
                 .commit(call.caller(), group, commit.partitions(), id, event);
-    return sent.thenApply(
-        reply ->
-            switch (reply) {
-              case Result.Done(GroupResult.Statuses(var errors)) ->
-                  errors.stream().map(error -> forClient(KafkaErrors.of(error), call)).toList();
-              case Result.Done(GroupResult.Status(var error)) ->
-                  Collections.nCopies(offsets.size(), forClient(KafkaErrors.of(error), call));
-              default ->
-                  Collections.nCopies(
-                      offsets.size(),
-                      forClient(TransactionCalls.outcome(call, id, reply).error(), call));
-            });
+    return sent.thenApply(reply ->
+        switch (reply) {
+          case Result.Done(GroupResult.Statuses(var errors)) ->
+              errors.stream().map(error -> forClient(KafkaErrors.of(error), call)).toList();
+          case Result.Done(GroupResult.Status(var error)) ->
+              Collections.nCopies(offsets.size(), forClient(KafkaErrors.of(error), call));
+          default ->
+              Collections.nCopies(
+                  offsets.size(),
+                  forClient(TransactionCalls.outcome(call, id, reply).error(), call));
+        });
   }
 
   private static Errors forClient(Errors error, KafkaCall call) {

@@ -82,19 +82,17 @@ class PageTokenTest extends GroupChangesBench {
       broker.connections().add(Long.parseLong(name));
     }
     Map<String, UnaryOperator<String>> lists = lists();
-    lists.forEach(
-        (giver, gives) -> {
-          String token = gives.apply("");
-          assertNotEquals("", token, giver);
-          assertNotEquals(token, gives.apply(token), giver);
-          lists.forEach(
-              (taker, takes) -> {
-                if (!taker.equals(giver)) {
-                  assertRefused(refused(() -> takes.apply(token)), taker + " with one of " + giver);
-                }
-              });
-          assertRefused(refused(() -> segments(token)), "segments with one of " + giver);
-        });
+    lists.forEach((giver, gives) -> {
+      String token = gives.apply("");
+      assertNotEquals("", token, giver);
+      assertNotEquals(token, gives.apply(token), giver);
+      lists.forEach((taker, takes) -> {
+        if (!taker.equals(giver)) {
+          assertRefused(refused(() -> takes.apply(token)), taker + " with one of " + giver);
+        }
+      });
+      assertRefused(refused(() -> segments(token)), "segments with one of " + giver);
+    });
   }
 
   private static void assertRefused(Refusal refusal, String which) {

@@ -47,15 +47,14 @@ class AdminVersionsTest extends AdminFixture {
     for (int version = 0; version <= 7; version++) {
       var create = new CreateTopicsRequestData();
       Stream.of("t", "twice", "twice")
-          .forEach(
-              name ->
-                  create
-                      .topics()
-                      .add(
-                          new CreatableTopic()
-                              .setName(name)
-                              .setNumPartitions(1)
-                              .setReplicationFactor((short) 1)));
+          .forEach(name ->
+              create
+                  .topics()
+                  .add(
+                      new CreatableTopic()
+                          .setName(name)
+                          .setNumPartitions(1)
+                          .setReplicationFactor((short) 1)));
       expect(create, version, Errors.NONE, Errors.INVALID_REQUEST);
 
       var grow = new CreatePartitionsRequestData();

@@ -195,7 +195,8 @@ abstract class ConfigScenarios extends Scenarios {
         remote.copy.lag.bytes remote.copy.lag.ms remote.log.copy.disable \
         remote.log.delete.on.disable remote.storage.enable retention.bytes retention.ms \
         segment.bytes segment.index.bytes segment.jitter.ms segment.ms \
-        unclean.leader.election.enable""",
+        unclean.leader.election.enable\
+        """,
         describe(resource).entries().stream()
             .filter(entry -> !entry.isReadOnly())
             .map(ConfigEntry::name)
@@ -255,11 +256,10 @@ abstract class ConfigScenarios extends Scenarios {
             "delete.topic.enable=true",
             "default.replication.factor=1",
             "log.cleanup.policy=delete")
-        .forEach(
-            (name, value) -> {
-              assertEquals(value, config.get(name).value(), name);
-              assertTrue(config.get(name).isDefault(), name);
-            });
+        .forEach((name, value) -> {
+          assertEquals(value, config.get(name).value(), name);
+          assertTrue(config.get(name).isDefault(), name);
+        });
   }
 
   @Test
@@ -319,13 +319,9 @@ abstract class ConfigScenarios extends Scenarios {
             .setResourceType(resource.type().id())
             .setResourceName(topic);
     parse(configs)
-        .forEach(
-            (name, value) ->
-                data.configs()
-                    .add(
-                        new AlterConfigsRequestData.AlterableConfig()
-                            .setName(name)
-                            .setValue(value)));
+        .forEach((name, value) ->
+            data.configs()
+                .add(new AlterConfigsRequestData.AlterableConfig().setName(name).setValue(value)));
     var request = new AlterConfigsRequestData().setValidateOnly(validateOnly);
     request.resources().add(data);
     return wire.<AlterConfigsResponseData>call(request, 2).responses().getFirst().errorCode();

@@ -263,11 +263,8 @@ abstract class ConsumerProtocolScenarios extends Scenarios {
       if (response.assignment() != null) {
         owned =
             response.assignment().topicPartitions().stream()
-                .map(
-                    one ->
-                        new TopicPartitions()
-                            .setTopicId(one.topicId())
-                            .setPartitions(one.partitions()))
+                .map(one ->
+                    new TopicPartitions().setTopicId(one.topicId()).setPartitions(one.partitions()))
                 .toList();
       }
     }

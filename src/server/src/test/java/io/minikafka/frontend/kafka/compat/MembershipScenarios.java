@@ -240,11 +240,10 @@ abstract class MembershipScenarios extends Scenarios {
   private SyncGroupResponseData sync(JoinGroupResponseData member) throws IOException {
     var assignments =
         member.members().stream()
-            .map(
-                m ->
-                    new SyncGroupRequestAssignment()
-                        .setMemberId(m.memberId())
-                        .setAssignment(Batches.bytes(m.memberId())))
+            .map(m ->
+                new SyncGroupRequestAssignment()
+                    .setMemberId(m.memberId())
+                    .setAssignment(Batches.bytes(m.memberId())))
             .toList();
     return wire.call(
         new SyncGroupRequestData()

@@ -97,13 +97,12 @@ class FetchTest {
   private void appendNative(String... values) {
     appendNative(
         Stream.of(values)
-            .map(
-                value ->
-                    new NewRecord(
-                        Optional.empty(),
-                        Optional.of(value.getBytes(UTF_8)),
-                        List.of(),
-                        OptionalLong.empty()))
+            .map(value ->
+                new NewRecord(
+                    Optional.empty(),
+                    Optional.of(value.getBytes(UTF_8)),
+                    List.of(),
+                    OptionalLong.empty()))
             .toList());
   }
 
@@ -144,9 +143,8 @@ class FetchTest {
                   one.key().orElse(null),
                   one.value().orElse(null),
                   headers.stream()
-                      .map(
-                          h ->
-                              new RecordHeader(h.key(), h.value().map(Bytes::toArray).orElse(null)))
+                      .map(h ->
+                          new RecordHeader(h.key(), h.value().map(Bytes::toArray).orElse(null)))
                       .toArray(RecordHeader[]::new)));
         }
         appendNative(batch);

@@ -102,17 +102,11 @@ class LargeRecordsTest {
 
   private static String results(ProduceResponseData response) {
     return response.responses().stream()
-        .map(
-            topic ->
-                topic.partitionResponses().stream()
-                    .map(
-                        one ->
-                            one.index()
-                                + " "
-                                + Errors.forCode(one.errorCode())
-                                + " "
-                                + one.baseOffset())
-                    .toList())
+        .map(topic ->
+            topic.partitionResponses().stream()
+                .map(one ->
+                    one.index() + " " + Errors.forCode(one.errorCode()) + " " + one.baseOffset())
+                .toList())
         .toList()
         .toString();
   }

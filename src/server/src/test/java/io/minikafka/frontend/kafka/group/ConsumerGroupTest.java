@@ -189,13 +189,12 @@ class ConsumerGroupTest {
         Admin admin = broker.admin()) {
       ours.subscribe(List.of("orders"), "shared", RebalanceListener.NONE);
       List<Long> offsets = new ArrayList<>();
-      pollUntil(
-          () -> {
-            ours.poll(Duration.ofMillis(10)).stream()
-                .filter(record -> record.partition() == 0)
-                .forEach(record -> offsets.add(record.offset()));
-            return offsets.size() >= 3;
-          });
+      pollUntil(() -> {
+        ours.poll(Duration.ofMillis(10)).stream()
+            .filter(record -> record.partition() == 0)
+            .forEach(record -> offsets.add(record.offset()));
+        return offsets.size() >= 3;
+      });
       assertEquals(List.of(2L, 3L, 4L), offsets);
       ours.commitSync();
       var described = admin.describeConsumerGroups(List.of("shared")).all().get().get("shared");
@@ -290,9 +289,8 @@ class ConsumerGroupTest {
       Map<String, Assignment> assignments = new HashMap<>();
       super.assign(cluster, subscriptions)
           .groupAssignment()
-          .forEach(
-              (id, plain) ->
-                  assignments.put(id, new Assignment(plain.partitions(), ByteBuffer.allocate(1))));
+          .forEach((id, plain) ->
+              assignments.put(id, new Assignment(plain.partitions(), ByteBuffer.allocate(1))));
       return new GroupAssignment(assignments);
     }
   }

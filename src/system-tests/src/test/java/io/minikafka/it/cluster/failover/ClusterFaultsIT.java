@@ -168,7 +168,8 @@ class ClusterFaultsIT {
           link add second index 900 type veth peer name other
           address add 192.0.2.1/24 dev second
           link set other up
-          link set second up"""
+          link set second up\
+          """
               .formatted(floating));
       Map<String, String> byAdvertised = Map.of(floating, own, "192.0.2.2", "192.0.2.1");
       for (var expected : new TreeMap<>(byAdvertised).entrySet()) {

@@ -190,13 +190,12 @@ class DeposedLeaderIT {
     reads.put(
         "gRPC stream",
         () ->
-            succeeds(
-                () -> {
-                  while (samples.next().getAt().getSeconds() < deposedS) {
-                    // Taken while it still held the lease, or at least before the append.
-                  }
-                  return null;
-                }));
+            succeeds(() -> {
+              while (samples.next().getAt().getSeconds() < deposedS) {
+                // Taken while it still held the lease, or at least before the append.
+              }
+              return null;
+            }));
     afterSending.execute();
 
     Set<String> responses = new TreeSet<>();
