@@ -26,11 +26,15 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <!-- Draws the curves of bench report, in a process of its own (target/report, see below). Provided: with
-         it and java.desktop a broker has nothing to do, and quarkus-app stays without it. What it has for PDF and
-         GIF is not used. -->
+         it and java.desktop a broker has nothing to do, and quarkus-app stays without it. -->
     <dependency>
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>de.erichseifert.vectorgraphics2d</groupId>
+      <artifactId>VectorGraphics2D</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -361,20 +361,12 @@
         <groupId>org.knowm.xchart</groupId>
         <artifactId>xchart</artifactId>
         <version>${xchart.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>com.madgag</groupId>
-            <artifactId>animated-gif-lib</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>de.rototor.pdfbox</groupId>
-            <artifactId>graphics2d</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>org.apache.pdfbox</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
+      </dependency>
+      <!-- XChart needs it for SVG, but declares it optional. -->
+      <dependency>
+        <groupId>de.erichseifert.vectorgraphics2d</groupId>
+        <artifactId>VectorGraphics2D</artifactId>
+        <version>0.13</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

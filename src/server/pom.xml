@@ -126,10 +126,15 @@
       <groupId>com.nimbusds</groupId>
       <artifactId>oauth2-oidc-sdk</artifactId>
     </dependency>
-    <!-- Only for the SBOM: the archive has it in report/. -->
+    <!-- Only for the SBOM: the archive has them in report/. -->
     <dependency>
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>de.erichseifert.vectorgraphics2d</groupId>
+      <artifactId>VectorGraphics2D</artifactId>
       <scope>provided</scope>
     </dependency>
 
