@@ -60,6 +60,7 @@ public record RecordView(ByteBuffer buffer, int at) {
   }
 
   /** Returns the headers in the order they were sent. Invalid UTF-8 in a key becomes U+FFFD. */
+  @SuppressWarnings("MixedMutabilityReturnType") // Most records have none, and allocate nothing.
   public List<Header> headers() {
     if (headersLength() == 0) {
       return List.of();

@@ -147,7 +147,7 @@ public final class ZooKeeperRegistry implements BrokerRegistry {
   @Override
   public Map<String, List<BrokerStatus>> neighborsOfNewCluster() throws IOException {
     if (hasRoot(shardPath)) {
-      return Map.of();
+      return new TreeMap<>();
     }
     try {
       Map<String, List<BrokerStatus>> clusters = new TreeMap<>();

@@ -110,7 +110,7 @@ public final class OfflineLog {
         found.addAll(find(disk, directory.resolve(child)));
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /**

@@ -51,11 +51,11 @@ final class WorldTopics {
       int partitions = Math.min(8, growing.partitions() + 1 + random.nextInt(2));
       growing = new TopicView("a", growing.id(), partitions, false);
       topics.put("a", growing);
-      return Set.of();
+      return new HashSet<>();
     }
     if (b == null) {
       create("b", 1 + random.nextInt(4));
-      return Set.of();
+      return new HashSet<>();
     }
     Set<TopicPartition> gone = new HashSet<>();
     for (int i = 0; i < b.partitions(); i++) {

@@ -123,7 +123,7 @@ final class PreparedFetch {
       ready.memory.commit();
       return new HashMap<>(ready.parts);
     }
-    return Map.of();
+    return new HashMap<>();
   }
 
   /** Frees the records, unless they were taken. */

@@ -45,7 +45,7 @@ public record Finding(
     String counted =
         "%s There are %d more like this.".formatted(last.message, all.size() - MAX_PER_KIND);
     first.add(new Finding(last.severity, last.check, last.resource, counted, last.fix, last.page));
-    return first;
+    return List.copyOf(first);
   }
 
   /**

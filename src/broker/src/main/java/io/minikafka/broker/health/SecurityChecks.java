@@ -50,7 +50,7 @@ record SecurityChecks(Security security, HealthSources sources) {
                   "")
               .see("recover/alerts.md#minikafkaoauthkeysstale"));
     }
-    return found;
+    return List.copyOf(found);
   }
 
   List<Finding> acls() {
@@ -82,7 +82,7 @@ record SecurityChecks(Security security, HealthSources sources) {
               Counted.of(ineffective, "deny ACL") + " can never match.",
               "Run 'minikafka acl list' for the reasons."));
     }
-    return found;
+    return List.copyOf(found);
   }
 
   List<Finding> audit() {

@@ -81,7 +81,7 @@ final class Plan {
       }
     }
     if (left.isEmpty()) {
-      return left;
+      return List.copyOf(left);
     }
     if (!prune.prunes(section)) {
       warn(
@@ -90,7 +90,7 @@ final class Plan {
       return List.of();
     }
     unused.forEach(one -> warn("--prune-exclude '%s' keeps no %s".formatted(one, resource)));
-    return left;
+    return List.copyOf(left);
   }
 
   void validateAndAdd(Step step) throws IOException {

@@ -69,6 +69,6 @@ final class BucketClaimCommand extends ConfirmedCommand {
           "  the bucket lacks %s of this broker, whose records cannot be read"
               .formatted(Counted.of(claim.getMissingSegmentCount(), "remote segment")));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 }

@@ -96,7 +96,7 @@ final class LogMerger {
   Set<Long> finishIfDue(long nowNanos, boolean nextIsDue) throws IOException {
     Roll rolled = roll;
     if (rolled == null || (nowNanos - rolled.mergeAtNanos < 0 && !nextIsDue)) {
-      return Set.of();
+      return new TreeSet<>();
     }
     roll = null;
     List<Long> originals = unmerged();

@@ -67,7 +67,7 @@ record MetadataClient(HttpTransport http, InstantSource clock) {
       }
       return fields;
     } catch (IOException quotesTheKeys) {
-      return Map.of();
+      return new HashMap<>();
     }
   }
 }

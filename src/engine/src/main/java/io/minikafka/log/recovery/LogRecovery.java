@@ -366,7 +366,7 @@ public final class LogRecovery {
       SegmentReport front =
           indexed ? last : recoveryScan.scanFront(last.baseOffset(), cut.position());
       kept.add(front.cutAt(cut.position(), end));
-      return kept;
+      return List.copyOf(kept);
     }
 
     /**

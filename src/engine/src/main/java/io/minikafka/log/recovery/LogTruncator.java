@@ -141,7 +141,7 @@ final class LogTruncator {
     }
     Disk.forceNames(disk, directory);
     Disk.forceNames(disk, directory.resolveSibling("").normalize());
-    return rewritten;
+    return List.copyOf(rewritten);
   }
 
   /**

@@ -127,7 +127,7 @@ public final class PartCheck {
     if (missing.isEmpty()) {
       complete.put(segment, listed.values().stream().mapToLong(PartCheck::hash).sum());
     }
-    return missing;
+    return List.copyOf(missing);
   }
 
   /** Returns the number of requests. */

@@ -8,6 +8,7 @@ import io.minikafka.record.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -143,7 +144,7 @@ public final class SegmentScan {
    */
   public List<DamageRange> problems() {
     if (!done || endUnknown || nextBase == Long.MAX_VALUE || expected >= nextBase) {
-      return bad;
+      return Collections.unmodifiableList(bad);
     }
     DamageRange missing = DamageRange.missingEnd(expected, nextBase, baseOffset, position);
     return Stream.concat(bad.stream(), Stream.of(missing)).toList();

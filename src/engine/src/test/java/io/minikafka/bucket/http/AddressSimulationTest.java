@@ -89,6 +89,6 @@ class AddressSimulationTest {
         all.add(Stream.concat(others.stream(), Stream.of(last)).toList());
       }
     }
-    return all;
+    return List.copyOf(all);
   }
 }

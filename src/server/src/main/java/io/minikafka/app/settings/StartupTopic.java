@@ -45,7 +45,7 @@ public record StartupTopic(
       }
       all.add(topic);
     }
-    return all;
+    return List.copyOf(all);
   }
 
   /** A warning if the existing topic differs from what this item states. */

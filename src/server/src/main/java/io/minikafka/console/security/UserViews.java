@@ -163,7 +163,7 @@ public final class UserViews {
     if (!found.get().getStrict()) {
       rights.add(AclViews.PERMISSIVE);
     }
-    return rights;
+    return List.copyOf(rights);
   }
 
   public static Dialog askPassword(Request request) {

@@ -83,7 +83,7 @@ public final class UnreadVariables {
                         .orElse("; see docs/reference/settings.md")));
       }
     }
-    return warnings;
+    return List.copyOf(warnings);
   }
 
   private static Optional<String> suggestion(String name, Set<String> known) {

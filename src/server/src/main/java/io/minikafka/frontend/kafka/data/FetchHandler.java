@@ -281,7 +281,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
               .setProducerId(abort.producerId())
               .setFirstOffset(abort.offset()));
     }
-    return aborted;
+    return List.copyOf(aborted);
   }
 
   private FetchResponseData.PartitionData partition(Change change) {

@@ -154,7 +154,7 @@ class BucketClusterChaosIT {
       faults.add(repeated.get(i % repeated.size()));
     }
     Collections.shuffle(faults, random);
-    return faults;
+    return List.copyOf(faults);
   }
 
   private void start() throws Exception {
