@@ -41,13 +41,13 @@ class CompressionLibrariesIT {
           Launcher.run("topic", "create", "t", "--admin=127.0.0.1:" + broker.httpPort())
               .exitCode());
       for (String codec : List.of("snappy", "zstd", "lz4", "snappy", "zstd", "lz4")) {
-        Errors expected = codec.equals("zstd") ? Errors.UNSUPPORTED_COMPRESSION_TYPE : Errors.NONE;
+        Errors expected = codec.equals("lz4") ? Errors.NONE : Errors.UNSUPPORTED_COMPRESSION_TYPE;
         assertEquals(expected.code(), produce(wire, codec), codec);
       }
       assertEquals(143, broker.terminate());
       assertLinesMatch(
           List.of(
-              ".*WARN.* snappy-java. Using the slower pure-java .*broken/libsnappyjava.so.*",
+              ".*WARN.* snappy, so its batches are refused: .*broken/libsnappyjava.so.*",
               ".*WARN.* zstd, so its batches are refused: .*broken/libzstd-jni.so.*",
               ".*WARN.* lz4, so slower Java code is used: .*unknown/liblz4-java.so.*"),
           broker.output().lines().filter(line -> line.contains("native library of")).toList());
