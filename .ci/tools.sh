@@ -17,7 +17,7 @@ install_conda() {
 }
 
 install_npm() {
-  npm install --prefix "$tools/npm" --prefer-offline --no-audit --no-fund --loglevel=error "$@"
+  npm install --prefix "$tools/npm" --no-audit --no-fund --loglevel=error "$@"
 }
 
 for registry in debian conda npm; do
