@@ -151,6 +151,7 @@
     <bookkeeper.version>4.17.3</bookkeeper.version>
     <!-- Newer than in BookKeeper, for security fixes. After an upgrade, run the parts of step 3 above. -->
     <zookeeper.version>3.9.7</zookeeper.version>
+    <metrics-core.version>4.2.40</metrics-core.version>
     <msal4j.version>1.26.1</msal4j.version>
     <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
     <!-- What that SDK is built with. The Quarkus BOM has an older one. -->

@@ -19,6 +19,7 @@
     <bookkeeper.version>4.18.2</bookkeeper.version>
     <!-- Newer than in BookKeeper, for security fixes. -->
     <netty.version>4.2.22.Final</netty.version>
+    <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
   <dependencyManagement>
@@ -65,7 +66,7 @@
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
-        <version>2.0.20</version>
+        <version>${slf4j.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -99,7 +100,7 @@
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
-      <version>4.2.40</version>
+      <version>${metrics-core.version}</version>
     </dependency>
     <dependency>
       <groupId>org.xerial.snappy</groupId>
@@ -109,7 +110,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
-      <version>2.0.20</version>
+      <version>${slf4j.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
