@@ -81,7 +81,7 @@ final class Plan {
       }
     }
     if (left.isEmpty()) {
-      return List.copyOf(left);
+      return List.of();
     }
     if (!prune.prunes(section)) {
       warn(

@@ -29,6 +29,7 @@ import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -281,7 +282,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
               .setProducerId(abort.producerId())
               .setFirstOffset(abort.offset()));
     }
-    return List.copyOf(aborted);
+    return Collections.unmodifiableList(aborted);
   }
 
   private FetchResponseData.PartitionData partition(Change change) {
