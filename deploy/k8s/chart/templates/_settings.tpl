@@ -94,7 +94,6 @@ MINIKAFKA_CONSOLE_ALLOWED_HOSTS: {{ quote .Values.external.host }}
 {{- end }}
 
 {{- $bucket := .Values.bucket }}
-{{- /* Data that had a bucket starts without one only if the setting is empty. data-location.yaml guards this release's own bucket. */}}
 MINIKAFKA_BUCKET_URL: {{ include "minikafka.bucketUrl" . | quote }}
 {{- if $bucket.url }}
 {{- include "minikafka.bucketAccess" . }}

@@ -115,6 +115,10 @@
   "MINIKAFKA_TLS_CERT_FILE" "use tls.enabled"
   "QUARKUS_HTTP_PORT" "the Services use port 8080" }}
 {{- $variables := keys .Values.settings }}
+{{- /* Data that had a bucket needs this value to start without one. */}}
+{{- if and (not .Values.bucket.url) (eq (toString (get .Values.settings "MINIKAFKA_BUCKET_URL")) "none") }}
+{{- $variables = without $variables "MINIKAFKA_BUCKET_URL" }}
+{{- end }}
 {{- range .Values.extraEnv }}
 {{- $variables = append $variables .name }}
 {{- end }}

@@ -168,9 +168,9 @@ record ServeArguments(
         wrong.add(name + " is not a known setting");
       }
     }
-    // An unset shell variable must not count as the decision to stop backing up.
+    // An unset shell variable must not start the broker without its backups.
     if ("".equals(flags.get(ServeFlag.BUCKET))) {
-      wrong.add("--bucket is empty; give a URL, or use -Dminikafka.bucket.url= for no bucket");
+      wrong.add("--bucket is empty; give a URL, or none");
     }
     ServeFlag http = ServeFlag.HTTP_PORT;
     portProblem(http.option, flags.get(http)).ifPresent(wrong::add);

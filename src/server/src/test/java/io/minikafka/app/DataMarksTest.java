@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DataMarksTest {
   private static final String[] SECURED = {"security.enabled", "true", "security.super-users", "a"};
   private static final String[] OPEN = {"security.enabled", "false"};
-  private static final String[] NO_BUCKET = {"bucket.url", ""};
+  private static final String[] NO_BUCKET = {"bucket.url", "none"};
   private static final String HAD_SECURITY = "has served with security";
   private static final String HAD_BUCKET = "had a bucket";
 
@@ -111,12 +111,12 @@ class DataMarksTest {
   }
 
   @Test
-  void dataThatHadABucketNeedsAUrlUntilItIsEmptied() throws Exception {
+  void dataThatHadABucketNeedsAUrlUntilItIsDropped() throws Exception {
     owner(dir).close();
 
     String refusal = refusal(dir);
     assertTrue(refusal.contains(HAD_BUCKET), refusal);
-    assertTrue(refusal.contains("--bucket URL") && refusal.endsWith("bucket.url="), refusal);
+    assertTrue(refusal.contains("--bucket URL") && refusal.endsWith("--bucket none"), refusal);
 
     serve(dir, NO_BUCKET);
     serve(dir);

@@ -111,7 +111,7 @@ class ServeArgumentsTest {
   void onlyTheSettingOfTheBucketMayBeEmpty() {
     String error = usageError("--bucket", "");
     assertTrue(error.contains("--bucket is empty"), error);
-    assertTrue(error.contains("-Dminikafka.bucket.url="), error);
+    assertTrue(error.contains("or none"), error);
 
     assertFalse(usageError("-Dminikafka.bucket.url=").contains("bucket"));
     assertFalse(usageError("--bucket", "s3://logs/eu").contains("bucket"));

@@ -81,13 +81,18 @@ class ChartAccessTest {
   }
 
   @Test
-  void theBucketIsExplicitlyEmptyOnlyInAReleaseThatHasRecordedNone() throws Exception {
+  void onlyAReleaseThatHasRecordedNoBucketCanDropOne() throws Exception {
     var withoutBucket = Chart.seeing(Map.of(), dir).render("");
     assertEquals("", settings(withoutBucket).get("MINIKAFKA_BUCKET_URL"));
     assertEquals("", settings(Chart.offline(dir).render("")).get("MINIKAFKA_BUCKET_URL"));
 
+    String none = "settings.MINIKAFKA_BUCKET_URL=none";
+    assertEquals("none", settings(Chart.offline(dir).render(none)).get("MINIKAFKA_BUCKET_URL"));
+    Chart.offline(dir).assertRefuses(none + ",bucket.url=s3://b/p,bucket.region=r", "bucket.url");
+
     var withBucket = Chart.seeing(Map.of(), dir).render("bucket.url=s3://b/p,bucket.region=r");
     Chart.seeing(withBucket, dir).assertRefuses("", "changing the bucket", "--is-upgrade");
+    Chart.seeing(withBucket, dir).assertRefuses(none, "changing the bucket", "--is-upgrade");
   }
 
   private static String external(String choices) {

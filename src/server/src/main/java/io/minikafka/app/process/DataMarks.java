@@ -51,7 +51,7 @@ public final class DataMarks {
   private final Predicate<String> isGiven;
 
   /**
-   * @param isGiven whether the operator has given a setting any value, even an empty one
+   * @param isGiven whether the operator has given a setting a value, even its default
    */
   public DataMarks(BrokerSettings settings, Predicate<String> isGiven) {
     this.isGiven = isGiven;
@@ -68,7 +68,7 @@ public final class DataMarks {
                 DirectorySnapshot.OWNER_KEYS,
                 ClusterMode.BUCKET_URL,
                 settings.bucket().url().isPresent(),
-                "had a bucket, which is not set now: add --bucket URL, or stop backing it up with the empty value -Dminikafka.bucket.url="));
+                "had a bucket, which is not set now: add --bucket URL, or stop backing it up with --bucket none"));
   }
 
   /**

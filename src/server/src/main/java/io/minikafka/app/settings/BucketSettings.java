@@ -12,7 +12,7 @@ public interface BucketSettings {
   /**
    * A bucket, as {@code s3://NAME/PREFIX}, {@code az://CONTAINER/PREFIX} or {@code
    * gs://NAME/PREFIX} ({@code --bucket}). The endpoint and keys come from the provider's variables.
-   * An empty value [removes the bucket](../operate/bucket.md#remove-the-bucket).
+   * {@code none} [removes the bucket](../operate/bucket.md#remove-the-bucket).
    */
   @Shared
   @WithDefault("")

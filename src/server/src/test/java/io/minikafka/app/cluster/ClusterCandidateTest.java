@@ -95,7 +95,7 @@ class ClusterCandidateTest {
 
   @Test
   void whatIsExplicitlyOffEqualsWhatIsNotSet() {
-    assertEquals(shared("node-id=1"), shared("security.enabled=false bucket.url="));
+    assertEquals(shared("node-id=1"), shared("security.enabled=false bucket.url=none"));
     assertEquals(shared("node-id=1"), shared("security.enabled=FALSE"));
   }
 

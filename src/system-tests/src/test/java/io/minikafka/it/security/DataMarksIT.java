@@ -47,7 +47,7 @@ class DataMarksIT {
   }
 
   @Test
-  void anEmptyVariableOrFlagRemovesTheBucket() throws Exception {
+  void noneRemovesTheBucketButAnEmptyValueDoesNot() throws Exception {
     Path data = dir.resolve("data");
     try (var minio = Minio.start(dir.resolve("minio"))) {
       List<String> keys = S3Server.env(minio.environment());
@@ -55,15 +55,24 @@ class DataMarksIT {
       BrokerProcess.startBy(keys, data, bucket).close();
 
       assertRefused("had a bucket", data);
+      assertRefused("had a bucket", data, "-Dminikafka.bucket.url=");
+      for (String empty : List.of("MINIKAFKA_BUCKET_URL=", "MINIKAFKA_BUCKET_URL=\"\"")) {
+        assertRefused("had a bucket", BrokerProcess.launchBy(List.of("env", empty), data));
+      }
+      BrokerProcess.startBy(List.of("env", "MINIKAFKA_BUCKET_URL=none"), data).close();
       BrokerProcess.startBy(List.of("env", "MINIKAFKA_BUCKET_URL="), data).close();
 
       BrokerProcess.startBy(keys, data, bucket).close();
-      BrokerProcess.start(data, "-Dminikafka.bucket.url=").close();
+      BrokerProcess.start(data, "--bucket=none").close();
     }
   }
 
   private static void assertRefused(String cause, Path data, String... flags) throws Exception {
-    try (var broker = BrokerProcess.launch(data, flags)) {
+    assertRefused(cause, BrokerProcess.launch(data, flags));
+  }
+
+  private static void assertRefused(String cause, BrokerProcess broker) throws Exception {
+    try (broker) {
       assertEquals(1, broker.exitCode(), broker.output());
       assertTrue(broker.output().lines().toList().getLast().contains(cause), broker.output());
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DataMarksUpgradeIT {
   private static final String SECURED = "-Dminikafka.security.enabled=true";
   private static final String OPEN = "-Dminikafka.security.enabled=false";
-  private static final String NO_BUCKET = "-Dminikafka.bucket.url=";
+  private static final String NO_BUCKET = "--bucket=none";
 
   @TempDir Path root;
 

@@ -64,6 +64,9 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
     if (other != null && (found == null || other.getSourceOrdinal() > found.getSourceOrdinal())) {
       found = other.withName(name);
     }
+    if (name.equals(ClusterMode.BUCKET_URL) && found != null) {
+      found = bucketUrl(found);
+    }
     if (name.equals(DATA_DIR) && found != null && isDefault(found)) {
       ConfigValue image = context.proceed(IMAGE_DATA_DIR);
       found = image == null ? found : found.withValue(image.getValue());
@@ -95,6 +98,18 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
                 && ClusterMode.isBucket(text(getValue(context, ClusterMode.PEERS)))
             ? ClusterMode.sessionTimeoutOnBucket(value)
             : value);
+  }
+
+  /**
+   * Only "none" counts as the decision to stop backing up. An empty value counts as the default,
+   * because it is also what an unset variable becomes in a shell or a Compose file.
+   */
+  private static ConfigValue bucketUrl(ConfigValue given) {
+    String url = normalize(ClusterMode.BUCKET_URL, text(given));
+    if (url.isBlank()) {
+      return given.from().withValue("").withConfigSourceOrdinal(Integer.MIN_VALUE).build();
+    }
+    return url.equalsIgnoreCase("none") ? given.withValue("") : given;
   }
 
   /** The defaults of the advertised host and the HTTP host. */

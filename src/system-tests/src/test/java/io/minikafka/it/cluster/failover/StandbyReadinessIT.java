@@ -133,7 +133,7 @@ class StandbyReadinessIT {
   @Test
   void aStandbyDropsTheBucketOnlyOnRequestAndWithoutRemoteSegments() throws Exception {
     String bucket = "--bucket=" + S3Server.url("readiness");
-    String noBucket = "-Dminikafka.bucket.url=";
+    String noBucket = "--bucket=none";
     Broker broker = broker();
     Operator operator = new Operator(broker.adminAddress());
     try (var minio = Minio.start(root.resolve("minio"))) {
