@@ -42,12 +42,7 @@ class ClientApiTest {
       Pattern.compile("io\\.minikafka(\\.[a-z]+)*\\.[A-Z][\\w$]*");
 
   /** Each has an upgrade step in the changelog. Empty this after a release. */
-  private static final String INTENDED_BREAKS =
-      """
-      io.minikafka.client.ClientSettings: CONSTRUCTOR_REMOVED ClientSettings/8
-      io.minikafka.client.ProducerSettings: CONSTRUCTOR_REMOVED ProducerSettings/11
-      io.minikafka.client.UnsupportedByServerException: CLASS_REMOVED
-      """;
+  private static final String INTENDED_BREAKS = "";
 
   @TempDir Path dir;
 

@@ -22,13 +22,7 @@ class ProtoBreakingTest {
   private static final Path TOPICS = Path.of("minikafka/admin/v1/topic_service.proto");
 
   /** Each has an upgrade step in the changelog. Empty this after a release. */
-  private static final String INTENDED_BREAKS =
-      """
-      Previously present field "1" with name "accept_groups" on message "AclServiceListRequest" was deleted.
-      Previously present message "BucketServiceResumeRetentionRequest" was deleted from file.
-      Previously present message "BucketServiceResumeRetentionResponse" was deleted from file.
-      Previously present RPC "ResumeRetention" on service "BucketService" was deleted.
-      """;
+  private static final String INTENDED_BREAKS = "";
 
   @TempDir Path temp;
 

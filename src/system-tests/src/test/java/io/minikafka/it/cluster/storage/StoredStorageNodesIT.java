@@ -39,7 +39,9 @@ class StoredStorageNodesIT {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"})
+      strings = {
+        "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"
+      })
   void serveEveryRecordAndBecomeHealthy(String release) throws Exception {
     String fixture = "src/test-data/storage-node-formats/%s.tar.gz".formatted(release);
     assertEquals(0, new ProcessBuilder("tar", "-xzf", fixture, "-C", "" + root).start().waitFor());
