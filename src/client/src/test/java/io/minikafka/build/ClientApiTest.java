@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Extended;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The client API stays source and binary compatible with the last release. It consists of {@code
  * io.minikafka.client} and the types that this package exposes.
  */
+@Extended
 class ClientApiTest {
   private static final Path CLASSES = Path.of("src/client/target/classes");
   private static final Path API_TYPES = Path.of("src/test-data/client-types.txt");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.TopicPartition;
+import io.minikafka.suite.Racing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * nobody reads what is not its own, nothing is left out, and no commit goes back.
  */
 @Timeout(120)
+@Racing
 class GroupStressTest {
   private static final int PARTITIONS = 6;
   private static final int MEMBERS = 3;

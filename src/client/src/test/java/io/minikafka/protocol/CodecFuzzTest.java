@@ -7,6 +7,7 @@ import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.protocol.FrameExamples.Example;
+import io.minikafka.suite.Extended;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * <p>What comes out is a value or a MalformedException, and the memory it took is in proportion to
  * the bytes that came in, whatever they claim.
  */
+@Extended
 class CodecFuzzTest {
   /**
    * An empty string of four bytes costs a view of the frame, a reference, and the list's growth.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.codec.Bytes;
+import io.minikafka.suite.Extended;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * <p>Nothing throws, and what is accepted can be read back whole: as many records as it says, and
  * the same in version 0's eyes.
  */
+@Extended
 class BatchFuzzTest {
   @Test
   void corruptBatchesOfVersion1AreRefusedOrReadable() {

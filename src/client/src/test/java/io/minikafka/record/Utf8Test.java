@@ -2,6 +2,7 @@ package io.minikafka.record;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.suite.Extended;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Text is what the decoder of the JDK takes for text. */
+@Extended
 class Utf8Test {
   @Test
   void everySequenceOfUpToTwoBytes() {

@@ -17,6 +17,7 @@ import io.minikafka.membership.SharedSettings;
 import io.minikafka.membership.StoredSettings;
 import io.minikafka.membership.TestBrokers;
 import io.minikafka.membership.node.Certificates.Use;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What brokers register and store, on a ZooKeeper server in this JVM. */
+@Extended
 class BrokerRegistryTest {
   private static final int SESSION_MS = 60_000;
   private static final BrokerStatus NEWER =

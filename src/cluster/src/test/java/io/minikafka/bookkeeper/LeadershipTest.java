@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.it.cluster.Node;
+import io.minikafka.suite.Extended;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers on a ZooKeeper server in this JVM. Sessions expire only when a test says so. */
+@Extended
 class LeadershipTest {
   private static final int SESSION_MS = 60_000;
 

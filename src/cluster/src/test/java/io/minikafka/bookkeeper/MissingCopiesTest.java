@@ -3,6 +3,7 @@ package io.minikafka.bookkeeper;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.membership.LedgerTotal;
+import io.minikafka.suite.Extended;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,6 +12,7 @@ import org.apache.bookkeeper.client.LedgerMetadataBuilder;
 import org.apache.bookkeeper.net.BookieId;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class MissingCopiesTest {
   private final MissingCopies copies = new MissingCopies(Set.of("x", "y"));
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bookkeeper.peer.FreeSpacePlacement;
 import io.minikafka.cluster.ledger.Ledgers.Space;
+import io.minikafka.suite.Extended;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.apache.bookkeeper.stats.NullStatsLogger;
 import org.junit.jupiter.api.Test;
 
 /** Nodes are named by letters, and a volume of 1,000 bytes has a limit of 850. */
+@Extended
 class SpaceRuleTest {
   private final Map<BookieId, BookieInfo> writable = new HashMap<>();
   private final Set<BookieId> lost = new HashSet<>();

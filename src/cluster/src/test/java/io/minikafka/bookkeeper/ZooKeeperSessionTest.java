@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.minikafka.FreePorts;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.it.cluster.Node;
+import io.minikafka.suite.Extended;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Extended
 class ZooKeeperSessionTest {
   private static final int SESSION_MS = 1_000;
 

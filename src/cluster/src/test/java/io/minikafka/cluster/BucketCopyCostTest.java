@@ -15,6 +15,7 @@ import io.minikafka.cluster.bucket.SimBucket;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.sim.PowerOff;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Light traffic beside large active segments, on a bucket. Sizes are a 25th of 10 KB/s and 150 MB.
  */
+@Extended
 class BucketCopyCostTest {
   private static final int PARTITIONS = 30;
   private static final int ACTIVE_BYTES = 6_000_000;

@@ -9,6 +9,7 @@ import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.NonWritableChannelException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random calls, valid or not, have the same results on the local disk and on a replicated one. A
  * standby, and a new broker that starts from any snapshot, end up with the same files.
  */
+@Extended
 class DiskModelTest {
   private static final List<String> DIRECTORIES = List.of("", "a/", "a/", "a/", "a/ü/", "b/");
   private static final List<String> NAMES =

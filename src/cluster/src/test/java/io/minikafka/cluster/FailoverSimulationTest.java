@@ -22,6 +22,7 @@ import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.sim.PowerOff;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * deleting a ledger that is still needed fails it.
  */
 @Scaled
+@Extended
 class FailoverSimulationTest {
   private static final int SMALL_WRITES = 300;
 

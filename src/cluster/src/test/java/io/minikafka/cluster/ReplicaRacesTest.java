@@ -10,6 +10,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.FileSlice;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.suite.Racing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Writers, confirmations, snapshots, eviction and a standby, each on real threads. */
 @Timeout(120)
+@Racing
 class ReplicaRacesTest {
   private static final int WRITERS = 3;
   private static final int SNAPSHOTS = Integer.getInteger("snapshots", 30);

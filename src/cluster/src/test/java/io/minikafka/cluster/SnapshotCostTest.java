@@ -16,6 +16,7 @@ import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.sim.PowerOff;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What snapshots write, and what they leave to replay. Sizes are about 1/256 of the defaults. */
+@Extended
 class SnapshotCostTest {
   private static final int SNAPSHOT_BYTES = 4 << 20;
   private static final int PARTITIONS = 50;

@@ -16,6 +16,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.sim.ModelLog.End;
 import io.minikafka.sim.Script.Step;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** The lives of {@link SimulationTest} with constant offloading, and its negative controls. */
 @Scaled
+@Extended
 class BucketSimulationTest {
   private static final int STEPS = 400;
 

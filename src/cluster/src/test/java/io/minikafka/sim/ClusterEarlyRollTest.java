@@ -7,10 +7,12 @@ import io.minikafka.cluster.ReplicaSettings;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** A cluster with a bucket keeps its active segments small while they can be offloaded. */
+@Extended
 class ClusterEarlyRollTest {
   private static final int RECORDS_OF_9_MIB = (9 << 20) / StoreBench.RECORD_BYTES;
 

@@ -30,6 +30,7 @@ import io.minikafka.partition.StorageExhaustedException;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
+import io.minikafka.suite.Extended;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the log does differently on a replicated disk, and backups to and from one. */
+@Extended
 class ClusterLogTest {
   private static final Path DATA = Path.of("/data");
 

@@ -12,6 +12,7 @@ import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.ListedSegments;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a new leader reads for its first recovery point. */
+@Extended
 class ClusterPointCostTest {
   private static final long MINUTE = 60_000;
 

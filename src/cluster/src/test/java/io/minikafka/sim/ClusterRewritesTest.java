@@ -13,6 +13,7 @@ import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** How often a cluster rewrites the files that describe all partitions. */
+@Extended
 class ClusterRewritesTest {
   private static final Path DATA = Path.of("/data");
   private static final int PARTITIONS = 200;

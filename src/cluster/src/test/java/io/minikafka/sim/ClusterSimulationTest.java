@@ -13,6 +13,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.sim.ModelLog.End;
 import io.minikafka.sim.Script.Step;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The log's simulation with a failover in place of every restart. After {@link End#KILL} the model
  * demands every record that was acknowledged or visible, whatever the flush policy.
  */
+@Extended
 class ClusterSimulationTest {
   private static final long SEED = 7;
 

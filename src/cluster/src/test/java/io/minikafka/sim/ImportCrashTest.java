@@ -15,6 +15,7 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordReader;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * runs in half of the seeds. The log must always be a prefix of the source, without corruption.
  */
 @Scaled
+@Extended
 class ImportCrashTest {
   @Test
   void everyCrashLeavesAPrefixWithAllThatWasAcknowledged() {

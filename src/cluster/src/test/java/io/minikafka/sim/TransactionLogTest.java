@@ -21,6 +21,7 @@ import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions in one partition, on a simulated disk. */
+@Extended
 class TransactionLogTest {
   private static final short EPOCH = 0;
   private final Map<Long, Integer> sequences = new HashMap<>();

@@ -13,6 +13,7 @@ import io.minikafka.group.result.GroupResult;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * and the offsets log is rolled and compacted. {@code -Dseed=n} replays one round, {@code
  * -Dseeds=n} plays so many.
  */
+@Extended
 class CoordinatorCrashTest {
   private static final int SEEDS = 60;
   private static final int LIVES = 6;

@@ -10,6 +10,7 @@ import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.sim.SimClock;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import io.minikafka.topic.SettingChange;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A million commits through the mailbox, and what is left of them; prints what it took. */
 @Scaled
+@Extended
 class MillionCommitsTest {
   /** The short form divides the commits, the segment size and the limit alike. */
   private static final int DIVISOR = Scale.of(10, 1);

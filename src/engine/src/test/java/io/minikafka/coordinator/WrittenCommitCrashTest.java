@@ -11,6 +11,7 @@ import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.Fixtures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Cuts the power while a member with {@code commit.durability=written} advances and rewinds. */
+@Extended
 class WrittenCommitCrashTest {
   private static final long NO_COMMIT = Long.MAX_VALUE;
 

@@ -13,6 +13,7 @@ import io.minikafka.group.classic.ClassicResponse.Synced;
 import io.minikafka.group.classic.ClassicState;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.CoordinatorError;
+import io.minikafka.suite.Extended;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Random client crashes, broker restarts, resets and changes of kind, followed by a quiet period.
  */
+@Extended
 class ClassicSimulationTest {
   private static final int STEPS = 600;
 

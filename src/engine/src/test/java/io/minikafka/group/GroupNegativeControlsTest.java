@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.minikafka.suite.Extended;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
  * The simulation must find what is broken on purpose: each of these runs it with one fault and
  * passes only if a seed fails, for the right reason. What the failure says is printed.
  */
+@Extended
 class GroupNegativeControlsTest {
   private static final int SEEDS = 2000;
 

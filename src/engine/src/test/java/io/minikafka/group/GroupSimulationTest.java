@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * widens, {@code -Dsteps=1000} makes each longer.
  */
 @Scaled
+@Extended
 class GroupSimulationTest {
   private static final int USUAL_SEEDS = Scale.of(500, 50_000);
   private static final int USUAL_STEPS = 250;

@@ -20,6 +20,7 @@ import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;
 import io.minikafka.group.share.Worker;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * Workers, crashes, stalls and retention in a random order, against a model of each single record.
  */
 @Scaled
+@Extended
 class ShareSimulationTest {
   private static final int SEEDS = Integer.getInteger("seeds", Scale.of(8, 200));
   private static final int BACKOFF_MS = 100;

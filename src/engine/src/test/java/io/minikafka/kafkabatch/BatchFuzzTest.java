@@ -9,6 +9,7 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays its seeds in every build; fuzzes when JAZZER_FUZZ=1 is set. */
+@Extended
 class BatchFuzzTest {
   static Stream<byte[]> seeds() {
     SimpleRecord plain = new SimpleRecord(5, new byte[] {1}, new byte[40]);

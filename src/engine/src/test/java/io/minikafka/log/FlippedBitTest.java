@@ -10,6 +10,7 @@ import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One bit of a log that is being served turns over. Whoever then reads all of it, as a client does,
  * gets each record as it was written or is told that it is damaged.
  */
+@Extended
 class FlippedBitTest {
   private static final int SEEDS = 150;
 

@@ -14,6 +14,7 @@ import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.record.RecordReader;
+import io.minikafka.suite.Racing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real threads: one appender, forcers, a worker with retention, and readers, all at once. */
+@Racing
 class LogRacesTest {
   private static final int BATCHES = 3000;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * -Dseed=n} repeats one round.
  */
 @Scaled
+@Extended
 class InterleavingsTest {
   private static final int STEPS = 120;
 

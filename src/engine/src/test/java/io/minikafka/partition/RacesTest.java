@@ -8,6 +8,7 @@ import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Racing;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * Real threads against one partition: producers, a worker, a forcer, and somebody who changes
  * settings or closes. What must hold does not depend on who is first.
  */
+@Racing
 class RacesTest {
   private static final int PRODUCERS = 4;
   private static final int BATCHES = 60;

@@ -9,6 +9,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.sim.ModelLog.End;
 import io.minikafka.sim.Script.Step;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A compacted log, ended before each of its disk operations in turn; and that this finds faults.
  */
 @Scaled
+@Extended
 class CompactionCrashTest {
   /** What the disk forgets is chance; so many are tried at each point. */
   private static final int POWER_LOSSES = 3;

@@ -16,6 +16,7 @@ import io.minikafka.log.WatchedDisk;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rounds that create new partitions' files: their cost, and each event at each step. */
 @Scaled
+@Extended
 class FirstWritesTest {
   /** The changes of a round with two topics: 8 for directories, 6 files and 8 fsyncs. */
   private static final int ROUND_STEPS = 22;

@@ -9,6 +9,7 @@ import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * runs. Every record must take exactly one offset, in order.
  */
 @Scaled
+@Extended
 class IdempotenceCrashTest {
   @Test
   void retriesAreWrittenExactlyOnceAndInOrder() {

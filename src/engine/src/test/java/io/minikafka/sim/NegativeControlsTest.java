@@ -7,6 +7,7 @@ import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.ForwardingDisk;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.sim.SimDisk.Lie;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * The simulation must find what is broken on purpose: each of these runs it over a stack with one
  * fault and passes only if a seed fails, for the right reason. What the failure says is printed.
  */
+@Extended
 class NegativeControlsTest {
   private static final int STEPS = 400;
   private static final int SEEDS = 300;

@@ -9,6 +9,7 @@ import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.sim.SimDisk.Lie;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** The simulated disk forgets all that a disk may forget, and nothing else. */
+@Extended
 class SimDiskTest {
   private static final Path DIRECTORY = Path.of("/d");
   private static final Path FILE = DIRECTORY.resolve("f");

@@ -1,5 +1,6 @@
 package io.minikafka.sim;
 
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import org.junit.jupiter.api.Test;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
  * -Dseeds=1000} widens, {@code -Dsteps=5000} makes each longer.
  */
 @Scaled
+@Extended
 class SimulationTest {
   private static final int STEPS = 400;
 

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreOfflineException;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** The seam holds for a store whose durability takes its time and whose owner can be fenced. */
+@Extended
 class SlowFencedStoreContractTest extends PartitionStoreContract {
   private static final long DELAY_NANOS = 7_000_000;
 

@@ -6,6 +6,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.TransactionIndex;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.TransactionWorld.Coverage;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.lang.reflect.InvocationTargetException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link TransactionWorld}. Each negative control removes one safeguard. */
 @Scaled
+@Extended
 class TransactionSimulationTest {
   @Test
   void aCoordinatorWhoseLoadThrowsWaitsBeforeItRetries() {

@@ -10,6 +10,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * topic nothing is left.
  */
 @Scaled
+@Extended
 class TopicsCrashTest {
   private static final int SEEDS = Scale.of(1, 20);
   private static final long FIRST_SEED = Long.getLong("seed", 1);

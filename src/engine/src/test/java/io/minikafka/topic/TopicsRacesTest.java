@@ -8,6 +8,7 @@ import io.minikafka.partition.Durability;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Racing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Threads that create, change and delete while others look up and append. */
 @Timeout(120)
+@Racing
 class TopicsRacesTest {
   private static final int CHANGERS = 3;
   private static final int CHANGES = 300;

@@ -10,6 +10,7 @@ import io.minikafka.disk.AtomicFile;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** No ID gets a second meaning, and only a restore loses an acknowledged schema. */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Extended
 class RegistrySimulationTest {
   private static final String SECOND_MEANING = "has a second meaning";
 

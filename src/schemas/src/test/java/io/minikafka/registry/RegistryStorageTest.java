@@ -17,6 +17,7 @@ import io.minikafka.record.CheckedBatch;
 import io.minikafka.registry.BuiltInRegistry.Presence;
 import io.minikafka.result.Result;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.Fixtures;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Extended
 class RegistryStorageTest {
   private final SimRegistry sim = new SimRegistry(new SimDisk(1));
 

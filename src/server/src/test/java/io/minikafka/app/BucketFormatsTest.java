@@ -14,6 +14,7 @@ import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * regenerate a released one.
  */
 @Timeout(120)
+@Extended
 class BucketFormatsTest {
   private static final Path FIXTURES = Path.of("src/test-data/formats");
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

@@ -7,6 +7,7 @@ import io.minikafka.audit.AuditEvent;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.kafkabatch.ImportRange;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The events of changes that tools make with the requests of ordinary clients. */
 @Timeout(60)
+@Extended
 class ClientRequestsAuditTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 

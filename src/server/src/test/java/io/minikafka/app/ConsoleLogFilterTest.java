@@ -3,11 +3,13 @@ package io.minikafka.app;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Extended;
 import io.vertx.core.VertxException;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class ConsoleLogFilterTest {
   private static LogRecord line(Throwable thrown) {
     LogRecord line = new LogRecord(Level.SEVERE, "HTTP Request to / failed");

@@ -15,6 +15,7 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A start without the security or the bucket that its data has had. */
 @Timeout(120)
+@Extended
 class DataMarksTest {
   private static final String[] SECURED = {"security.enabled", "true", "security.super-users", "a"};
   private static final String[] OPEN = {"security.enabled", "false"};

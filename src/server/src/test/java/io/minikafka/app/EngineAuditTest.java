@@ -38,6 +38,7 @@ import io.minikafka.security.Operation;
 import io.minikafka.security.ResourceType;
 import io.minikafka.security.TestAcls;
 import io.minikafka.serde.ClientHash;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
@@ -79,6 +80,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The audit trail of a whole engine: its topic, its failures, and the changes that need a bucket.
  */
 @Timeout(120)
+@Extended
 class EngineAuditTest {
   private static final Caller ALICE = new Caller(1, "alice", "", "10.0.0.1");
   private static final TopicPartition CHANGES = new TopicPartition(AUDIT, 0);

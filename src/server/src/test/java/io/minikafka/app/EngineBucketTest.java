@@ -20,6 +20,7 @@ import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How an engine starts, stops and reports with a bucket. Only the first round is ever due. */
 @Timeout(120)
+@Extended
 class EngineBucketTest {
   @TempDir Path dir;
 

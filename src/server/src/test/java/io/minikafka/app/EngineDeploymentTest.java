@@ -25,6 +25,7 @@ import io.minikafka.log.recoverypoint.restore.OwnerRunningException;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which single broker may start on which prefix. */
 @Timeout(120)
+@Extended
 class EngineDeploymentTest {
   private static final String PROD = "deployment.name=prod";
   private static final String UNNAMED = "deployment.name=";

@@ -27,6 +27,7 @@ import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,6 +71,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole engines with their threads and Kafka clients, on ledgers in memory. */
 @Timeout(120)
+@Extended
 class EngineFailoverTest {
   private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);

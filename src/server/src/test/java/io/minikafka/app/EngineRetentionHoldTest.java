@@ -9,6 +9,7 @@ import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
 import io.minikafka.directory.HeldDeletions;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.SettingChange;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Extended
 class EngineRetentionHoldTest {
   private static final String[] OFTEN = {"storage.retention-check-interval-ms", "50"};
 

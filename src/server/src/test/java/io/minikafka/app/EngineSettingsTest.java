@@ -8,10 +8,12 @@ import io.minikafka.app.cluster.ClusterSetup;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.process.MemoryBudget.Share;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Extended
 class EngineSettingsTest {
   @Test
   void theAdvertisedPortDefaultsToTheDataPort() {

@@ -24,6 +24,7 @@ import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.net.BufferLeaks;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(BufferLeaks.class)
 @Timeout(60)
+@Extended
 class EngineTest {
   /** The partition the broker has beside those of topics. */
   private static final int OFFSETS_LOG = 1;

@@ -15,6 +15,7 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Raises the directories that earlier releases wrote, under crashes and on a full disk. */
 @Timeout(240)
+@Extended
 class FixtureRaiseTest {
   private static final Path DATA = Path.of("/data");
 

@@ -9,6 +9,7 @@ import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Extended
 class GroupDefaultsTest {
   private static GroupConfig of(String text) {
     return GroupDefaults.of(TestSettings.of(Path.of("unused"), "group.defaults", text));

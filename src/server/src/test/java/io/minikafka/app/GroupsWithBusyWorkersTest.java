@@ -13,6 +13,7 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Extended
 class GroupsWithBusyWorkersTest {
   private static final TopicPartition READ = new TopicPartition("read", 0);
 

@@ -23,6 +23,7 @@ import io.minikafka.protocol.Frames;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.security.TestStore;
+import io.minikafka.suite.Extended;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,6 +81,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own clients against an engine with several listeners. */
 @Timeout(120)
+@Extended
 class ListenersTest {
   private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
   private static final String PLAIN_MODULE =

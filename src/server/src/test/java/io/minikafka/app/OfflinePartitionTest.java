@@ -29,6 +29,7 @@ import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.serde.ClientHash;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every API reports the storage failure of an offline partition. Each partition has 3 records. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Extended
 class OfflinePartitionTest {
   private static final int HEALTHY = 0;
   private static final int UNREADABLE = 1;

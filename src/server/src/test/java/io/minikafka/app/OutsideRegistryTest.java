@@ -11,6 +11,7 @@ import io.minikafka.app.process.StartRefused;
 import io.minikafka.registry.client.RegistryClient;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.security.TestIssuer;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Extended
 class OutsideRegistryTest {
   @TempDir Path dir;
 

@@ -11,6 +11,7 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.it.bucket.ReplacementLoad;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore keeps the clients' sessions only if no acknowledged write can be missing. */
 @Timeout(180)
+@Extended
 class PlannedReplacementTest {
   @TempDir Path dir;
 

@@ -18,6 +18,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Quotas;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The broker refuses a change whose preview is outdated, but not because records came or went. */
 @NullMarked
+@Extended
 class PreconditionsTest {
   @TempDir Path directory;
   private EmbeddedBroker broker;

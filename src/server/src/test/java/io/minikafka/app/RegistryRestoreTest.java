@@ -17,6 +17,7 @@ import io.minikafka.registry.Scope;
 import io.minikafka.registry.StoredSchema;
 import io.minikafka.registry.SubjectAccess;
 import io.minikafka.registry.format.SchemaType;
+import io.minikafka.suite.Extended;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Schemas and their IDs across real archives and recovery points. */
 @Timeout(120)
+@Extended
 class RegistryRestoreTest {
   @TempDir Path dir;
   private final Map<Integer, Schema> assigned = new HashMap<>();

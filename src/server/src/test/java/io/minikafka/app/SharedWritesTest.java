@@ -18,6 +18,7 @@ import io.minikafka.cluster.ledger.StorageProfile;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.TopicPrecondition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** On storage that limits its writes, a request for many items takes only a few of them. */
 @Timeout(120)
+@Extended
 class SharedWritesTest {
   private static final int ITEMS = 100;
 

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.app.listener.HttpAddress;
 import io.minikafka.broker.BrokerFacts.Recovery;
 import io.minikafka.coordinator.Status;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class StartLineTest {
   @Test
   void anOrdinaryStartListsPortsDirectoryAndRecoveryFigures() {

@@ -2,9 +2,11 @@ package io.minikafka.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class StopLineTest {
   @Test
   void reportsWhetherTheShutdownWasClean() {

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.monitoring.PartitionMeters;
 import io.minikafka.monitoring.StillTopics;
+import io.minikafka.suite.Extended;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class TopicEventsTest {
   /** Commits wait while the coordinator reads all topics, which it does once per notification. */
   @Test

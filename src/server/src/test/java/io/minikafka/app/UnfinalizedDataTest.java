@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.broker.UpgradeAdministration;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Data of the first format, which a start raises to format 6 and no further. */
 @Timeout(120)
+@Extended
 class UnfinalizedDataTest {
   private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A power loss that kept the deletion but not the commit would reset the group to the log end. */
 @Timeout(120)
+@Extended
 class WrittenCommitDeletionTest {
   private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
 

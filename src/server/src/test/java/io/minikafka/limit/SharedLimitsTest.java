@@ -20,6 +20,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(300)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs further loopback addresses")
+@Extended
 class SharedLimitsTest {
   private static final List<String> SMALL_GROUP_MEMORY = List.of("group.max-bytes", "500000");
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Extended;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** What docs/reference/command-line.md promises of every command, whatever it does. */
+@Extended
 class CommandLineContractTest {
   /** Nobody listens there. */
   private static final String NOWHERE = "127.0.0.1:1";
@@ -115,7 +117,7 @@ class CommandLineContractTest {
           "connections close 1");
 
   /** Words on the command line that are wrong, whatever the broker says. */
-  private static final List<String> WRONG_LINES =
+  static final List<String> WRONG_LINES =
       List.of(
           "",
           "topic",

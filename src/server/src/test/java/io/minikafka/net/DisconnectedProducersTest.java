@@ -16,6 +16,7 @@ import io.minikafka.net.memory.RequestHeap;
 import io.minikafka.net.socket.Resets;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestCertificate;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @ExtendWith(BufferLeaks.class)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only epoll reports the end of a paused socket")
+@Extended
 class DisconnectedProducersTest {
   private static final String[] SETTINGS = {
     "net.max-frame-bytes", "1048576",

@@ -9,6 +9,7 @@ import io.minikafka.net.GroupWire.List1;
 import io.minikafka.net.GroupWire.Owned;
 import io.minikafka.net.WireClient.Answer;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Slow;
 import java.util.List;
 import java.util.UUID;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Nonsense about groups: an error that names what is wrong, and a neighbour that notices nothing.
  */
+@Extended
 class GroupBadInputTest extends GroupPortHarness {
   private static final String LONG = "x".repeat(201);
 

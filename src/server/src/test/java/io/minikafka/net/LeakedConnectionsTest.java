@@ -2,6 +2,7 @@ package io.minikafka.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * begin to leak 50 a second.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs further loopback addresses")
+@Extended
 class LeakedConnectionsTest extends DataPortHarness {
   private static final int LIMIT = 598;
   private static final int LEAKS_PER_S = 50;

@@ -10,6 +10,7 @@ import io.minikafka.net.SenderSimulation.Container;
 import io.minikafka.net.SenderSimulation.Ending;
 import io.minikafka.net.SenderSimulation.Sender;
 import io.minikafka.net.memory.RequestHeap;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The properties of admission and closing. All times are simulated. */
 @Scaled
+@Extended
 class SenderSimulationTest {
   private static final int MIN_RATE = 16 << 10;
   private static final int MAX_RATE = 10_000_000;

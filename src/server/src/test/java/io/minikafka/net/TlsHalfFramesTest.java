@@ -1,5 +1,8 @@
 package io.minikafka.net;
 
+import io.minikafka.suite.Extended;
+
+@Extended
 class TlsHalfFramesTest extends HalfFramesTest {
   @Override
   boolean usesTls() {

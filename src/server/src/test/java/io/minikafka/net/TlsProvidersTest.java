@@ -11,6 +11,7 @@ import io.minikafka.app.tls.TestEngines;
 import io.minikafka.app.tls.TlsFiles;
 import io.minikafka.protocol.StorePasswords;
 import io.minikafka.security.TestCertificate;
+import io.minikafka.suite.Extended;
 import io.netty.handler.ssl.OpenSslEngine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data port with the broker's own engines. An EC key gets BoringSSL, an EdDSA key the JDK. */
 @Timeout(120)
+@Extended
 class TlsProvidersTest extends DataPortHarness {
   private static final String EDDSA = "ed25519";
   private static final String P521 = "ec -pkeyopt ec_paramgen_curve:P-521";

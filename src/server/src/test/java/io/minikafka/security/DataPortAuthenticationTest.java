@@ -29,6 +29,7 @@ import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Calls;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Hello;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -73,6 +74,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Extended
 class DataPortAuthenticationTest {
   private static final String PASSWORD = "pä ss,=:密";
 

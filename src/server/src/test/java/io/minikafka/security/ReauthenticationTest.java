@@ -12,6 +12,7 @@ import io.minikafka.protocol.Call;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Frames;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The native protocol can renew a token while other requests of the connection wait. */
 @Timeout(60)
+@Extended
 class ReauthenticationTest {
   @Test
   void aWaitingFetchFollowsTheGroupsOfTheNewToken(@TempDir Path dir) throws Exception {

@@ -15,6 +15,7 @@ import io.minikafka.registry.RegistryException;
 import io.minikafka.registry.Scope;
 import io.minikafka.registry.SubjectAccess;
 import io.minikafka.registry.rest.RestApi;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A line of a script is the expected HTTP status, a user, a request and the name of its body. */
+@Extended
 class SubjectAclsTest {
   private static final String MONEY = "common/money.proto";
   private static final Map<String, String> BODIES =

@@ -11,6 +11,7 @@ import io.minikafka.client.Consumer;
 import io.minikafka.client.ResetPolicy;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Interop;
 import io.minikafka.suite.Slow;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers that run through each event that loses records. */
+@Extended
 class ConsumersAfterLossTest extends LossRig {
   static Stream<Arguments> table() {
     return Stream.of(Event.values())

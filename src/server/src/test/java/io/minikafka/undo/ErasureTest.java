@@ -13,6 +13,7 @@ import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.caller.Caller;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.partition.admin.PointSummary;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Erasure removes every copy of deleted records, and never the last copy of live ones. */
+@Extended
 class ErasureTest extends UndoRig {
   @BeforeEach
   void shortenTheDelays() throws Exception {

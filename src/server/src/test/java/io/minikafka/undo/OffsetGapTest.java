@@ -30,6 +30,7 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.segment.GapEntry;
 import io.minikafka.record.BatchMarker;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Slow;
 import io.minikafka.text.LossAdvice;
 import io.minikafka.topic.Topic;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where a log continues after a loss, and what is valid until it does. */
+@Extended
 class OffsetGapTest extends LossRig {
   private static final long RESUME = 1_000_003;
 

@@ -10,6 +10,7 @@ import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Slow;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.TopicPrecondition;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Extended
 class RestoreFailuresTest extends UndoRig {
   @Test
   void aDeletionDuringAnOutageWarnsAndItsRestoreNamesTheLoss() throws Exception {

@@ -20,6 +20,7 @@ import io.minikafka.security.Security;
 import io.minikafka.security.SubjectAcls;
 import io.minikafka.security.TestAcls;
 import io.minikafka.security.TopicOrigins;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Slow;
 import java.nio.file.Files;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Who may read topic t once a restore has given its records another name. */
+@Extended
 class RestoredAclsTest extends UndoRig {
   private static final String[] ACLS = {
     "allow denied read topic *",

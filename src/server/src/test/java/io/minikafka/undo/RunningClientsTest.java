@@ -15,6 +15,7 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.log.recoverypoint.store.CrashedOwner;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Interop;
 import io.minikafka.suite.Slow;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * Clients that run through a deletion, the auto-creation and the restore. The successor grows past
  * the restored offset, so a consumer that kept its position would skip records.
  */
+@Extended
 class RunningClientsTest extends UndoRig {
 
   private final List<String> seen = new CopyOnWriteArrayList<>();

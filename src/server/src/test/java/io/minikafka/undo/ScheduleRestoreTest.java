@@ -18,6 +18,7 @@ import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.RestoreSource;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.SchedulePauses;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.TopicPrecondition;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The schedule "t" has delivered one job, and another waits, when it is deleted. */
+@Extended
 class ScheduleRestoreTest extends UndoRig {
   private static final String TARGET = "schedule.target.topic";
 

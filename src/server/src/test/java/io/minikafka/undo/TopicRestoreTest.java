@@ -11,6 +11,7 @@ import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
@@ -34,6 +35,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class TopicRestoreTest extends UndoRig {
   @Test
   void aDeletedTopicReturnsWithItsRecordsConfigsAndOffsets() throws Exception {

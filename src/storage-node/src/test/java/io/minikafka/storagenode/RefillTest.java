@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.cluster.format.Root;
+import io.minikafka.suite.Extended;
 import io.netty.buffer.Unpooled;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first node refills one ledger from two simulated nodes. */
+@Extended
 class RefillTest {
   private static final long LEDGER = 1;
   private static final int MANY_PASSES = 8;

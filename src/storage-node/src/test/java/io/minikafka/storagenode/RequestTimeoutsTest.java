@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
 import io.minikafka.bookkeeper.peer.RequestTimeouts;
+import io.minikafka.suite.Extended;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The test acts as a storage node that has received a StartTLS request. */
 @Timeout(60)
+@Extended
 class RequestTimeoutsTest {
   private final EventLoopGroup ioThread =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());

@@ -4,9 +4,11 @@ import static io.minikafka.build.LintBaseline.entry;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Extended;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class LintBaselineTest {
   private final LintBaseline baseline = new LintBaseline(List.of("UnusedVariable: int a;"));
 

@@ -2,6 +2,7 @@ package io.minikafka.build;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Extended
 class LintCacheTest {
   @TempDir Path dir;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart and the Kustomize files agree in every field, apart from the listed differences. */
+@Extended
 class ChartAgreementTest {
   private static final String PRODUCTION =
       "tls.enabled=true,tls.existingSecret=minikafka-tls,auth.enabled=true,networkPolicy.enabled=true,"

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.minikafka.suite.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart's Jobs under Helm, Argo CD and {@code kubectl apply}. */
+@Extended
 class ChartJobsTest {
   private static final String FILE = "apply.file.topics[0].name=a";
   private static final String OTHER_FILE = FILE + ",apply.file.topics[1].name=b";

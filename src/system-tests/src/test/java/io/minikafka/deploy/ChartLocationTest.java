@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.minikafka.suite.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart's guards against changes that would separate the brokers from their data. */
+@Extended
 class ChartLocationTest {
   private static final String BROKERS = "StatefulSet/minikafka";
   private static final String BOOTSTRAP = "ConfigMap/minikafka-bootstrap";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.minikafka.suite.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart with a bucket on Azure or Google Cloud. */
+@Extended
 class ChartProvidersTest {
   private static final String BROKERS = "StatefulSet/minikafka";
   private static final String METADATA_POLICY = "NetworkPolicy/minikafka-bucket-role";

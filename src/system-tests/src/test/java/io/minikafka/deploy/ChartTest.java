@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.minikafka.suite.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the chart adds to the Kustomize files; skipped where there is no helm. */
+@Extended
 class ChartTest {
   private static final String BROKERS = "StatefulSet/minikafka";
   private static final String BOOTSTRAP = "ConfigMap/minikafka-bootstrap";

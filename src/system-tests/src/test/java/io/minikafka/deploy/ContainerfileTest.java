@@ -9,12 +9,14 @@ import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class ContainerfileTest {
   private static final Path CONTAINERFILE = Path.of("deploy/container/Containerfile");
   private static final Path STATEFUL_SET = Path.of("deploy/k8s/base/statefulset.yaml");

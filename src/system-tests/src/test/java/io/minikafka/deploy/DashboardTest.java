@@ -2,6 +2,7 @@ package io.minikafka.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Evaluates the dashboard's queries for a cluster in which b leads at first, and a after 10
  * minutes.
  */
+@Extended
 class DashboardTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern ENGINE_METRIC = Pattern.compile("minikafka_(?!cluster_)\\w+");

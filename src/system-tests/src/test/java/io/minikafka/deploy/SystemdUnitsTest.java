@@ -2,12 +2,14 @@ package io.minikafka.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.suite.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Extended
 class SystemdUnitsTest {
   @Test
   void systemdAcceptsTheShippedUnits(@TempDir Path dir) throws Exception {

@@ -15,6 +15,7 @@ import io.minikafka.group.share.OffsetRange;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Scaled
 @NullMarked
+@Extended
 class ReceiptSimulationTest {
   private static final int SEEDS = Integer.getInteger("seeds", Scale.of(8, 200));
   private static final int STEPS = 1_500;

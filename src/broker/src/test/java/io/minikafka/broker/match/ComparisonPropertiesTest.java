@@ -3,6 +3,7 @@ package io.minikafka.broker.match;
 import static io.minikafka.broker.match.ExpressionTest.evaluate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.math.BigDecimal;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Filters agree with BigDecimal and Instant, however the values are written. */
 @Scaled
+@Extended
 class ComparisonPropertiesTest {
   private static final int ROUNDS = Scale.of(500, 50_000);
 

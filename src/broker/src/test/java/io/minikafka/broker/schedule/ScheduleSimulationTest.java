@@ -11,6 +11,7 @@ import io.minikafka.partition.admin.LogMaintenance;
 import io.minikafka.partition.admin.ObsoleteRecords;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.Seeds;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link ScheduleWorld}. Each negative control removes one safeguard. */
 @Scaled
+@Extended
 class ScheduleSimulationTest {
   @Test
   void acknowledgedJobsAreDeliveredOnTimeUnlessCancelled() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Extended
 class ClientPropertiesTest {
   private static final String JAAS =
       "org.apache.kafka.common.security.plain.PlainLoginModule required"

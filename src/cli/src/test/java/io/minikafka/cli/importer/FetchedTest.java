@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.kafkabatch.ImportRange;
 import io.minikafka.kafkabatch.ImportedBatches;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /** Responses that Kafka sends and minikafka does not. */
+@Extended
 class FetchedTest {
   private static FetchResponseData.PartitionData response(MemoryRecords... batches) {
     return new FetchResponseData.PartitionData().setRecords(concat(batches));

@@ -8,6 +8,7 @@ import io.minikafka.TransferLimits;
 import io.minikafka.cluster.bucket.SimBucket.Bug;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.LedgerWriter;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * like the last release. Uploads run in any order, and each request may pause while the others act.
  * Some writes are sent twice.
  */
+@Extended
 class FencingSimulationTest {
   private static final long SEEDS = Long.getLong("seeds", 1_000);
   private static final String LOST = "a confirmed entry is lost";

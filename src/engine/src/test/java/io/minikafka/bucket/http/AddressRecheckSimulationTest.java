@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.http.AddressWorld.Behavior;
 import io.minikafka.bucket.http.AddressWorld.Result;
+import io.minikafka.suite.Extended;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass
 @CsvSource({"200,10000", "1000,3000"})
+@Extended
 class AddressRecheckSimulationTest {
   private static final int MINUTE_MS = 60_000;
   private static final int HOUR_MS = 60 * MINUTE_MS;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.http.AddressWorld.Behavior;
 import io.minikafka.bucket.http.AddressWorld.Result;
+import io.minikafka.suite.Extended;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@link AddressChoice} with every assignment of behaviors to two and three addresses. */
+@Extended
 class AddressSimulationTest {
   private static final int RECOVERY_MS = 10_000;
   private static final int RUN_MS = 60_000;

@@ -11,6 +11,7 @@ import io.minikafka.bucket.BucketLocation;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.bucket.http.Proxies;
 import io.minikafka.bucket.provider.Buckets;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings only: none of these tests sends a request. */
+@Extended
 class AwsSettingsTest {
   /** A role that would sign if the profile were skipped. */
   private static final String TASK_ROLE =

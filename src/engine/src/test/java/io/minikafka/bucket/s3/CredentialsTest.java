@@ -17,6 +17,7 @@ import io.minikafka.bucket.S3Server;
 import io.minikafka.bucket.ScriptedServer;
 import io.minikafka.bucket.http.ClientOptions;
 import io.minikafka.bucket.provider.Buckets;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(30)
+@Extended
 class CredentialsTest {
   @AutoClose private final ScriptedServer s3 = new ScriptedServer();
   @AutoClose private final ScriptedServer sts = new ScriptedServer();

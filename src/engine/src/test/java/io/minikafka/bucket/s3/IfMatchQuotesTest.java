@@ -20,6 +20,7 @@ import io.minikafka.bucket.ScriptedServer;
 import io.minikafka.bucket.ScriptedServer.Received;
 import io.minikafka.bucket.provider.Buckets;
 import io.minikafka.deployment.BucketOwnerStore;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The form of If-Match, on servers that compare it with an object's version in various ways. */
 @Timeout(120)
+@Extended
 class IfMatchQuotesTest {
   private interface Comparison {
     boolean matches(String path, String header, String version);

@@ -3,6 +3,7 @@ package io.minikafka.bucket.s3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.bucket.provider.Buckets;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Opening a client sends no request. */
+@Extended
 class IgnoredSettingsTest {
   private static final String CONFIG =
       """

@@ -32,6 +32,7 @@ import io.minikafka.bucket.http.ClientOptions;
 import io.minikafka.bucket.provider.Buckets;
 import io.minikafka.deployment.BucketOwnerStore;
 import io.minikafka.security.TestCertificate;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The failures and responses that AWS documents and Garage cannot be made to give. */
 @Timeout(120)
+@Extended
 class S3BucketTest {
   private static final byte[] ABC = "abc".getBytes(UTF_8);
   private static final Duration IMPATIENT = Duration.ofMillis(100);

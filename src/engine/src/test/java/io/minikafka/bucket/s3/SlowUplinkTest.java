@@ -10,6 +10,7 @@ import io.minikafka.bucket.S3Server;
 import io.minikafka.bucket.ScriptedServer;
 import io.minikafka.bucket.http.ClientOptions;
 import io.minikafka.bucket.provider.Buckets;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** Uploads that share one slow link, while the sockets' buffers hide their progress. */
 @Scaled
 @Timeout(600)
+@Extended
 class SlowUplinkTest {
   private static final int PARALLEL_UPLOADS = 7;
   private static final int BYTES_PER_MS = 500;

@@ -16,6 +16,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
+import io.minikafka.suite.Racing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real threads: an appender, forcers, compaction, DeleteRecords and readers on one log at once. */
+@Racing
 class CompactionRacesTest {
   private static final int BATCHES = 1500;
 

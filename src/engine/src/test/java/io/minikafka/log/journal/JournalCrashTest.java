@@ -13,6 +13,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.sim.JournalFaults;
 import io.minikafka.sim.PowerOff;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Crashes before each disk operation of a change to journaled logs, and again during recovery. */
+@Extended
 class JournalCrashTest {
   enum Change {
     REUSE,

@@ -12,6 +12,7 @@ import io.minikafka.partition.StoreSettings;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random batches and random reads, compared with a list of entries. */
+@Extended
 class FetchFuzzTest {
   private final ByteBuffer expectedBytes = ByteBuffer.allocate(4 << 20);
   @TempDir Path data;

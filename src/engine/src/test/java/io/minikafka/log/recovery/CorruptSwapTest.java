@@ -15,6 +15,7 @@ import io.minikafka.log.file.SegmentSwap;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file with the name of a complete compacted segment that is none costs no record. */
+@Extended
 class CorruptSwapTest {
   @TempDir Path data;
   KeyedLog log;

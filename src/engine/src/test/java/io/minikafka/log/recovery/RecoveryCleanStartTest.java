@@ -12,6 +12,7 @@ import io.minikafka.log.WrittenLog.Batch;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.segment.SegmentIndexes;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After a clean shutdown nothing is read but the end, and nothing is ever taken for a tail. */
+@Extended
 class RecoveryCleanStartTest {
   @TempDir Path data;
 

@@ -12,6 +12,7 @@ import io.minikafka.log.WrittenLog.Batch;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What lies below the durable offset stays, and what is not damaged is served. */
+@Extended
 class RecoveryCorruptionTest {
   @TempDir Path data;
 

@@ -9,6 +9,7 @@ import io.minikafka.log.WrittenLog;
 import io.minikafka.log.WrittenLog.Batch;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.DamageRange;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The process is killed while it recovers; the next recovery comes to the same end. */
+@Extended
 class RecoveryCrashTest {
   @TempDir Path data;
 

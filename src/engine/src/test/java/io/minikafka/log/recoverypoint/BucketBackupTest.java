@@ -18,6 +18,7 @@ import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.recoverypoint.store.RecoveryPoint;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The schedule and cost of recovery points, and what an operator is told. */
+@Extended
 class BucketBackupTest {
   private static final long MINUTE = 60_000;
   private static final long HOUR = 60 * MINUTE;

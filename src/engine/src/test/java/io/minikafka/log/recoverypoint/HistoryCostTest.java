@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.log.LogBench;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a week of history stores and requests. */
 @Scaled
+@Extended
 class HistoryCostTest {
   private static final long INTERVAL_MS = 10 * MINUTE;
 

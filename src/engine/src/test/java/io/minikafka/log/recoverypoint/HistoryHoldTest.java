@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.retention.RetentionMonitor;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Extended
 class HistoryHoldTest {
   private final BackupRig rig = new BackupRig(1, new MemoryBucket());
 

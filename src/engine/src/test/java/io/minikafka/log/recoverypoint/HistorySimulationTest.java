@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.minikafka.log.recoverypoint.HistoryWorld.Bug;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Every listed point restores exactly what it claims, and every mistake can be undone for a week.
  */
 @Scaled
+@Extended
 class HistorySimulationTest {
   private static final int STEPS = 150;
   private static final Logger LOG = Logger.getLogger("io.minikafka.log");

@@ -24,6 +24,7 @@ import io.minikafka.log.recoverypoint.store.PointHistory;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the history keeps after damage and mistakes, and what it deletes. */
+@Extended
 class HistoryTest {
   private final BackupRig rig = new BackupRig(1, new MemoryBucket());
   private final List<String> records = new ArrayList<>();

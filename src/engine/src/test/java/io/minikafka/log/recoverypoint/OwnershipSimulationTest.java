@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.minikafka.log.recoverypoint.OwnershipWorld.Bug;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nothing is deleted that the owner's log or the latest recovery point needs. */
 @Scaled
+@Extended
 class OwnershipSimulationTest {
   private static final int STEPS = 200;
   private static final Logger LOG = Logger.getLogger(BucketBackup.class.getPackageName());

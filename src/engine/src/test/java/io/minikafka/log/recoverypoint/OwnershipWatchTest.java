@@ -15,10 +15,12 @@ import io.minikafka.log.recoverypoint.store.PointHistory;
 import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class OwnershipWatchTest {
   private final MemoryBucket bucket = new MemoryBucket();
   private final SimClock clock = new SimClock();

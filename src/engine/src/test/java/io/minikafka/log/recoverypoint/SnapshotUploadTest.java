@@ -14,6 +14,7 @@ import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.log.recoverypoint.store.RecoveryPoint;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Extended
 class SnapshotUploadTest {
   private final SimDisk disk = new SimDisk(1);
   private final LogBench bench = new LogBench(PointRig.DATA, disk);

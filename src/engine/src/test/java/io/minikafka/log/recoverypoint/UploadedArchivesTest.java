@@ -7,6 +7,7 @@ import io.minikafka.log.LogBench;
 import io.minikafka.log.recoverypoint.store.Pack;
 import io.minikafka.log.recoverypoint.store.RecoveryPoint;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class UploadedArchivesTest {
   @Test
   void theStoredValueKeepsItsBytes() throws IOException {

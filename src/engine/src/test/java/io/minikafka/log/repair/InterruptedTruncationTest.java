@@ -13,6 +13,7 @@ import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A start ends a cut that was begun, whatever gaps lie in what was to go. */
+@Extended
 class InterruptedTruncationTest {
   private static final Path DATA = Path.of("/data");
 

@@ -18,6 +18,7 @@ import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,6 +30,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A log that is cut while the partition over it is appended to. */
+@Extended
 class RepairAmongAppendsTest {
   private final SimDisk disk = new SimDisk(5);
   private final List<AppendResult> answers = new ArrayList<>();

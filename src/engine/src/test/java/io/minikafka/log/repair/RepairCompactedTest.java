@@ -14,6 +14,7 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A log that is cut behind a batch of which compaction took the last records. */
+@Extended
 class RepairCompactedTest {
   private static final Path DATA = Path.of("/data");
 

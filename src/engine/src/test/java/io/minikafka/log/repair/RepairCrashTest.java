@@ -17,6 +17,7 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * as it was or as it is to be, the copy is there before anything is gone, and the repair can be
  * done (again).
  */
+@Extended
 class RepairCrashTest {
   /** What the disk forgets is chance; so many are tried at each point. */
   private static final int POWER_LOSSES = 4;
@@ -224,7 +226,7 @@ class RepairCrashTest {
     }
     if (isNew) {
       assertEquals(what.end, life.store.snapshot().end(), where);
-      hasCopy(what, life, where);
+      hasCopy(life, where);
     } else {
       assertEquals(40, life.store.snapshot().end(), where);
       assertInstanceOf(ReadResult.Damaged.class, life.store.read(what.from, 100, true, 40), where);
@@ -235,7 +237,7 @@ class RepairCrashTest {
   }
 
   /** All that is not in the log any more lies in quarantine, byte for byte. */
-  private static void hasCopy(Case what, Life life, String where) throws IOException {
+  private static void hasCopy(Life life, String where) throws IOException {
     long bytes = 0;
     Path quarantine = LogFiles.quarantine(DATA);
     boolean isThere = life.sim.exists(quarantine);

@@ -18,6 +18,7 @@ import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logs that get another end: the one they had was refused, or they are cut. */
+@Extended
 class RepairEndTest {
   @TempDir Path data;
   private RepairRig rig;

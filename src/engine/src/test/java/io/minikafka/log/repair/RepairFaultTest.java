@@ -16,6 +16,7 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.result.BrokerError;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Repairs on disks that are full or do not read, and repairs that others get in the way of. */
+@Extended
 class RepairFaultTest {
   private static final Path DATA = Path.of("/data");
 

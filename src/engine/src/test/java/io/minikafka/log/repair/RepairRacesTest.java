@@ -19,6 +19,7 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.RecordReader;
+import io.minikafka.suite.Racing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real threads: appends, reads, trims, and two who verify and repair what another harms. */
+@Racing
 class RepairRacesTest {
   private static final int REPAIRS = 25;
 

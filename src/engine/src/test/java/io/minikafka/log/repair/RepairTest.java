@@ -25,11 +25,13 @@ import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damage in the place of which a gap is put while the log is open. */
+@Extended
 class RepairTest {
   @TempDir Path data;
   private RepairRig rig;
@@ -248,7 +251,7 @@ class RepairTest {
         refused(store, RepairAction.SKIP, 3).message());
     rig.flip(10);
     verified(store);
-    TreeMap<String, byte[]> image = image();
+    Map<String, byte[]> image = image();
     RepairResult.Refused good = refused(store, RepairAction.SKIP, 20);
     assertEquals(BrokerError.NOT_DAMAGED, good.error());
     assertEquals("offset 20 is not corrupt; corrupt offsets: 15 to 19", good.message());
@@ -265,8 +268,8 @@ class RepairTest {
     assertEquals(1, store.maintenance().damage().size());
   }
 
-  private TreeMap<String, byte[]> image() throws IOException {
-    TreeMap<String, byte[]> files = new TreeMap<>();
+  private Map<String, byte[]> image() throws IOException {
+    Map<String, byte[]> files = new TreeMap<>();
     try (Stream<Path> all = Files.walk(data)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
         if (!file.getFileName().toString().startsWith("lock")) {
@@ -277,7 +280,7 @@ class RepairTest {
     return files;
   }
 
-  private static void same(TreeMap<String, byte[]> expected, TreeMap<String, byte[]> found) {
+  private static void same(Map<String, byte[]> expected, Map<String, byte[]> found) {
     assertEquals(expected.keySet(), found.keySet());
     expected.forEach((name, bytes) -> assertArrayEquals(bytes, found.get(name), name));
   }
@@ -287,7 +290,7 @@ class RepairTest {
     PartitionStore store = rig.reopened(rig.written());
     rig.flip(10);
     verified(store);
-    TreeMap<String, byte[]> image = image();
+    Map<String, byte[]> image = image();
     Thread closing = closedAtTheFirst("create", LogFiles.CLEANED, store);
     assertEquals(BrokerError.UNKNOWN_TOPIC, refused(store, RepairAction.SKIP, 15).error());
     closing.join();

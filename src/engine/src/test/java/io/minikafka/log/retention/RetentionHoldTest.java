@@ -20,6 +20,7 @@ import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Extended
 class RetentionHoldTest {
   private static final long MINUTE = 60_000;
   private static final long HOUR = 60 * MINUTE;

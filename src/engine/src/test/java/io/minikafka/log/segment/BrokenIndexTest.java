@@ -10,6 +10,7 @@ import io.minikafka.log.LogBench;
 import io.minikafka.log.WatchedDisk;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sealed segment's index is broken while nobody looks; reads are right and it is rebuilt. */
+@Extended
 class BrokenIndexTest {
   @TempDir Path data;
   LogBench bench;

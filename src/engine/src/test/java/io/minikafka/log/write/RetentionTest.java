@@ -13,6 +13,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.record.RecordReader;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Extended
 class RetentionTest {
   private static final int SEGMENT = 4096;
   private static final long TARGET = 20_000;

@@ -15,6 +15,7 @@ import io.minikafka.partition.StoreOfflineException;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
+import io.minikafka.suite.Racing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** DeleteRecords and retention beside whoever else changes a log. */
+@Racing
 class TrimRacesTest {
   @TempDir Path data;
 

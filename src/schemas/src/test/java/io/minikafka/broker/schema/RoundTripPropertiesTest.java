@@ -14,6 +14,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.minikafka.registry.format.ProtoSource;
 import io.minikafka.registry.format.SchemaText;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.ByteArrayOutputStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * of an edit is generated from the same seed with another "mark" at every level.
  */
 @Scaled
+@Extended
 class RoundTripPropertiesTest {
   private static final int ROUNDS = Scale.of(150, 10_000);
   private static final int MAX_BYTES = 1 << 20;

@@ -38,6 +38,7 @@ import io.minikafka.log.backup.Restore;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.suite.Extended;
 import io.minikafka.text.DisplayFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -75,6 +76,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every kind of reader, on records that are only in the bucket. */
 @Timeout(120)
+@Extended
 class ColdReadsTest {
   private static final Display AS_STORED =
       new Display(DisplayFormat.AUTO, DisplayFormat.AUTO, false);

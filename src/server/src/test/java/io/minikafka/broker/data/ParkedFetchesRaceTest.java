@@ -14,6 +14,7 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.Fetch;
+import io.minikafka.suite.Racing;
 import io.minikafka.topic.Topic;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * No wake-up is lost. The clock stands still, so a fetch that misses the record it waits for waits
  * for ever. Replay one with {@code -Dseed=N}.
  */
+@Racing
 class ParkedFetchesRaceTest {
   private static final int ROUNDS = 15;
   private static final int PARTITIONS = 3;

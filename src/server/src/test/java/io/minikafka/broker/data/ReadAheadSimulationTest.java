@@ -17,6 +17,7 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestAcls;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import io.minikafka.topic.SettingChange;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ import org.opentest4j.AssertionFailedError;
  */
 @NullMarked
 @SuppressWarnings("NullAway.Init") // JUnit calls start().
+@Extended
 class ReadAheadSimulationTest {
   private static final int RECORDS = 50;
   private static final int VALUE_BYTES = 100;

@@ -22,6 +22,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.TestAcls;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Slow;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
@@ -66,6 +67,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The group "g" fails records of the topic "t", with Kafka's clients and the whole engine. */
 @Timeout(120)
 @ExtendWith(BufferLeaks.class)
+@Extended
 class DeadLetterQueuesTest {
   private static final String DLQ = "dlq.t";
   private static final String ENABLE = "errors.deadletterqueue.group.enable";

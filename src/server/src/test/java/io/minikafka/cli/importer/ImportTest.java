@@ -11,6 +11,7 @@ import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.kafkabatch.ImportRange;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Imports from a second minikafka. Each test has its own topics and groups. */
 @Timeout(90)
+@Extended
 class ImportTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
 

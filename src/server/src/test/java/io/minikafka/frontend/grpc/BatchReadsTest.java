@@ -23,6 +23,7 @@ import io.minikafka.broker.records.scan.RecordScan;
 import io.minikafka.caller.Caller;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.serde.ClientHash;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Searches and resends do not read a stored batch again for each of its records. */
 @Timeout(120)
+@Extended
 class BatchReadsTest {
   @TempDir static Path data;
   private static EmbeddedBroker broker;

@@ -14,6 +14,7 @@ import io.minikafka.registry.Schema;
 import io.minikafka.registry.SubjectAccess;
 import io.minikafka.registry.format.SchemaType;
 import io.minikafka.security.TestAcls;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Extended
 class BuiltInDecodingTest {
   private static final byte[] ONE = {2};
 

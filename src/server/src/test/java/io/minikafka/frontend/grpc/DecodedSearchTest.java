@@ -15,6 +15,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.broker.schema.FakeRegistry;
 import io.minikafka.record.Header;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Extended
 class DecodedSearchTest {
   private static final String GUID = "01020304-0506-0708-090a-0b0c0d0e0f10";
   private static final String COUNT =

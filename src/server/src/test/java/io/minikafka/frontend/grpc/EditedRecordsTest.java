@@ -13,6 +13,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.schema.FakeRegistry;
 import io.minikafka.caller.Caller;
 import io.minikafka.cli.recordjson.FoundRecords;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An edit keeps what the decoded JSON cannot show, or warns. */
 @Timeout(120)
+@Extended
 class EditedRecordsTest {
   private static final int PROTOBUF = 1;
   private static final int AVRO = 2;

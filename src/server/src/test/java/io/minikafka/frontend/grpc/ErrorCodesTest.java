@@ -11,6 +11,7 @@ import io.minikafka.monitoring.MetricsObserver;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.result.Refusal;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pins what each protocol reports for each internal error. */
+@Extended
 class ErrorCodesTest {
   @ParameterizedTest
   @CsvFileSource(files = "src/test-data/error-codes.csv", nullValues = "-")

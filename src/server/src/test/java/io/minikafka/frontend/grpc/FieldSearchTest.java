@@ -28,6 +28,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.schema.FakeRegistry;
 import io.minikafka.record.Header;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Searches that see keys and values as they are shown: escapes, formats, filters and columns. */
 @Timeout(60)
+@Extended
 class FieldSearchTest {
   private static final String ID = "01020304-0506-0708-090a-0b0c0d0e0f10";
 

@@ -18,6 +18,7 @@ import io.minikafka.broker.schedule.TestJobs.Job;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Copies and edits the records of the schedule "later", which has one of each kind. */
 @Timeout(120)
+@Extended
 class JobCopiesTest {
   private static final int WAITING_OFFSET = 4;
 

@@ -25,6 +25,7 @@ import io.minikafka.broker.schema.FakeRegistry;
 import io.minikafka.caller.Caller;
 import io.minikafka.cli.recordjson.RangeList;
 import io.minikafka.record.Header;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Extended
 class ProduceCallsTest {
   private static final String USER =
       "{\"type\":\"record\",\"name\":\"User\",\"fields\":[{\"name\":\"%s\",\"type\":\"string\"}]}";

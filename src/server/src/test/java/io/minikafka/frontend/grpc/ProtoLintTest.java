@@ -3,6 +3,7 @@ package io.minikafka.frontend.grpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The proto files keep the habits of their trade and explain every field. */
+@Extended
 class ProtoLintTest {
   private static final Path PROTO = Path.of("proto");
 

@@ -43,6 +43,7 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.Header;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -73,6 +74,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Extended
 class RecordSearchTest {
   private static final List<SearchOrder> ORDERS =
       List.of(SEARCH_ORDER_UNSPECIFIED, SEARCH_ORDER_OLDEST_FIRST, SEARCH_ORDER_NEWEST_FIRST);

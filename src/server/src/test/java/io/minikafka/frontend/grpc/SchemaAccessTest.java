@@ -20,6 +20,7 @@ import io.minikafka.registry.format.SchemaType;
 import io.minikafka.security.Access;
 import io.minikafka.security.Security;
 import io.minikafka.security.TestAcls;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Extended
 class SchemaAccessTest {
   private static final List<String> SUBJECTS =
       List.of(":.crm:orders-key", "orders-value", "salaries-value", "shop.Order", "-value");

@@ -37,6 +37,7 @@ import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Path;
@@ -62,6 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a search may take from producers, from other searches and from other users. */
 @Timeout(60)
+@Extended
 class SearchLimitsTest {
   /** The share of searches in a 256 MiB container. */
   private static final long MEMORY_BYTES = 1_500_000;

@@ -3,9 +3,11 @@ package io.minikafka.frontend.grpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.result.Refusal;
+import io.minikafka.suite.Extended;
 import io.minikafka.topic.SettingKey;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class StatusesTest {
   @Test
   void listOfTopicConfigsIsNotTruncated() {

@@ -8,6 +8,7 @@ import io.minikafka.broker.api.Feed;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.subscription.Cancellable;
 import java.util.ArrayDeque;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Answers in parts, with the feed and the client in the test's hands. */
+@Extended
 class StreamingResponseTest {
   private final HandFeed feed = new HandFeed();
   private final HandOutlet outlet = new HandOutlet();

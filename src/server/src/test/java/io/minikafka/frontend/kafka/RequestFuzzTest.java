@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.code_intelligence.jazzer.api.BugDetectors;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sends arbitrary bytes to a broker: detection, framing, decoding and the handlers. */
+@Extended
 class RequestFuzzTest {
   @TempDir static Path directory;
   private static EmbeddedBroker broker;

@@ -23,6 +23,7 @@ import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.store.CrashedOwner;
 import io.minikafka.log.recoverypoint.store.OwnerKey;
 import io.minikafka.log.recoverypoint.store.Prefix;
+import io.minikafka.suite.Extended;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
  * loses 4. Then partition 0 gets more than it has lost, and partition 1 fewer.
  */
 @Timeout(180)
+@Extended
 class ClientsAfterRestoreTest {
   private static final List<TopicPartition> PARTITIONS =
       List.of(new TopicPartition("t", 0), new TopicPartition("t", 1));

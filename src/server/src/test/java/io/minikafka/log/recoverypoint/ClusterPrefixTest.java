@@ -12,6 +12,7 @@ import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a single broker and a restore do with a prefix that has a cluster's log. */
+@Extended
 class ClusterPrefixTest {
   private static final String ROOT = "cluster/1/root";
   private static final BucketRestore.Options CLAIM =

@@ -13,6 +13,7 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Returns a whole broker to an earlier time, as docs/recover/undo.md describes. */
 @Timeout(120)
+@Extended
 class EarlierPointTest {
   @TempDir Path root;
 

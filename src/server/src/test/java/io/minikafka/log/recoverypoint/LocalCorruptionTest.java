@@ -19,6 +19,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Removes, truncates and corrupts each file of a directory. No wrong point may look sound. */
 @Scaled
 @Timeout(300)
+@Extended
 class LocalCorruptionTest {
   private static final MemoryBucket OBJECTS = new MemoryBucket();
   private static final Map<UUID, String> TOPICS = new LinkedHashMap<>();

@@ -16,6 +16,7 @@ import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.BucketRestore.Options;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the status and a restore do when the bucket lacks records. */
 @Timeout(120)
+@Extended
 class MissingObjectsTest {
   @TempDir Path root;
   @AutoClose private RestoreRig rig;

@@ -18,6 +18,7 @@ import io.minikafka.client.ServerAddress;
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.SharedRig;
+import io.minikafka.suite.Quick;
 import io.minikafka.suite.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Resets on the real command line, against a real broker and members of the client library. */
 @Timeout(180)
+@Quick
 public class GroupResetIT {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 

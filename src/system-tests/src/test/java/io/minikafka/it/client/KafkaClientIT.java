@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.suite.Poll;
+import io.minikafka.suite.Quick;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's Java client and the packaged broker. It needs no outside program. */
 @Timeout(300)
+@Quick
 class KafkaClientIT {
   /** Held so that the level is not garbage collected. */
   private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");

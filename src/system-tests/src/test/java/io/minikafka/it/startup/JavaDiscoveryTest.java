@@ -3,6 +3,7 @@ package io.minikafka.it.startup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.it.fixture.Launcher;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The scripts find the real JDK when java is macOS's stub or a version manager's shim. */
 @ParameterizedClass
 @CsvSource({"usr/bin, false", "usr/bin, true", "shims, false"})
+@Extended
 class JavaDiscoveryTest {
   @Parameter(0)
   String stubDirectory;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.Launcher.Result;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @ParameterizedClass
 @CsvSource({"broker, serve", "cli, topic list", "cli, --version"})
+@Extended
 class LauncherCacheTest {
   private static final Path LAUNCHER = Path.of("src/dist/launcher/minikafka").toAbsolutePath();
   private static final String OTHER = "does not match the checksum in %s.sum";

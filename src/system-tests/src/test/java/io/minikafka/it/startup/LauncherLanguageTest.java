@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.minikafka.it.fixture.Launcher;
+import io.minikafka.suite.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the launcher with a script in the place of Java, which prints a system error. */
+@Extended
 class LauncherLanguageTest {
   private static final String ENGLISH = "No such file or directory";
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.Launcher.Result;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs minikafka-train and the launcher together, with a script in the place of Java. */
+@Extended
 class TrainingScriptTest {
   private static final List<String> JARS =
       List.of(

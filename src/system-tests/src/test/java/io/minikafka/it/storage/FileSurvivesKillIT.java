@@ -20,6 +20,7 @@ import io.minikafka.client.ServerAddress;
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.WarmCommands;
+import io.minikafka.suite.Quick;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real file through the real command line, and a broker that is killed meanwhile. */
 @Scaled
+@Quick
 class FileSurvivesKillIT {
   private static final long FILE_BYTES = Scale.of(4_000_000, 100_000_000);
   private static final long LINES_BEFORE_KILL = Scale.of(20_000, 200_000);

@@ -20,6 +20,7 @@ import io.minikafka.partition.StoreSettings;
 import io.minikafka.result.Result;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Restores earlier points of a real log with an hour of retention, on simulated clocks. */
+@Extended
 class RestoreAtTest {
   private static final Path DATA = Path.of("/data");
   private static final long MINUTE = 60_000;

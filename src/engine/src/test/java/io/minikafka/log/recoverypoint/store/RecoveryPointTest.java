@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.directory.Backup;
 import io.minikafka.log.PersianNames;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Extended
 class RecoveryPointTest {
   @Test
   void namesWithOtherDigitsAreReadInAsciiAndInOrder() throws IOException {

@@ -8,6 +8,7 @@ import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.log.LogBench;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A large broker has a thread for each of its partitions, and all of them have a backlog. */
 @Timeout(120)
+@Extended
 class OffloadLimitTest {
   private static final int PARTITIONS = 9;
   private static final int SEGMENTS = 64;

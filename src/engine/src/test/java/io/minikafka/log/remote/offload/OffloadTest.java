@@ -24,6 +24,7 @@ import io.minikafka.partition.Tiering;
 import io.minikafka.partition.admin.LogCheck.Finding;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Extended
 class OffloadTest {
   @TempDir Path data;
   private OffloadRig rig;

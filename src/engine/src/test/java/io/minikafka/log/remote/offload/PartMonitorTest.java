@@ -9,6 +9,7 @@ import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.recoverypoint.PartMonitor;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.sim.SimClock;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The schedule and cost of the check of remote parts. */
+@Extended
 class PartMonitorTest {
   private static final long MINUTE = 60_000;
   private static final long HOUR = 60 * MINUTE;

@@ -6,6 +6,7 @@ import io.minikafka.bucket.BucketFixture;
 import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.RepairRig;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Opens a log of directory format 4 and its bucket, as the build that introduced the format wrote
  * them. {@code -Dfixture=FILE} writes a fixture for a new version. Never regenerate a released one.
  */
+@Extended
 class RemoteFormatTest {
   private static final Path FIXTURE = Path.of("src/test-data/formats/v4-remote.zip");
 

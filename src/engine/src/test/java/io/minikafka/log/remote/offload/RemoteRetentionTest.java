@@ -8,6 +8,7 @@ import io.minikafka.log.LogBench;
 import io.minikafka.log.PartitionLog;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.Tiering;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Retention that is set after nine segments have merged into one remote segment. */
+@Extended
 class RemoteRetentionTest {
   private static final long STEP_MS = 600_000;
   private static final StoreSettings SMALL = LogBench.retention(1600, 4000, -1);

@@ -1,12 +1,14 @@
 package io.minikafka.frontend.kafka.compat;
 
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
+@Extended
 class MinikafkaScenariosTest extends ScenarioSuite {
   private EmbeddedBroker broker;
 

@@ -26,6 +26,7 @@ import io.minikafka.protocol.Fetch;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Extended;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -59,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What consumers and operators see of a log with transactions. */
 @Timeout(120)
+@Extended
 class CommittedReadsTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
   private static final List<String> COMMITTED = List.of("3:=yes", "4:=yes");

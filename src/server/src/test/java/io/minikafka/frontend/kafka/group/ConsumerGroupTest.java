@@ -17,6 +17,7 @@ import io.minikafka.client.ServerAddress;
 import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.suite.Extended;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's consumer and admin client against classic and KIP-848 groups. */
+@Extended
 class ConsumerGroupTest {
   private static final TopicPartition FIRST = new TopicPartition("orders", 0);
   private static final int PARTITIONS = 4;

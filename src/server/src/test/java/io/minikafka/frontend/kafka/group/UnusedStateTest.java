@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Expiry and eviction as Kafka clients and operators see them. */
 @Timeout(120)
+@Extended
 class UnusedStateTest {
   @TempDir Path dir;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.suite.Extended;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Extended
 class RemoteSizesTest {
   private static final int RECORD_BYTES = 600_000;
 
