@@ -77,7 +77,7 @@
       | frontend/kafka/.*/(CommittedReads|ConsumerGroup|MinikafkaScenarios|UnusedState)
       | limit/SharedLimits
       | net/(DisconnectedProducers|GroupBadInput|LeakedConnections|TlsHalfFrames|TlsProviders)
-      | security/(DataPortAuthentication|Reauthentication|SubjectAcls)
+      | security/(DataPortAuthentication|Reauthentication|acl/SubjectAcls)
       | undo/(ConsumersAfterLoss|Erasure|OffsetGap|.*Restore.*|RunningClients)
       | .*/(BrokenIndex|ColdReads|CommandLineContract|CommandTree|CorruptSwap|DeadLetterQueues|DiskModel|FlippedBit
           |GroupVersion0|Interleavings|MillionCommits|RecoveryCleanStart|RecoveryCorruption|Refill|RegistryStorage

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.codec.Codecs;
 import io.minikafka.result.Result;
+import io.minikafka.security.store.SecurityDependencies;
+import io.minikafka.security.store.StoredValue;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -21,7 +23,7 @@ public final class LetterKeys {
 
   private final StoredValue<String> stored;
 
-  LetterKeys(Security.Dependencies dependencies) {
+  LetterKeys(SecurityDependencies dependencies) {
     stored =
         new StoredValue<>(
             dependencies.meta(), dependencies.worker(), "letter-keys", Codecs.STR, "");

@@ -1,22 +1,29 @@
 package io.minikafka.security;
 
-import static io.minikafka.security.Operation.ALL;
-import static io.minikafka.security.Operation.ALTER;
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-import static io.minikafka.security.Operation.CREATE;
-import static io.minikafka.security.Operation.DELETE;
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.Operation.IDEMPOTENT_WRITE;
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.Operation.WRITE;
 import static io.minikafka.security.RuleWarning.Severity.INVALID;
 import static io.minikafka.security.RuleWarning.Severity.NO_EFFECT;
 import static io.minikafka.security.RuleWarning.Severity.SUSPECT;
+import static io.minikafka.security.acl.Operation.ALL;
+import static io.minikafka.security.acl.Operation.ALTER;
+import static io.minikafka.security.acl.Operation.ALTER_CONFIGS;
+import static io.minikafka.security.acl.Operation.CREATE;
+import static io.minikafka.security.acl.Operation.DELETE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.IDEMPOTENT_WRITE;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.Operation.WRITE;
 
 import io.minikafka.Names;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.Result;
+import io.minikafka.security.acl.Acl;
+import io.minikafka.security.acl.Authorizer;
+import io.minikafka.security.acl.Operation;
+import io.minikafka.security.acl.ResourceType;
+import io.minikafka.security.acl.SubjectAcls;
+import io.minikafka.security.login.User;
+import io.minikafka.security.quota.Quota;
 import io.minikafka.text.Pasted;
 import io.minikafka.text.Printable;
 import java.util.Comparator;
@@ -172,8 +179,7 @@ public final class RuleWarnings {
     }
     if (!acl.forGroup() && acl.grantee().equals(Caller.ANONYMOUS)) {
       return found(
-          NO_EFFECT,
-          "a client without credentials is the user '%s'".formatted(Security.ANONYMOUS_USER));
+          NO_EFFECT, "a client without credentials is the user '%s'".formatted(User.ANONYMOUS));
     }
     return List.of("0.0.0.0", "0:0:0:0:0:0:0:0").contains(acl.host())
         ? found(

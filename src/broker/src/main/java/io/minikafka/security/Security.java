@@ -1,38 +1,32 @@
 package io.minikafka.security;
 
-import io.minikafka.EngineObserver;
-import io.minikafka.Timers;
 import io.minikafka.audit.Audit;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
-import io.minikafka.directory.MetaStore;
-import io.minikafka.protocol.Authenticate;
+import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.topic.Topic;
-import java.util.List;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Acl;
+import io.minikafka.security.acl.Authorizer;
+import io.minikafka.security.acl.Explanation;
+import io.minikafka.security.acl.SubjectAcls;
+import io.minikafka.security.acl.TopicOrigins;
+import io.minikafka.security.login.Authenticator;
+import io.minikafka.security.login.BearerTokens;
+import io.minikafka.security.login.User;
+import io.minikafka.security.login.Users;
+import io.minikafka.security.quota.Quotas;
+import io.minikafka.security.store.SecurityDependencies;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The security state of a broker, shared by all protocols. Any thread. */
-public final class Security {
-  /** The built-in superuser, whose password comes from a file. */
-  public static final String ADMIN = "admin";
-
-  /**
-   * The principal of a client that a listener admits without credentials. The name is Kafka's. It
-   * differs from {@link Caller#ANONYMOUS}, which is a client that has yet to authenticate and may
-   * do nothing.
-   */
-  public static final String ANONYMOUS_USER = "ANONYMOUS";
-
+public final class Security implements Explanation.Principals {
   private final Options options;
   private final @Nullable Authorizer authorizer;
   private final boolean ignoresAcls;
@@ -41,9 +35,6 @@ public final class Security {
   private final Users users;
   private final Quotas quotas;
   private final Optional<BearerTokens> tokens;
-  private final Timers timers;
-  private final ConnectionGroups connectionGroups =
-      new ConnectionGroups(Runtime.getRuntime().maxMemory() / 32);
   private final Audit audit;
 
   /** Null if security is disabled, so that the broker then starts without loading cryptography. */
@@ -65,44 +56,16 @@ public final class Security {
       UnaryOperator<String> principalRules,
       boolean singleSignOn) {}
 
-  /**
-   * The parts of the broker that security uses.
-   *
-   * @param worker runs tasks that may block
-   * @param hasher one thread that hashes passwords and verifies tokens, so that logins cannot delay
-   *     storage work
-   * @param topics finds an existing topic by name
-   */
-  public record Dependencies(
-      MetaStore meta,
-      Executor worker,
-      Executor hasher,
-      Timers timers,
-      EngineObserver observer,
-      Function<String, Optional<Topic>> topics,
-      Audit audit) {
-    /** Without an audit trail. */
-    public Dependencies(
-        MetaStore meta,
-        Executor worker,
-        Executor hasher,
-        Timers timers,
-        EngineObserver observer,
-        Function<String, Optional<Topic>> topics) {
-      this(meta, worker, hasher, timers, observer, topics, Audit.OFF);
-    }
-  }
-
   /** Without bearer tokens. */
-  public Security(Options options, Dependencies dependencies) {
+  public Security(Options options, SecurityDependencies dependencies) {
     this(options, Optional.empty(), dependencies);
   }
 
   /** Loads the stored state; blocks. See {@link StoredValue} for failures. */
-  public Security(Options options, Optional<BearerTokens> tokens, Dependencies dependencies) {
+  public Security(
+      Options options, Optional<BearerTokens> tokens, SecurityDependencies dependencies) {
     this.options = options;
     this.tokens = tokens;
-    this.timers = dependencies.timers();
     this.origins = new TopicOrigins(dependencies, this::onAccessChanged);
     this.audit = dependencies.audit();
 
@@ -110,14 +73,20 @@ public final class Security {
     this.users = new Users(dependencies, this::onAccessChanged);
     this.authorizer =
         options.enabled()
-            ? new Authorizer(options.aclMode() == AclMode.PERMISSIVE, origins, users, dependencies)
+            ? new Authorizer(
+                options.aclMode() == AclMode.PERMISSIVE, origins, users::groups, dependencies)
             : null;
     this.ignoresAcls = !options.enabled() && Authorizer.hasStoredAcls(dependencies);
     this.quotas = new Quotas(dependencies);
     this.authenticator =
         options.enabled()
             ? new Authenticator(
-                users, options.useCommonName(), options.principalRules(), tokens, dependencies)
+                users,
+                options.useCommonName(),
+                options.principalRules(),
+                options.maxReauthMs(),
+                tokens,
+                dependencies)
             : null;
   }
 
@@ -148,24 +117,18 @@ public final class Security {
     return options.singleSignOn() || requiresGroupsClaim(Acl.ANY);
   }
 
-  /**
-   * Whether this principal can have unknown groups because its token or single sign-on lacks the
-   * groups claim.
-   */
-  boolean requiresGroupsClaim(String principal) {
+  @Override
+  public boolean requiresGroupsClaim(String principal) {
     return principal.startsWith(Authenticator.SSO_PREFIX)
         || tokens
             .filter(issuer -> issuer.groupsWithoutClaim().equals(UserGroups.UNKNOWN))
             .isPresent();
   }
 
-  /**
-   * Whether a name is a local user's, is {@link #ANONYMOUS_USER}, or looks like a certificate's
-   * subject.
-   */
-  boolean isLocal(String principal) {
+  @Override
+  public boolean isLocal(String principal) {
     return users.login(principal).isPresent()
-        || principal.equals(ANONYMOUS_USER)
+        || principal.equals(User.ANONYMOUS)
         || principal.matches("(\\w+=.*,)?CN=.*");
   }
 
@@ -174,14 +137,6 @@ public final class Security {
     return tokens.isPresent()
         || options.useCommonName()
         || !options.principalRules().apply("CN=" + principal).equals("CN=" + principal);
-  }
-
-  /** The SASL mechanisms of a secured broker. */
-  public static List<String> mechanisms(boolean withTokens) {
-    return withTokens
-        ? Stream.concat(Authenticate.MECHANISMS.stream(), Stream.of(Authenticate.OAUTHBEARER))
-            .toList()
-        : Authenticate.MECHANISMS;
   }
 
   /** Whether the principal is exempt from ACLs. */
@@ -225,17 +180,16 @@ public final class Security {
     return options.authenticationTimeoutMs();
   }
 
-  /** Limits the lifetime of a login from a SASL exchange to {@link Options#maxReauthMs}. */
-  Login forSaslSession(Login verified) {
-    return options.maxReauthMs() == 0
-        ? verified
-        : verified.expiringWithin(options.maxReauthMs(), timers);
+  /** Empty if security is disabled. */
+  public Optional<Authenticator> optionalAuthenticator() {
+    return Optional.ofNullable(authenticator);
   }
 
-  ConnectionGroups connectionGroups() {
-    return connectionGroups;
+  public SubjectAcls subjectAcls(BuiltInRegistry registry, Caller caller) {
+    return new SubjectAcls(access(caller), registry.topics(), caller, audit);
   }
 
+  @Override
   public Access access(Caller caller) {
     boolean withoutAcls =
         options.aclMode() == AclMode.OFF && !caller.principal().equals(Caller.ANONYMOUS);
@@ -244,7 +198,7 @@ public final class Security {
         : new Access(authorizer, caller);
   }
 
-  /** Returns the authorizer, or an error if ACLs are not enforced. */
+  @Override
   public Result<Authorizer> authorizer() {
     if (authorizer != null && options.aclMode() == AclMode.OFF) {
       return Result.refused(

@@ -1,5 +1,12 @@
 package io.minikafka.security;
 
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Acl;
+import io.minikafka.security.acl.Operation;
+import io.minikafka.security.acl.ResourceType;
+import io.minikafka.security.login.Authenticator;
+import io.minikafka.security.login.User;
+import io.minikafka.security.quota.Quota;
 import io.minikafka.text.Printable;
 import io.minikafka.text.Spelling;
 import java.util.List;

@@ -1,7 +1,6 @@
 /**
- * Authentication, authorization and quotas, independent of the wire protocol. Lookups never block
- * and run on any thread. Changes run on the worker. Password and token checks run on a thread of
- * their own, the hasher.
+ * Assembles logins, ACLs and quotas into {@link io.minikafka.security.Security}, which every
+ * protocol shares, and checks rules against users. Lookups never block and run on any thread.
  */
 @NullMarked
 package io.minikafka.security;

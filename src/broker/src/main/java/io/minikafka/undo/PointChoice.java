@@ -6,7 +6,7 @@ import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.log.recoverypoint.restore.SavedTopic;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
-import io.minikafka.security.TopicOrigin;
+import io.minikafka.security.acl.TopicOrigin;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.time.Instant;

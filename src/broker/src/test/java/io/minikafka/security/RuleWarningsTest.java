@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.HandTimers;
 import io.minikafka.partition.FakeStores;
+import io.minikafka.security.acl.Acl;
+import io.minikafka.security.acl.Operation;
+import io.minikafka.security.acl.ResourceType;
+import io.minikafka.security.quota.Quota;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.caller.Caller;
 import io.minikafka.result.Result;
+import io.minikafka.security.acl.Acl;
+import io.minikafka.security.acl.Authorizer;
 import java.util.stream.Stream;
 
 /** ACLs and logins for tests. */
@@ -13,7 +15,7 @@ public final class TestAcls {
   private TestAcls() {}
 
   /** Reads "allow alice read topic orders [host]". A name that ends in "..." is a prefix. */
-  static Result<Acl> parse(String text) {
+  public static Result<Acl> parse(String text) {
     String[] words = text.split(" ", -1);
     return Acl.parse(
         words[1].matches("(User|Group):.*") ? words[1] : "User:" + words[1],
@@ -35,7 +37,7 @@ public final class TestAcls {
             .join());
   }
 
-  static <T> T done(Result<T> result) {
+  public static <T> T done(Result<T> result) {
     if (result instanceof Result.Done<T>(T value)) {
       return value;
     }

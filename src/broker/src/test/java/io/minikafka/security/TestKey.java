@@ -65,7 +65,7 @@ public record TestKey(String algorithm, PublicJsonWebKey jwk) {
         });
   }
 
-  String sign(String payload, Consumer<JsonWebSignature> change) {
+  public String sign(String payload, Consumer<JsonWebSignature> change) {
     var signature = new JsonWebSignature();
     signature.setAlgorithmConstraints(AlgorithmConstraints.NO_CONSTRAINTS);
     signature.setAlgorithmHeaderValue(algorithm);

@@ -4,6 +4,8 @@ import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.partition.FakeStores;
+import io.minikafka.security.login.User;
+import io.minikafka.security.store.SecurityDependencies;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -16,14 +18,14 @@ public final class TestSecurity {
     return new Security(
         new Security.Options(
             enabled,
-            Set.of(Security.ADMIN),
+            Set.of(User.ADMIN),
             false,
             10_000,
             0,
             AclMode.STRICT,
             UnaryOperator.identity(),
             false),
-        new Security.Dependencies(
+        new SecurityDependencies(
             meta,
             Runnable::run,
             Runnable::run,

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.HandTimers;
 import io.minikafka.caller.Caller;
 import io.minikafka.partition.FakeStores;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Acl;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;

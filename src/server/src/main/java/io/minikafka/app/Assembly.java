@@ -49,6 +49,7 @@ import io.minikafka.net.WireProtocol;
 import io.minikafka.partition.Partition;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.Security;
+import io.minikafka.security.store.SecurityDependencies;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
@@ -212,7 +213,7 @@ final class Assembly {
         SecuritySetup.load(
             settings,
             dependencies.kafkaEnv.security(),
-            new Security.Dependencies(
+            new SecurityDependencies(
                 logs.meta(),
                 threads.worker(),
                 threads.hasher(),

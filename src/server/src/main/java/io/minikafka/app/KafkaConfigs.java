@@ -18,8 +18,8 @@ import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.consumer.Subscription;
 import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.security.AclMode;
-import io.minikafka.security.Authorizer;
-import io.minikafka.security.Security;
+import io.minikafka.security.acl.Authorizer;
+import io.minikafka.security.login.Authenticator;
 import io.minikafka.topic.SettingKey;
 import io.smallrye.config.ConfigMappings.ConfigClass;
 import java.util.EnumMap;
@@ -198,7 +198,7 @@ final class KafkaConfigs {
         new ReadOnly(
             "sasl.enabled.mechanisms",
             enabled
-                ? Security.mechanisms(settings.security().oauthJwksUrl().isPresent())
+                ? Authenticator.mechanisms(settings.security().oauthJwksUrl().isPresent())
                 : List.of(),
             "",
             bySecurity),

@@ -14,7 +14,6 @@ import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.RegisteredIds;
 import io.minikafka.registry.client.RegistryClient;
 import io.minikafka.security.Security;
-import io.minikafka.security.SubjectAcls;
 import io.minikafka.text.BearerToken;
 import io.minikafka.text.PasswordFile;
 import io.minikafka.topic.Topics;
@@ -91,7 +90,7 @@ final class SchemaRegistrySetup {
   static SchemaCache reading(
       BuiltInRegistry registry, Security security, MemoryBudget budget, NodeThreads threads) {
     return new SchemaCache(
-        new SchemaCache.BuiltIn(registry, caller -> SubjectAcls.of(security, registry, caller)),
+        new SchemaCache.BuiltIn(registry, caller -> security.subjectAcls(registry, caller)),
         budget.bytes(MemoryBudget.Share.SCHEMAS),
         maxDecodedBytes(budget),
         threads.schemas(),

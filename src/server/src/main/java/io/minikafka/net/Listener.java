@@ -1,6 +1,6 @@
 package io.minikafka.net;
 
-import io.minikafka.security.LoginPolicy;
+import io.minikafka.security.login.LoginPolicy;
 import java.net.BindException;
 import java.util.Optional;
 import java.util.function.Supplier;

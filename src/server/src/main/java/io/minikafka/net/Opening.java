@@ -5,7 +5,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
-import io.minikafka.security.Authentication;
+import io.minikafka.security.login.Authentication;
 import io.minikafka.text.HostPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -24,7 +24,7 @@ import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.recoverypoint.restore.OwnerRunningException;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;

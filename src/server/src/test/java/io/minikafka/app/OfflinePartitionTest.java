@@ -27,7 +27,7 @@ import io.minikafka.protocol.ListOffsets;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.serde.ClientHash;
 import io.minikafka.suite.Extended;
 import java.io.IOException;

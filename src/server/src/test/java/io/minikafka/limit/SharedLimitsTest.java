@@ -19,7 +19,7 @@ import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.suite.Extended;
 import io.minikafka.suite.Poll;
 import java.io.IOException;

@@ -17,7 +17,7 @@ import io.minikafka.protocol.ErrorCode;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;

@@ -29,6 +29,8 @@ import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Calls;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Hello;
+import io.minikafka.security.login.Authentication;
+import io.minikafka.security.login.Users;
 import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -22,6 +22,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.frontend.kafka.SampleRequests;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.result.Result;
+import io.minikafka.security.acl.Access;
 import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.nio.file.Files;

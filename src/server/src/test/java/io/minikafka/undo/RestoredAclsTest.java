@@ -1,7 +1,7 @@
 package io.minikafka.undo;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,9 +17,8 @@ import io.minikafka.registry.SubjectAccess;
 import io.minikafka.registry.format.SchemaType;
 import io.minikafka.result.Result;
 import io.minikafka.security.Security;
-import io.minikafka.security.SubjectAcls;
 import io.minikafka.security.TestAcls;
-import io.minikafka.security.TopicOrigins;
+import io.minikafka.security.acl.TopicOrigins;
 import io.minikafka.suite.Extended;
 import io.minikafka.suite.Slow;
 import java.nio.file.Files;
@@ -111,7 +110,7 @@ class RestoredAclsTest extends UndoRig {
               .stored()
               .id();
       for (String user : List.of("denied", "owner", "neighbor")) {
-        var who = SubjectAcls.of(security, registry, new Caller(1, user, "", "127.0.0.1"));
+        var who = security.subjectAcls(registry, new Caller(1, user, "", "127.0.0.1"));
         var visible = registry.visibility(who).orElseThrow();
         assertEquals(user.equals("owner"), visible.hasSubject(subject), user + " " + subject);
         assertEquals(user.equals("owner"), visible.hasId(id), user + " " + subject);

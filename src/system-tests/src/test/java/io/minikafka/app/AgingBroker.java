@@ -9,7 +9,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.health.Check;
 import io.minikafka.broker.health.Doctor;
 import io.minikafka.caller.Caller;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.suite.Poll;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -25,9 +25,9 @@ class LayerRulesTest {
           // The names and limits of health checks, without any state.
           + "|broker\\.health\\.(Check|Thresholds)"
           // The settings of single sign-on, without any state either.
-          + "|app\\.security\\.SsoConfig|app\\.security\\.IssuerHttp|security\\.GroupsClaim"
+          + "|app\\.security\\.SsoConfig|app\\.security\\.IssuerHttp|security\\.login\\.GroupsClaim"
           // These only tell a page which actions to offer.
-          + "|security\\.(Access|Operation|ResourceType))";
+          + "|security\\.acl\\.(Access|Operation|ResourceType))";
 
   /** Without the code generated from proto/, which is larger than all the rest. */
   private static final JavaClasses PRODUCT =

@@ -1,6 +1,6 @@
 package io.minikafka.broker.api;
 
-import io.minikafka.security.LoginPolicy;
+import io.minikafka.security.login.LoginPolicy;
 
 /**
  * The listener that accepted a connection.

@@ -1,7 +1,7 @@
 package io.minikafka.broker.data;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Locator.Target;
@@ -9,7 +9,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.minikafka.broker.data;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.BufferSource;
@@ -21,7 +21,7 @@ import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.result.BrokerError;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,6 @@
 package io.minikafka.broker.data;
 
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
 import io.minikafka.partition.Partition;
@@ -8,8 +8,8 @@ import io.minikafka.record.CorruptEntryException;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;

@@ -12,10 +12,10 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
-import io.minikafka.security.Authentication;
-import io.minikafka.security.Security;
-import io.minikafka.security.Throttle;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.login.Authentication;
+import io.minikafka.security.login.User;
+import io.minikafka.security.quota.Throttle;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -144,14 +144,14 @@ public final class Session {
         data.writes().map(writes -> new SlowClientDetector(writes, data.timers()::nanoTime));
     this.authentication =
         new Authentication(
-            data.security(),
+            data.security().optionalAuthenticator(),
             endpoint.logins(),
             caller.host(),
             peer,
             login -> actAs(login.principal(), login.groups()),
             peer::revoked);
     if (data.security().enabled() && endpoint.logins().anonymous()) {
-      actAs(Security.ANONYMOUS_USER, UserGroups.LOCAL);
+      actAs(User.ANONYMOUS, UserGroups.LOCAL);
     }
   }
 

@@ -1,6 +1,6 @@
 package io.minikafka.broker.data;
 
-import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.acl.Operation.READ;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;

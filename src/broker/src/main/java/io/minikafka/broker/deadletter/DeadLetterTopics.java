@@ -1,6 +1,6 @@
 package io.minikafka.broker.deadletter;
 
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.topics.TopicAdministration;
@@ -9,10 +9,10 @@ import io.minikafka.caller.UserGroups;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
 import io.minikafka.security.Security;
-import io.minikafka.security.TopicOrigins;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
+import io.minikafka.security.acl.TopicOrigins;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;

@@ -3,7 +3,7 @@ package io.minikafka.broker.deadletter;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import io.minikafka.group.result.GroupNews;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.minikafka.broker.groups;
 
 import io.minikafka.group.result.Rebalance;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.util.List;
 
 /**

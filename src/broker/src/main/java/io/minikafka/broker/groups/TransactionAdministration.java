@@ -1,7 +1,7 @@
 package io.minikafka.broker.groups;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
 import io.minikafka.TopicPartition;
 import io.minikafka.audit.Audit;
@@ -16,7 +16,7 @@ import io.minikafka.result.CoordinatorError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topics;
 import io.minikafka.transaction.PendingOffsets;
 import io.minikafka.transaction.Transaction;

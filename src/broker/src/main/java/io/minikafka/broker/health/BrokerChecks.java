@@ -1,12 +1,12 @@
 package io.minikafka.broker.health;
 
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 
 import io.minikafka.broker.BrokerDescription;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.coordinator.Status;
 import io.minikafka.directory.HeldDeletions;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.minikafka.broker.health;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.Counted;
@@ -11,7 +11,7 @@ import io.minikafka.broker.groups.PartitionLag;
 import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.minikafka.broker.health;
 
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.Counted;
 import io.minikafka.broker.HealthSources;
@@ -14,7 +14,7 @@ import io.minikafka.partition.Retention;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.Tiering;
 import io.minikafka.partition.admin.LogStats;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.text.Amounts;
 import io.minikafka.topic.Topic;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.minikafka.broker.health;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.Timers;
@@ -16,8 +16,8 @@ import io.minikafka.caller.Caller;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

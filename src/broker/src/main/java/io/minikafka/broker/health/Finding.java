@@ -1,8 +1,8 @@
 package io.minikafka.broker.health;
 
-import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
 
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

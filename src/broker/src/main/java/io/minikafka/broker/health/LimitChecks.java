@@ -1,14 +1,14 @@
 package io.minikafka.broker.health;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
 import io.minikafka.broker.HealthSources;
 import io.minikafka.limit.Holder;
 import io.minikafka.limit.LimitUse;
 import io.minikafka.limit.SharedLimit;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

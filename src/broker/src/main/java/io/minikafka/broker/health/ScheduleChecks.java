@@ -1,10 +1,10 @@
 package io.minikafka.broker.health;
 
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.schedule.ScheduleStatus;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;

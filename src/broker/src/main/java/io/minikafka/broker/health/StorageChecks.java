@@ -1,7 +1,7 @@
 package io.minikafka.broker.health;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 
 import io.minikafka.Counted;
 import io.minikafka.broker.BucketStatus;
@@ -9,7 +9,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HealthSources;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterStatus;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.text.Amounts;
 import io.minikafka.topic.Topic;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.minikafka.broker.jobs;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.GROUP;
 
 import io.minikafka.Pressure;
 import io.minikafka.broker.api.Reply;
@@ -15,7 +15,7 @@ import io.minikafka.group.share.ShareRequest;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,7 +1,7 @@
 package io.minikafka.broker.offsets;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.GROUP;
 
 import io.minikafka.PartitionId;
 import io.minikafka.audit.Audit;
@@ -21,7 +21,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topics;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,6 +1,6 @@
 package io.minikafka.broker.offsets;
 
-import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.acl.Operation.READ;
 
 import io.minikafka.Counted;
 import io.minikafka.PartitionId;
@@ -19,7 +19,7 @@ import io.minikafka.result.Echo;
 import io.minikafka.result.ReadErrors;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -1,8 +1,8 @@
 package io.minikafka.broker.topics;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.Operation.WRITE;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.Counted;
 import io.minikafka.audit.Audit;
@@ -19,7 +19,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;

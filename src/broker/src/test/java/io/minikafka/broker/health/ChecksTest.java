@@ -3,7 +3,7 @@ package io.minikafka.broker.health;
 import static io.minikafka.broker.health.Finding.Severity.BROKEN;
 import static io.minikafka.broker.health.Finding.Severity.RISKY;
 import static io.minikafka.broker.health.Finding.Severity.UNCHECKED;
-import static io.minikafka.security.Access.UNRESTRICTED;
+import static io.minikafka.security.acl.Access.UNRESTRICTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,8 +20,8 @@ import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
 import io.minikafka.security.TestSecurity;
+import io.minikafka.security.acl.Access;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

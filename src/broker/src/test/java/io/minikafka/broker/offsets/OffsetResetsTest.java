@@ -23,7 +23,7 @@ import io.minikafka.record.BatchBuilder;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.nio.file.Path;

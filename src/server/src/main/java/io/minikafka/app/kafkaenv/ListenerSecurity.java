@@ -1,7 +1,7 @@
 package io.minikafka.app.kafkaenv;
 
 import io.minikafka.app.settings.SecurityProtocol;
-import io.minikafka.security.LoginPolicy;
+import io.minikafka.security.login.LoginPolicy;
 import io.vertx.core.http.ClientAuth;
 
 /**

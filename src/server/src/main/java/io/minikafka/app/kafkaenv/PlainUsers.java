@@ -1,6 +1,6 @@
 package io.minikafka.app.kafkaenv;
 
-import io.minikafka.security.User;
+import io.minikafka.security.login.User;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

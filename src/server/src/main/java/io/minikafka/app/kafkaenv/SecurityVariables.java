@@ -5,8 +5,8 @@ import io.minikafka.app.settings.ListenerSyntax;
 import io.minikafka.frontend.kafka.security.PrincipalRules;
 import io.minikafka.protocol.Authenticate;
 import io.minikafka.protocol.StorePasswords;
-import io.minikafka.security.LoginPolicy;
-import io.minikafka.security.Security;
+import io.minikafka.security.login.Authenticator;
+import io.minikafka.security.login.LoginPolicy;
 import io.vertx.core.http.ClientAuth;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -118,7 +118,7 @@ final class SecurityVariables {
     String key = variables.keyFor(listener.name(), "sasl.enabled.mechanisms");
     List<String> mechanisms =
         ListenerSyntax.items(variables.get(key).orElse("").toUpperCase(Locale.ROOT));
-    List<String> supported = Security.mechanisms(/* withTokens= */ true);
+    List<String> supported = Authenticator.mechanisms(/* withTokens= */ true);
     if (mechanisms.isEmpty() || !supported.containsAll(mechanisms)) {
       throw variables.malformed(
           key, "some of %s for the listener %s".formatted(supported, listener.name()));

@@ -6,7 +6,7 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.app.settings.ListenerSyntax.Address;
 import io.minikafka.net.Listener;
-import io.minikafka.security.LoginPolicy;
+import io.minikafka.security.login.LoginPolicy;
 import io.vertx.core.http.ClientAuth;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.minikafka.app.settings.SecuritySettings;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.log.backup.DirectorySnapshot;
-import io.minikafka.security.StoredValue;
+import io.minikafka.security.store.StoredValue;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;

@@ -2,9 +2,9 @@ package io.minikafka.app.security;
 
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.protocol.Scram;
-import io.minikafka.security.Security;
-import io.minikafka.security.User;
-import io.minikafka.security.Users;
+import io.minikafka.security.login.User;
+import io.minikafka.security.login.Users;
+import io.minikafka.security.store.SecurityDependencies;
 import io.minikafka.text.PasswordFile;
 import io.minikafka.time.PeriodicTask;
 import java.io.IOException;
@@ -24,14 +24,14 @@ final class AdminPasswordFile {
 
   private final Path file;
   private final Users users;
-  private final Security.Dependencies dependencies;
+  private final SecurityDependencies dependencies;
   private final byte[] fingerprintKey = Scram.random();
 
   // One poll at a time.
   private byte[] fingerprint = {};
   private boolean failing;
 
-  AdminPasswordFile(Path file, Users users, Security.Dependencies dependencies) {
+  AdminPasswordFile(Path file, Users users, SecurityDependencies dependencies) {
     this.file = file;
     this.users = users;
     this.dependencies = dependencies;

@@ -4,9 +4,9 @@ import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.OAuthRules;
 import io.minikafka.app.settings.SecuritySettings;
 import io.minikafka.app.tls.PrivateCa;
-import io.minikafka.security.BearerTokens;
-import io.minikafka.security.Security;
-import io.minikafka.security.SigningKeys;
+import io.minikafka.security.login.BearerTokens;
+import io.minikafka.security.login.SigningKeys;
+import io.minikafka.security.store.SecurityDependencies;
 import io.minikafka.text.BearerToken;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -43,7 +43,7 @@ final class OAuthSetup {
   }
 
   /** Does not wait for the issuer. */
-  static BearerTokens start(SecuritySettings settings, Security.Dependencies dependencies) {
+  static BearerTokens start(SecuritySettings settings, SecurityDependencies dependencies) {
     check(settings);
     URI url = URI.create(settings.oauthJwksUrl().orElseThrow());
     Optional<Path> caFile = settings.oauthCaFile().map(Path::of);

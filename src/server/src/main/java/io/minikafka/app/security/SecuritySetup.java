@@ -7,8 +7,10 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.app.settings.SecuritySettings;
 import io.minikafka.security.AclMode;
-import io.minikafka.security.BearerTokens;
 import io.minikafka.security.Security;
+import io.minikafka.security.login.BearerTokens;
+import io.minikafka.security.login.User;
+import io.minikafka.security.store.SecurityDependencies;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,7 +54,7 @@ public final class SecuritySetup {
   }
 
   public static Security load(
-      BrokerSettings settings, KafkaSecurity kafka, Security.Dependencies dependencies) {
+      BrokerSettings settings, KafkaSecurity kafka, SecurityDependencies dependencies) {
     Security.Options options =
         options(settings.security(), kafka, settings.console().ssoIssuer().isPresent());
     Optional<Path> passwordFile = settings.security().adminPasswordFile().map(Path::of);
@@ -91,7 +93,7 @@ public final class SecuritySetup {
         && settings.adminPasswordFile().isEmpty()
         && security.tokens().isEmpty()
         && all.console().ssoIssuer().isEmpty()
-        && !security.isSuperUser(Security.ANONYMOUS_USER)
+        && !security.isSuperUser(User.ANONYMOUS)
         && all.tls().clientCaFile().isEmpty()
         && security.users().list().stream().noneMatch(user -> security.isSuperUser(user.name()))) {
       warnings.add(
@@ -108,7 +110,7 @@ public final class SecuritySetup {
     if (settings.security().enabled()) {
       boolean anonymousHasAccess =
           settings.security().aclMode() != AclMode.STRICT
-              || superUsers(settings.security()).contains(Security.ANONYMOUS_USER);
+              || superUsers(settings.security()).contains(User.ANONYMOUS);
       List<String> open =
           exposed.stream()
               .filter(one -> anonymousHasAccess && listeners.security(one).logins().anonymous())
@@ -146,7 +148,7 @@ public final class SecuritySetup {
     Set<String> superUsers = new HashSet<>(superUsers(settings));
     // In Kafka, admin is a name like any other.
     if (!kafka.enabled() || settings.adminPasswordFile().isPresent()) {
-      superUsers.add(Security.ADMIN);
+      superUsers.add(User.ADMIN);
     }
     return new Security.Options(
         settings.enabled(),

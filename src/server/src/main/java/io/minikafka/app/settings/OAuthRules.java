@@ -1,6 +1,6 @@
 package io.minikafka.app.settings;
 
-import io.minikafka.security.GroupsClaim;
+import io.minikafka.security.login.GroupsClaim;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import io.minikafka.console.ui.Templates;
 import io.minikafka.console.ui.Url;
 import io.minikafka.frontend.grpc.Identity;
 import io.minikafka.frontend.grpc.LocalChannels;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

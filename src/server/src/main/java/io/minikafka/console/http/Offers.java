@@ -1,12 +1,12 @@
 package io.minikafka.console.http;
 
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-import static io.minikafka.security.Operation.CREATE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.ALTER_CONFIGS;
+import static io.minikafka.security.acl.Operation.CREATE;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.Operation.WRITE;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import com.google.protobuf.Message;
 import io.minikafka.admin.v1.AclServiceCreateRequest;
@@ -57,7 +57,7 @@ import io.minikafka.admin.v1.UserServiceSetGroupsRequest;
 import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Url;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.util.function.Predicate;
 
 /**

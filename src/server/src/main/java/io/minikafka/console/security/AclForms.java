@@ -13,7 +13,7 @@ import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
-import io.minikafka.security.ResourceType;
+import io.minikafka.security.acl.ResourceType;
 import io.minikafka.text.Pasted;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.minikafka.console.security;
 
-import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
 
 import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.AclServiceListResponse;

@@ -44,7 +44,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.app.security.SsoConfig;
 import io.minikafka.frontend.grpc.Identity;
-import io.minikafka.security.GroupsClaim;
+import io.minikafka.security.login.GroupsClaim;
 import io.minikafka.text.PasswordFile;
 import java.io.IOException;
 import java.net.URI;

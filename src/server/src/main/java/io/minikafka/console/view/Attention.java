@@ -1,6 +1,6 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
 
 import io.minikafka.admin.v1.BrokerServiceDescribeHealthRequest;
 import io.minikafka.admin.v1.BrokerServiceGrpc;

@@ -1,9 +1,9 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -1,7 +1,7 @@
 package io.minikafka.console.view;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.grpc.Status;
 import io.minikafka.admin.v1.Schedule;

@@ -11,7 +11,7 @@ import io.minikafka.partition.Durability;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Throttle;
+import io.minikafka.security.quota.Throttle;
 import io.minikafka.serde.ClientHash;
 import java.util.List;
 import java.util.Optional;

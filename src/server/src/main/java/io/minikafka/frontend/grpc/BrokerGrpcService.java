@@ -1,6 +1,6 @@
 package io.minikafka.frontend.grpc;
 
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 
 import io.minikafka.admin.v1.BrokerService;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
@@ -29,7 +29,7 @@ import io.minikafka.frontend.grpc.convert.HealthMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.util.List;

@@ -25,7 +25,7 @@ import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.time.Instant;

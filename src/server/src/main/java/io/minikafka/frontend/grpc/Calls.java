@@ -8,7 +8,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.Cancellable;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.minikafka.net.relay.RelayKey;
-import io.minikafka.security.Authenticator;
+import io.minikafka.security.login.Authenticator;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.grpc;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.admin.v1.GroupActions;
 import io.minikafka.admin.v1.GroupServiceDeleteRequest;
@@ -10,7 +10,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.groups.GroupReport;
 import io.minikafka.caller.Caller;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 

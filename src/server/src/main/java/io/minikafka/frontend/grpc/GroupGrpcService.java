@@ -33,7 +33,7 @@ import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;

@@ -2,7 +2,7 @@ package io.minikafka.frontend.grpc;
 
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
-import io.minikafka.security.Login;
+import io.minikafka.security.login.Login;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -29,7 +29,7 @@ import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Throttle;
+import io.minikafka.security.quota.Throttle;
 import io.minikafka.serde.Role;
 import io.minikafka.topic.TopicPrecondition;
 import java.util.List;

@@ -8,11 +8,11 @@ import io.minikafka.admin.v1.QuotaServiceSetRequest;
 import io.minikafka.admin.v1.QuotaServiceSetResponse;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Quotas;
 import io.minikafka.security.RuleWarning;
 import io.minikafka.security.RuleWarnings;
 import io.minikafka.security.Security;
 import io.minikafka.security.UnknownNames;
+import io.minikafka.security.quota.Quotas;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Uni;
@@ -111,7 +111,7 @@ public class QuotaGrpcService implements QuotaService {
                 .build());
   }
 
-  private static Quota message(io.minikafka.security.Quota quota, Security security) {
+  private static Quota message(io.minikafka.security.quota.Quota quota, Security security) {
     return Quota.newBuilder()
         .setUser(quota.principal())
         .setIsDefault(quota.isDefault())

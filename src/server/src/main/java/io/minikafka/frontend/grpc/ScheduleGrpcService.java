@@ -1,7 +1,7 @@
 package io.minikafka.frontend.grpc;
 
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.minikafka.admin.v1.JobSelection;
@@ -27,7 +27,7 @@ import io.minikafka.broker.schedule.admin.ScheduleAdministration;
 import io.minikafka.frontend.grpc.convert.ScheduleMessages;
 import io.minikafka.frontend.grpc.convert.TopicMessages;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.TopicPrecondition;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;

@@ -12,9 +12,9 @@ import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
-import io.minikafka.security.SubjectAcls;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
+import io.minikafka.security.acl.SubjectAcls;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

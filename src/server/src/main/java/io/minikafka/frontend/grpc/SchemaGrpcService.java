@@ -32,8 +32,7 @@ import io.minikafka.registry.RegistryWrites;
 import io.minikafka.registry.SubjectAccess;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
-import io.minikafka.security.SubjectAcls;
+import io.minikafka.security.acl.Access;
 import io.minikafka.serde.Role;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
@@ -212,7 +211,7 @@ public class SchemaGrpcService implements SchemaService {
             controls.registry().isPresent()
                 ? call.apply(
                     controls.registry().get(),
-                    SubjectAcls.of(controls.security(), controls.registry().get(), caller))
+                    controls.security().subjectAcls(controls.registry().get(), caller))
                 : Result.<A>refusedFuture(BrokerError.NO_REGISTRY, BuiltInRegistry.OFF),
         Function.identity());
   }

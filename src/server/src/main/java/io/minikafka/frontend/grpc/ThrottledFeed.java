@@ -3,7 +3,7 @@ package io.minikafka.frontend.grpc;
 import com.google.protobuf.Message;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.result.Result;
-import io.minikafka.security.Throttle;
+import io.minikafka.security.quota.Throttle;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package io.minikafka.frontend.grpc;
 
-import static io.minikafka.security.Operation.CREATE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.CREATE;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.admin.v1.DeletionPreview;
 import io.minikafka.admin.v1.PreviewMode;
@@ -40,7 +40,7 @@ import io.minikafka.frontend.grpc.convert.RestoreMessages;
 import io.minikafka.frontend.grpc.convert.TopicMessages;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicPrecondition;
 import io.quarkus.grpc.GrpcService;

@@ -1,8 +1,8 @@
 package io.minikafka.frontend.jobs;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.jobs.Job;

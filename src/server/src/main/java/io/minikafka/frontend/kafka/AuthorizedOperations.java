@@ -1,21 +1,21 @@
 package io.minikafka.frontend.kafka;
 
-import static io.minikafka.security.Operation.ALTER;
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-import static io.minikafka.security.Operation.CREATE;
-import static io.minikafka.security.Operation.DELETE;
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.Operation.IDEMPOTENT_WRITE;
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.CLUSTER;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.ALTER;
+import static io.minikafka.security.acl.Operation.ALTER_CONFIGS;
+import static io.minikafka.security.acl.Operation.CREATE;
+import static io.minikafka.security.acl.Operation.DELETE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.IDEMPOTENT_WRITE;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.Operation.WRITE;
+import static io.minikafka.security.acl.ResourceType.CLUSTER;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
-import io.minikafka.security.ResourceType;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
+import io.minikafka.security.acl.ResourceType;
 import java.util.Arrays;
 import org.apache.kafka.common.acl.AclOperation;
 

@@ -1,6 +1,6 @@
 package io.minikafka.frontend.kafka;
 
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
@@ -11,8 +11,8 @@ import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
 import io.minikafka.net.Response;
 import io.minikafka.net.ResponseEncoder;
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
 import io.minikafka.text.Printable;
 import io.minikafka.topic.Topic;
 import java.lang.System.Logger.Level;

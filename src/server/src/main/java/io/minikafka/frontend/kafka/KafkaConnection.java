@@ -5,7 +5,7 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
 import io.minikafka.net.Response;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

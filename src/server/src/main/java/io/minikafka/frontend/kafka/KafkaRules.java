@@ -1,18 +1,18 @@
 package io.minikafka.frontend.kafka;
 
-import static io.minikafka.security.Operation.ALTER;
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-import static io.minikafka.security.Operation.DELETE;
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+import static io.minikafka.security.acl.Operation.ALTER;
+import static io.minikafka.security.acl.Operation.ALTER_CONFIGS;
+import static io.minikafka.security.acl.Operation.DELETE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.Operation.WRITE;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
 import io.minikafka.result.Refusal;
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;

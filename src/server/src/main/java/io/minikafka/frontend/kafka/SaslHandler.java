@@ -8,7 +8,7 @@ import io.minikafka.net.Response;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Authentication;
+import io.minikafka.security.login.Authentication;
 import java.nio.ByteOrder;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;

@@ -7,7 +7,7 @@ import io.minikafka.protocol.Authenticate;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Authentication;
+import io.minikafka.security.login.Authentication;
 import java.util.Optional;
 import java.util.function.Consumer;
 

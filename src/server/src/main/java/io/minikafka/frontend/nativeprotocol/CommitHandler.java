@@ -17,7 +17,7 @@ import io.minikafka.group.result.GroupResult.FetchedOffset;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
 import io.minikafka.result.BrokerError;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.Optional;

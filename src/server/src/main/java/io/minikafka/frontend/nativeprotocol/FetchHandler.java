@@ -1,6 +1,6 @@
 package io.minikafka.frontend.nativeprotocol;
 
-import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.acl.Operation.READ;
 
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;

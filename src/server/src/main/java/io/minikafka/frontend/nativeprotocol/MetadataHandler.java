@@ -1,7 +1,7 @@
 package io.minikafka.frontend.nativeprotocol;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
@@ -11,7 +11,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.result.BrokerError;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.minikafka.frontend.nativeprotocol;
 
-import static io.minikafka.security.Operation.CREATE;
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.CREATE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.Operation.WRITE;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
 import io.minikafka.protocol.Authenticate;
@@ -24,8 +24,8 @@ import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
 import io.minikafka.protocol.Produce;
 import io.minikafka.result.Refusal;
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
 import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.Optional;

@@ -25,10 +25,9 @@ import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
 import io.minikafka.protocol.Produce;
 import io.minikafka.result.Refusal;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.lang.System.Logger.Level;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,7 +41,7 @@ import java.util.function.Consumer;
 public final class RequestDispatcher {
   private static final System.Logger LOG = System.getLogger(RequestDispatcher.class.getName());
 
-  private final Map<Call<?, ?>, Handler<?, ?>> handlers = new IdentityHashMap<>();
+  private final IdentityHashMap<Call<?, ?>, Handler<?, ?>> handlers = new IdentityHashMap<>();
   private final DataPlane data;
 
   /** Handles one kind of request. Responds exactly once, on any thread. */

@@ -12,7 +12,6 @@ import io.minikafka.registry.rest.RestPaths;
 import io.minikafka.registry.rest.RestResponse;
 import io.minikafka.result.Refusal;
 import io.minikafka.security.Security;
-import io.minikafka.security.SubjectAcls;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
@@ -81,8 +80,7 @@ final class RegistryCall extends HttpCall<RegistryException> {
     RestApi api = shared.api(registry);
 
     Security security = controls.security();
-    authenticate(
-        security, -1, "", caller -> readBody(api, SubjectAcls.of(security, registry, caller)));
+    authenticate(security, -1, "", caller -> readBody(api, security.subjectAcls(registry, caller)));
   }
 
   private void readBody(RestApi api, SubjectAccess who) {

@@ -37,7 +37,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.suite.Extended;
 import io.minikafka.text.DisplayFormat;
 import java.io.ByteArrayInputStream;

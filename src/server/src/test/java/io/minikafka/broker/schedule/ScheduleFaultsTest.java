@@ -18,7 +18,7 @@ import io.minikafka.broker.schedule.TestJobs.Job;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.partition.admin.RepairAction;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.suite.Poll;
 import io.minikafka.topic.TopicPrecondition;
 import java.nio.file.Files;

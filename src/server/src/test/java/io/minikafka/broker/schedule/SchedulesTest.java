@@ -1,7 +1,7 @@
 package io.minikafka.broker.schedule;
 
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.WRITE;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 import static io.minikafka.suite.Poll.await;
 import static io.minikafka.topic.Fixtures.done;
 import static io.minikafka.topic.Fixtures.refused;

@@ -25,7 +25,7 @@ import io.minikafka.frontend.grpc.AdminDescriptors;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.it.fixture.SecuredBroker;
 import io.minikafka.protocol.Calls;
-import io.minikafka.security.ResourceType;
+import io.minikafka.security.acl.ResourceType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

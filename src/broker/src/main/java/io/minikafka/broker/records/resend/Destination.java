@@ -1,6 +1,6 @@
 package io.minikafka.broker.records.resend;
 
-import io.minikafka.security.Throttle;
+import io.minikafka.security.quota.Throttle;
 import java.util.OptionalInt;
 
 /**

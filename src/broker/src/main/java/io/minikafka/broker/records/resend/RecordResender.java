@@ -20,7 +20,7 @@ import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.TopicOrigin;
+import io.minikafka.security.acl.TopicOrigin;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicPrecondition;
 import java.lang.foreign.Arena;

@@ -19,7 +19,7 @@ import io.minikafka.caller.Caller;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicPrecondition;
 import io.minikafka.topic.Topics;

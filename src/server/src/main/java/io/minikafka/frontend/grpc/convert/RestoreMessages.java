@@ -11,7 +11,7 @@ import io.minikafka.audit.AuditReader;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;

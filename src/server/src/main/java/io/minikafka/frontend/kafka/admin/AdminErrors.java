@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.admin;
 
-import static io.minikafka.security.Operation.ALTER_CONFIGS;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.Operation.ALTER_CONFIGS;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
 
 import io.minikafka.Names;
 import io.minikafka.frontend.kafka.KafkaBroker;
@@ -9,9 +9,9 @@ import io.minikafka.frontend.kafka.KafkaErrors;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
-import io.minikafka.security.ResourceType;
+import io.minikafka.security.acl.Access;
+import io.minikafka.security.acl.Operation;
+import io.minikafka.security.acl.ResourceType;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.minikafka.frontend.kafka.admin;
 
-import static io.minikafka.security.Operation.CREATE;
-import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.CREATE;
+import static io.minikafka.security.acl.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.Names;
 import io.minikafka.broker.topics.TopicDescription;

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.admin;
 
-import static io.minikafka.security.Operation.DELETE;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.DELETE;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.frontend.kafka.KafkaBroker;

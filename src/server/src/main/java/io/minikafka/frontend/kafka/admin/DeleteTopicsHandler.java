@@ -1,11 +1,11 @@
 package io.minikafka.frontend.kafka.admin;
 
-import static io.minikafka.security.Operation.DELETE;
+import static io.minikafka.security.acl.Operation.DELETE;
 
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaHandler;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topic;
 import java.util.ArrayList;
 import java.util.List;

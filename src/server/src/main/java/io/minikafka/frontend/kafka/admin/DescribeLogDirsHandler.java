@@ -8,7 +8,7 @@ import io.minikafka.frontend.kafka.KafkaHandler;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topic;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.data;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;

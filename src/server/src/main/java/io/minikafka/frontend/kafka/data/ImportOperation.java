@@ -1,8 +1,8 @@
 package io.minikafka.frontend.kafka.data;
 
-import static io.minikafka.security.Operation.ALTER;
-import static io.minikafka.security.Operation.DELETE;
-import static io.minikafka.security.Operation.WRITE;
+import static io.minikafka.security.acl.Operation.ALTER;
+import static io.minikafka.security.acl.Operation.DELETE;
+import static io.minikafka.security.acl.Operation.WRITE;
 
 import io.minikafka.broker.data.ImportAppend;
 import io.minikafka.broker.data.Locator.Target;

@@ -1,8 +1,8 @@
 package io.minikafka.frontend.kafka.data;
 
-import static io.minikafka.security.Operation.CREATE;
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.CREATE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.Names;
 import io.minikafka.broker.api.BrokerIdentity;
@@ -19,7 +19,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.text.Printable;
 import io.minikafka.topic.Topic;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.data;
 
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+import static io.minikafka.security.acl.Operation.WRITE;
+import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
 import io.minikafka.Timers;
 import io.minikafka.broker.api.BufferPool;

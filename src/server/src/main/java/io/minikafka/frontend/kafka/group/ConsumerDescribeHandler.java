@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.group;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.GROUP;
 
 import io.minikafka.PartitionId;
 import io.minikafka.frontend.kafka.AuthorizedOperations;

@@ -1,6 +1,6 @@
 package io.minikafka.frontend.kafka.group;
 
-import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;

@@ -1,12 +1,12 @@
 package io.minikafka.frontend.kafka.group;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.result.Echo;
-import io.minikafka.security.ResourceType;
+import io.minikafka.security.acl.ResourceType;
 import io.minikafka.transaction.TransactionTable;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.minikafka.frontend.kafka.group;
 
-import static io.minikafka.security.Operation.DELETE;
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.acl.Operation.DELETE;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.GROUP;
 
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.frontend.kafka.AuthorizedOperations;

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.group;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.slowclient.SlowClientDetector;

@@ -1,8 +1,8 @@
 package io.minikafka.frontend.kafka.share;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.GROUP;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.GROUP;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.groups.GroupReport;

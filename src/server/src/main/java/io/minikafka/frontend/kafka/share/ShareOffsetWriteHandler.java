@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.share;
 
-import static io.minikafka.security.Operation.READ;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.READ;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.offsets.CommittedPartition;

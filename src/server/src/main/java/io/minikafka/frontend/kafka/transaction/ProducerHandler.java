@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.transaction;
 
-import static io.minikafka.security.Operation.WRITE;
-import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.acl.Operation.WRITE;
+import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
 import io.minikafka.frontend.kafka.KafkaBroker;

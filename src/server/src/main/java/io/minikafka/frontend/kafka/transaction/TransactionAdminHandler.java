@@ -1,14 +1,14 @@
 package io.minikafka.frontend.kafka.transaction;
 
-import static io.minikafka.security.Operation.DESCRIBE;
-import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+import static io.minikafka.security.acl.Operation.DESCRIBE;
+import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 
 import com.google.re2j.PatternSyntaxException;
 import io.minikafka.PartitionId;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.group.consumer.TopicRegex;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.topic.Topic;
 import io.minikafka.transaction.Transaction;
 import io.minikafka.transaction.TransactionState;

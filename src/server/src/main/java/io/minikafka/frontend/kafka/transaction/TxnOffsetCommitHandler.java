@@ -1,6 +1,6 @@
 package io.minikafka.frontend.kafka.transaction;
 
-import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.acl.Operation.READ;
 
 import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.frontend.kafka.KafkaBroker;

@@ -16,7 +16,7 @@ import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.group.result.GroupSummary;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import io.minikafka.suite.Extended;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -16,7 +16,7 @@ import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -20,7 +20,7 @@ import io.minikafka.log.backup.Restore;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.result.Result;
-import io.minikafka.security.Access;
+import io.minikafka.security.acl.Access;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.RandomAccessFile;
