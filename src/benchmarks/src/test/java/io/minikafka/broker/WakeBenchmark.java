@@ -4,7 +4,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
@@ -58,7 +58,7 @@ public class WakeBenchmark {
 
   /** A broker with a topic of two partitions, and a connection. */
   private record Stage(
-      Path directory, TestBroker broker, Topic topic, Session session, HandPeer peer) {
+      Path directory, TestBroker broker, Topic topic, DataSession session, HandPeer peer) {
 
     void fetch(int partition, long offset, int[] answered) {
       Fetch.Partition part = new Fetch.Partition(topic.id(), partition, offset, 0, FETCH_BYTES);
@@ -91,7 +91,7 @@ public class WakeBenchmark {
             EngineObserver.NONE);
     Topic topic = broker.create("t", 2);
     HandPeer peer = new HandPeer();
-    Session session = broker.data.open(TestBroker.caller(1), peer);
+    DataSession session = broker.open(TestBroker.caller(1), peer);
     Stage made = new Stage(directory, broker, topic, session, peer);
     for (int i = 0; i < others; i++) {
       made.fetch(1, 0, new int[1]);

@@ -6,11 +6,17 @@ import io.minikafka.Timers;
 import io.minikafka.audit.Audit;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.data.ProducerIds;
-import io.minikafka.broker.data.Replays;
+import io.minikafka.broker.data.Session;
+import io.minikafka.broker.fetch.ParkedFetches;
+import io.minikafka.broker.fetch.Replays;
+import io.minikafka.broker.fetch.SessionMemory;
+import io.minikafka.broker.session.DataSession;
+import io.minikafka.broker.session.DataSessions;
+import io.minikafka.broker.share.ShareFetches;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
@@ -43,11 +49,14 @@ public class TestDataPlane implements AutoCloseable {
   public static final int FETCH_SESSION_BYTES = 64 << 10;
 
   public final FakeStores stores;
+  public final SessionMemory sessionMemory = new SessionMemory(FETCH_SESSION_BYTES);
   public final ParkedFetches parkedFetches;
+  private final ShareFetches shareFetches = new ShareFetches(sessionMemory);
   public final Topics topics;
   public final TopicAdministration administration;
 
   public final DataPlane data;
+  public final DataSessions sessions;
   public final Coordinator coordinator;
   public final GroupClients clients = new GroupClients();
 
@@ -64,7 +73,7 @@ public class TestDataPlane implements AutoCloseable {
       EngineObserver observer)
       throws Exception {
     stores = new FakeStores(directory);
-    parkedFetches = new ParkedFetches(limits.maxParkedFetches(), FETCH_SESSION_BYTES, () -> 0);
+    parkedFetches = new ParkedFetches(limits.maxParkedFetches(), sessionMemory, () -> 0);
     StoreSettings store = new StoreSettings(1 << 20, Long.MAX_VALUE, 4096, -1, -1, policy, 1000);
     Partition.Dependencies dependencies =
         new Partition.Dependencies(
@@ -79,6 +88,7 @@ public class TestDataPlane implements AutoCloseable {
             new TopicListener() {
               @Override
               public void onVisible(Partition partition) {
+                shareFetches.wake(partition);
                 parkedFetches.wake(partition);
               }
 
@@ -115,8 +125,6 @@ public class TestDataPlane implements AutoCloseable {
             topics,
             coordinator,
             new ProducerIds(stores.meta(), InstantSource.system(), worker),
-            parkedFetches,
-            new Replays(1),
             limits,
             timers,
             worker,
@@ -127,6 +135,16 @@ public class TestDataPlane implements AutoCloseable {
             observer,
             () -> LeaderEpochs.INITIAL,
             Optional.empty());
+    sessions = sessionsOf(data);
+  }
+
+  /** Opens sessions on a variant of {@link #data}. */
+  public final DataSessions sessionsOf(DataPlane variant) {
+    return new DataSessions(variant, parkedFetches, new Replays(1), shareFetches);
+  }
+
+  public DataSession open(Caller caller, Session.Peer peer) {
+    return sessions.open(caller, Endpoint.DEFAULT, peer);
   }
 
   /** Serves consumer groups from now on. */

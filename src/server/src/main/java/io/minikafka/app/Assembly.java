@@ -22,8 +22,9 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ProducerIds;
-import io.minikafka.broker.data.Replays;
+import io.minikafka.broker.fetch.Replays;
 import io.minikafka.broker.schedule.Schedules;
+import io.minikafka.broker.session.DataSessions;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.coordinator.Coordinator;
@@ -258,6 +259,7 @@ final class Assembly {
                 EngineSettings.limits(settings).maxBatchBytes()),
             new TopicEvents(
                 resources.parkedFetches(),
+                resources.shareFetches(),
                 resources.partitionMeters(),
                 resources.topicMeters(),
                 () -> coordinator.get().ifPresent(Coordinator::topicsChanged),
@@ -374,8 +376,6 @@ final class Assembly {
             core.topics,
             core.coordinator,
             new ProducerIds(logs.meta(), dependencies.clock, threads.worker()),
-            resources.parkedFetches(),
-            new Replays(Runtime.getRuntime().availableProcessors()),
             EngineSettings.limits(settings),
             threads.timers(),
             threads.worker(),
@@ -400,7 +400,11 @@ final class Assembly {
             EngineSettings.net(settings, budget),
             resources.memory(),
             resources.makeSpooler(),
-            data,
+            new DataSessions(
+                data,
+                resources.parkedFetches(),
+                new Replays(Runtime.getRuntime().availableProcessors()),
+                resources.shareFetches()),
             settings.kafka().enabled()
                 ? List.of(guard.apply(kafka(data, resources.identity(port), controls)), own)
                 : List.of(own),

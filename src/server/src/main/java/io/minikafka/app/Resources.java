@@ -11,8 +11,10 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.GroupClients;
-import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.fetch.ParkedFetches;
+import io.minikafka.broker.fetch.SessionMemory;
 import io.minikafka.broker.schema.SchemaCache;
+import io.minikafka.broker.share.ShareFetches;
 import io.minikafka.disk.SpillFiles;
 import io.minikafka.disk.SpoolFile;
 import io.minikafka.log.file.FreeSpace;
@@ -49,6 +51,7 @@ final class Resources {
   private final PartitionMeters partitionMeters;
   private final TopicMeters topicMeters;
   private final ParkedFetches parkedFetches;
+  private final ShareFetches shareFetches;
   private final NetMemory memory;
   private final Optional<SchemaCache> schemaRegistry;
 
@@ -100,11 +103,11 @@ final class Resources {
         new PartitionMeters(
             dependencies.registry(),
             metered("metrics.max-partitions", settings.metrics().maxPartitions()));
+    var sessionMemory = new SessionMemory(budget.bytes(MemoryBudget.Share.FETCH_SESSIONS));
+    this.shareFetches = new ShareFetches(sessionMemory);
     this.parkedFetches =
         new ParkedFetches(
-            settings.net().maxParkedFetches(),
-            budget.bytes(MemoryBudget.Share.FETCH_SESSIONS),
-            threads.timers()::nanoTime);
+            settings.net().maxParkedFetches(), sessionMemory, threads.timers()::nanoTime);
     this.httpConnections =
         new HttpConnections(EngineSettings.http(settings), threads.timers(), observers);
     this.memory =
@@ -204,6 +207,10 @@ final class Resources {
 
   ParkedFetches parkedFetches() {
     return parkedFetches;
+  }
+
+  ShareFetches shareFetches() {
+    return shareFetches;
   }
 
   NetMemory memory() {

@@ -1,6 +1,7 @@
 package io.minikafka.app;
 
-import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.fetch.ParkedFetches;
+import io.minikafka.broker.share.ShareFetches;
 import io.minikafka.monitoring.PartitionMeters;
 import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.partition.Partition;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
  */
 record TopicEvents(
     ParkedFetches parkedFetches,
+    ShareFetches shareFetches,
     PartitionMeters meters,
     TopicMeters traffic,
     Runnable tellGroups,
@@ -21,6 +23,7 @@ record TopicEvents(
     implements TopicListener {
   @Override
   public void onVisible(Partition partition) {
+    shareFetches.wake(partition);
     parkedFetches.wake(partition);
   }
 

@@ -6,6 +6,8 @@ import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.data.slowclient.SlowClientDetector;
+import io.minikafka.broker.session.DataSession;
+import io.minikafka.broker.session.DataSessions;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.socket.PausableInput;
@@ -53,10 +55,14 @@ final class Connection extends ChannelInboundHandlerAdapter
       NetSettings settings,
       NetMemory memory,
       Spooler spooler,
-      DataPlane data,
+      DataSessions sessions,
       List<WireProtocol> protocols,
       WrongProtocol wrongProtocol,
-      InstantSource clock) {}
+      InstantSource clock) {
+    DataPlane data() {
+      return sessions.data();
+    }
+  }
 
   final Opening opening;
   private final Dependencies dependencies;
@@ -101,7 +107,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.socket = socket;
     this.slot = slot;
     this.onClosed = onClosed;
-    Session session = dependencies.data.open(caller, endpoint, this);
+    DataSession session = dependencies.sessions.open(caller, endpoint, this);
     this.opening = new Opening(dependencies, socket, slot, this, session, peer);
     this.admission = new Admission(memory, dependencies.spooler, this);
     this.decoder = new FrameDecoder(settings.maxFrameBytes(), opening, admission, this);
@@ -167,7 +173,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     try {
       start.run();
     } finally {
-      opening.session.endOfBurst();
+      opening.session.appender().endOfBurst();
       resumeLater();
     }
   }
@@ -175,7 +181,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void onBurstEnd() {
     try {
-      opening.session.endOfBurst();
+      opening.session.appender().endOfBurst();
       // Each frame protects the slot when it arrives, before its kind is known.
       if (abandonment.holds(opening.session, requests) && !isReceiving()) {
         slot.abandon();
@@ -220,7 +226,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   private void reportIfOutOfMemory(Throwable failure) {
     if (failure instanceof OutOfMemoryError) {
-      dependencies.data.observer().onOutOfMemory(String.valueOf(failure.getMessage()));
+      dependencies.data().observer().onOutOfMemory(String.valueOf(failure.getMessage()));
     }
   }
 
@@ -256,7 +262,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       return;
     }
     if (responses.unsentBytes() == 0) {
-      opening.session.onAllSent();
+      opening.session.fetches().onAllSent();
     }
     resumeLater();
     inFlight.reportIfAnswered();
@@ -278,7 +284,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     resuming = false;
     if (!lifecycle.isClosed()) {
       if (congested && !congested()) {
-        opening.session.relieved();
+        opening.session.fetches().relieved();
       }
       decoder.resume();
     }
@@ -402,7 +408,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void close(CloseReason reason) {
     if (!lifecycle.isClosed()) {
-      reason.reportTo(dependencies.data.observer());
+      reason.reportTo(dependencies.data().observer());
       lifecycle.close();
       closeChannel();
     }
@@ -430,7 +436,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       // An abrupt disconnect is normal, and needs no warning.
       LOG.log(Level.DEBUG, "Connection lost", cause);
       if (!isDisconnected() && socket.channel().isActive()) {
-        CloseReason.FAILED.reportTo(dependencies.data.observer());
+        CloseReason.FAILED.reportTo(dependencies.data().observer());
       }
       lifecycle.disconnect();
     } else {

@@ -4,6 +4,7 @@ import io.minikafka.Timers;
 import io.minikafka.broker.api.Connections;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.session.DataSessions;
 import io.minikafka.limit.LimitUse;
 import io.minikafka.net.memory.NetMemory;
 import io.vertx.core.DeploymentOptions;
@@ -46,6 +47,7 @@ public final class DataServer {
   private final Vertx vertx;
   final NetSettings settings;
   final DataPlane data;
+  private final DataSessions sessions;
   final Connection.Dependencies dependencies;
   final ConnectionTable table;
 
@@ -70,7 +72,7 @@ public final class DataServer {
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   /**
-   * @param memory the connections' shared memory, from which {@code data} also borrows buffers
+   * @param memory the connections' shared memory, from which {@code sessions} also borrow buffers
    * @param protocols tried in order; the last must recognize every connection
    * @param clock wall clock, for the times at which connections were opened
    * @param httpPort supplies the HTTP port for the error message when an HTTP or gRPC client
@@ -81,13 +83,14 @@ public final class DataServer {
       NetSettings settings,
       NetMemory memory,
       Spooler spooler,
-      DataPlane data,
+      DataSessions sessions,
       List<WireProtocol> protocols,
       InstantSource clock,
       IntSupplier httpPort) {
     this.vertx = vertx;
     this.settings = settings;
-    this.data = data;
+    this.sessions = sessions;
+    this.data = sessions.data();
     this.listeners =
         List.of(
             new Listener(
@@ -99,7 +102,7 @@ public final class DataServer {
     var wrong = new WrongProtocol(httpPort, settings.maxFrameBytes(), data.timers());
     this.dependencies =
         new Connection.Dependencies(
-            settings, memory, spooler, data, List.copyOf(protocols), wrong, clock);
+            settings, memory, spooler, sessions, List.copyOf(protocols), wrong, clock);
     this.table = new ConnectionTable(this::connections, settings.maxConnections());
     this.limit = new ConnectionLimit(settings.maxConnections(), 0, data.timers()::nanoTime);
   }
@@ -187,7 +190,7 @@ public final class DataServer {
     CompletableFuture<Void> drained =
         CompletableFuture.allOf(
             ports.stream().map(DataPort::drain).toArray(CompletableFuture<?>[]::new));
-    data.stop();
+    sessions.stop();
     Timers.Timer timeout =
         data.timers()
             .after(
@@ -244,6 +247,10 @@ public final class DataServer {
 
   public DataPlane data() {
     return data;
+  }
+
+  public DataSessions sessions() {
+    return sessions;
   }
 
   public NetMemory memory() {

@@ -1,6 +1,6 @@
 package io.minikafka.net;
 
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -57,7 +57,7 @@ public record LeasedProtocol(WireProtocol protocol, BooleanSupplier lease) imple
 
   @Override
   public Consumer<Request> open(
-      Session session, SocketAddress localAddress, SocketAddress remoteAddress) {
+      DataSession session, SocketAddress localAddress, SocketAddress remoteAddress) {
     Consumer<Request> handler = protocol.open(session, localAddress, remoteAddress);
     return new Consumer<>() {
       // Stays set even if the lease returns, so that no later produce request overtakes a refused

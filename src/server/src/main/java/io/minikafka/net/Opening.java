@@ -1,6 +1,6 @@
 package io.minikafka.net;
 
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.relay.RelayHandshake;
@@ -41,7 +41,7 @@ final class Opening implements FrameDecoder.Rules {
   private final Connection connection;
 
   // A relay's handshake replaces these.
-  Session session;
+  DataSession session;
   String peer;
 
   /** Counted from the first timeout check, without time in which the broker was stalled. */
@@ -55,7 +55,7 @@ final class Opening implements FrameDecoder.Rules {
       ChannelHandlerContext socket,
       ConnectionLimit.Slot slot,
       Connection connection,
-      Session session,
+      DataSession session,
       String peer) {
     this.dependencies = dependencies;
     this.settings = dependencies.settings();
@@ -105,7 +105,7 @@ final class Opening implements FrameDecoder.Rules {
     peer = HostPort.format(host, client.remote().getPort());
     session.close();
     var caller = new Caller(session.id(), Caller.ANONYMOUS, "", host);
-    session = dependencies.data().open(caller, session.endpoint(), connection);
+    session = dependencies.sessions().open(caller, session.endpoint(), connection);
   }
 
   TlsWriter startTls(SSLEngine engine) {

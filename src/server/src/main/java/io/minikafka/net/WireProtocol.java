@@ -1,6 +1,6 @@
 package io.minikafka.net;
 
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -74,5 +74,6 @@ public interface WireProtocol {
    * Returns the handler of one connection's requests. The handler is called on the event loop in
    * arrival order, must neither block nor throw, and must respond to each request exactly once.
    */
-  Consumer<Request> open(Session session, SocketAddress localAddress, SocketAddress remoteAddress);
+  Consumer<Request> open(
+      DataSession session, SocketAddress localAddress, SocketAddress remoteAddress);
 }

@@ -9,6 +9,7 @@ import io.minikafka.audit.AuditEvent;
 import io.minikafka.audit.AuditReader;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.session.DataSessions;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.caller.Caller;
@@ -326,6 +327,10 @@ public final class EmbeddedBroker implements AutoCloseable {
 
   public DataServer server() {
     return engine.server();
+  }
+
+  public DataSessions sessions() {
+    return engine.server().sessions();
   }
 
   public DataPlane data() {

@@ -16,7 +16,7 @@ class TopicEventsTest {
   void onlyAChangeThatAddsPartitionsNotifiesTheGroups() {
     var notifications = new AtomicInteger();
     var meters = new PartitionMeters(new SimpleMeterRegistry(), 10);
-    var events = new TopicEvents(null, meters, null, notifications::incrementAndGet, _ -> {});
+    var events = new TopicEvents(null, null, meters, null, notifications::incrementAndGet, _ -> {});
     events.onChanged(StillTopics.of("t", 1), StillTopics.of("t", 1));
     assertEquals(0, notifications.get());
     events.onChanged(StillTopics.of("t", 1), StillTopics.of("t", 2));

@@ -156,7 +156,14 @@ public abstract class DataPortHarness {
     spooler = new Spooler(spool, spoolThread, timers);
     server =
         new DataServer(
-            vertx, settings(), memory, spooler, dataPlane(), protocols(), CLOCK, () -> 8123);
+            vertx,
+            settings(),
+            memory,
+            spooler,
+            broker.sessionsOf(dataPlane()),
+            protocols(),
+            CLOCK,
+            () -> 8123);
     if (usesTls()) {
       ca = TestCertificate.ca(directory, "ca", TestCertificate.EC);
       tls = ca.issue("broker", 1).context(ca);

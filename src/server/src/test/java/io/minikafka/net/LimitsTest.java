@@ -108,7 +108,14 @@ class LimitsTest extends DataPortHarness {
     try {
       DataServer second =
           new DataServer(
-              other, taken, memory, spooler, broker.data, broker.protocols(), CLOCK, () -> 8123);
+              other,
+              taken,
+              memory,
+              spooler,
+              broker.sessions,
+              broker.protocols(),
+              CLOCK,
+              () -> 8123);
       ExecutionException failure =
           assertThrows(ExecutionException.class, () -> second.start().get(20, TimeUnit.SECONDS));
       assertTrue(failure.getCause() instanceof BindException, String.valueOf(failure.getCause()));

@@ -71,7 +71,7 @@ final class PortProcess {
             settings,
             memory,
             TestSpool.full(),
-            broker.data,
+            broker.sessions,
             broker.protocols(),
             java.time.InstantSource.system(),
             () -> 0);

@@ -27,8 +27,6 @@ abstract class SecurePortHarness extends DataPortHarness {
         data.topics(),
         data.coordinator(),
         data.producerIds(),
-        data.parkedFetches(),
-        data.replays(),
         data.limits(),
         data.timers(),
         data.worker(),

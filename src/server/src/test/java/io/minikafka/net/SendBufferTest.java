@@ -55,7 +55,7 @@ class SendBufferTest extends DataPortHarness {
             with(settings(), wanted),
             memory,
             spooler,
-            broker.data,
+            broker.sessions,
             broker.protocols(),
             CLOCK,
             () -> 8123);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.net.memory.RequestHeap;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -55,7 +55,7 @@ class SplitRequestTest extends DataPortHarness {
     }
 
     @Override
-    public Consumer<Request> open(Session session, SocketAddress local, SocketAddress remote) {
+    public Consumer<Request> open(DataSession session, SocketAddress local, SocketAddress remote) {
       return request -> {
         request.begin(0, true, false);
         if (request.reserveHeap(partHeapBytes, false)) {

@@ -62,7 +62,7 @@ class ThrottlingTest extends DataPortHarness {
   void aShutdownEndsTheDelay() throws Exception {
     WireClient client = overQuota();
     client.send(Requests.fetch0(5, 0, "t", 0, 2, 1 << 20), Requests.hello(6)).read();
-    broker.data.stop();
+    broker.sessions.stop();
     timers.advanceMs(500);
     assertEquals(5, client.read().correlationId());
   }

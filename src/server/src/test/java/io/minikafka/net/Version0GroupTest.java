@@ -130,7 +130,7 @@ class Version0GroupTest extends GroupPortHarness {
     List1 list = List1.ofJoin(askInTime(client, GroupWire.join1("g", MEMBER, 60_000, "orders")));
     client.send(GroupWire.heartbeat1("g", MEMBER, list, 20_000));
     await("it is parked", () -> memory.usedBytes() > 0);
-    broker.data.stop();
+    broker.sessions.stop();
     assertEquals(ErrorCode.SHUTTING_DOWN.code(), client.read().error());
   }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -33,7 +33,7 @@ class WireProtocolTest extends DataPortHarness {
 
     @Override
     public Consumer<Request> open(
-        Session session, SocketAddress localAddress, SocketAddress remoteAddress) {
+        DataSession session, SocketAddress localAddress, SocketAddress remoteAddress) {
       return request -> {
         request.begin(0, true, false);
         received.add(request);

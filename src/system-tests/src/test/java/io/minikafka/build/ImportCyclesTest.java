@@ -62,7 +62,7 @@ class ImportCyclesTest {
           .filter(to -> !to.equals(from))
           .forEach(to -> imports.putEdge(from, to));
     }
-    assertTrue(Graphs.reachableNodes(imports, "io.minikafka.broker.data.Fetcher").size() > 1);
+    assertTrue(Graphs.reachableNodes(imports, "io.minikafka.broker.fetch.Fetcher").size() > 1);
     assertEquals(List.of(), Graphs.hasCycle(imports) ? importsInCycles() : List.of());
   }
 

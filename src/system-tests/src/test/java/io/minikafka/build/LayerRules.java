@@ -85,6 +85,8 @@ final class LayerRules {
           entry("directory partition log transaction group topic coordinator", "protocol"),
           entry("group.classic group.consumer", "group.nativeprotocol"),
           entry("group.share", "group.nativeprotocol group.classic group.consumer"),
+          entry("broker.data", "broker.append broker.fetch broker.share broker.session"),
+          entry("broker.fetch broker.share", "broker.append"),
           entry("broker.records.scan", "broker.records.keys broker.records.search"),
           entry(
               "broker.records.scan broker.records.keys broker.records.search",

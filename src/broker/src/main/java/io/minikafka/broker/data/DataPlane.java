@@ -4,10 +4,8 @@ import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.BufferPool;
-import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.data.slowclient.WriteSchedule;
-import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.security.Security;
@@ -28,8 +26,6 @@ public record DataPlane(
     Topics topics,
     Coordinator coordinator,
     ProducerIds producerIds,
-    ParkedFetches parkedFetches,
-    Replays replays,
     BrokerLimits limits,
     Timers timers,
     Executor worker,
@@ -40,37 +36,11 @@ public record DataPlane(
     EngineObserver observer,
     Supplier<LeaderEpochs> leaderEpochs,
     Optional<WriteSchedule> writes) {
-  public Session open(Caller caller, Session.Peer peer) {
-    return open(caller, Endpoint.DEFAULT, peer);
-  }
-
-  public Session open(Caller caller, Endpoint endpoint, Session.Peer peer) {
-    return new Session(this, caller, endpoint, peer, /* isConnection= */ true);
-  }
-
-  /**
-   * Opens a session that lasts for one request. The coordinator does not track it as a connection.
-   */
-  public Session openForRequest(Caller caller, Session.Peer peer) {
-    return new Session(this, caller, Endpoint.DEFAULT, peer, /* isConnection= */ false);
-  }
-
   public LeaderEpochs epochs() {
     return leaderEpochs.get();
   }
 
   public Locator locator() {
     return new Locator(topics);
-  }
-
-  public boolean isStopping() {
-    return parkedFetches.shareFetches.isDraining();
-  }
-
-  /** Completes every parked request and parks no more: the broker is shutting down. */
-  public void stop() {
-    security.quotas().stop();
-    parkedFetches.stop();
-    var _ = parkedFetches.shareFetches.drain().thenCompose(_ -> coordinator.stop());
   }
 }

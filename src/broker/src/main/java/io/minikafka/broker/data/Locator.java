@@ -78,7 +78,7 @@ public final class Locator {
     return access.denies(operation, TOPIC, topic) ? DENIED : locate(topic, partition);
   }
 
-  static boolean isDenied(Result<Target> located) {
+  public static boolean isDenied(Result<Target> located) {
     return located instanceof Result.Refused<?>(var why) && why.error() == BrokerError.FORBIDDEN;
   }
 
@@ -109,7 +109,8 @@ public final class Locator {
   }
 
   /** Returns the error for a failed read, and logs it unless the partition was closed meanwhile. */
-  BrokerError onReadFailed(System.Logger log, String what, Partition partition, Exception e) {
+  public BrokerError onReadFailed(
+      System.Logger log, String what, Partition partition, Exception e) {
     Optional<Refusal> closed = partition.closeReason();
     if (closed.isPresent()) {
       return closed.get().error();

@@ -10,19 +10,12 @@ import io.minikafka.caller.UserGroups;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;
-import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
 import io.minikafka.security.login.Authentication;
 import io.minikafka.security.login.User;
 import io.minikafka.security.quota.Throttle;
-import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,60 +23,32 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The broker's state for one connection: the caller's identity, the pending requests and the
- * current {@link Burst} (produced batches that will be written together).
+ * One client's identity, quotas and pending requests to the coordinator.
  *
- * <p><b>Lifecycle.</b> {@link DataPlane#open} creates a session. No request may follow {@link
- * #close}. Every request gets exactly one reply, even if the session closes first.
+ * <p><b>Lifecycle.</b> No request may follow {@link #close}. Every request gets exactly one reply,
+ * even if the session closes first.
  *
  * <p><b>Threads.</b> Unless noted otherwise, call all methods on the connection's thread, where the
  * {@link Peer} runs tasks. Replies arrive on any thread, possibly before the handler returns.
- *
- * <p>After handling requests, the thread must call {@link #endOfBurst} before it does anything
- * else. A partition has one writer at a time, so until that call, other connections' batches for
- * the burst's partitions wait.
  */
-public final class Session {
-  /** The most reads of one connection that may run on workers at once. */
-  private static final int MAX_WORKER_READS = 4;
-
+public class Session {
   private final DataPlane data;
   private final Endpoint endpoint;
   private final Peer peer;
   private final Authentication authentication;
   private final Optional<SlowClientDetector> slowClientDetector;
   private final DepartureFence departureFence;
-  private final Burst burst = new Burst();
 
   /** Written by the connection's thread. */
   private volatile Caller caller;
 
-  // Touched only by the connection's thread.
-  private final Queue<FetchRun<?>> reads = new ArrayDeque<>();
-  private boolean startingReads;
-  private int workerReads;
-  private final Set<FetchRun<?>> waiting = new HashSet<>();
-
-  /** The number of this connection's fetches in {@link ParkedFetches}. The fetches update it. */
-  int parkedFetches;
-
-  @Nullable FetchSession fetchSession;
-  final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
-  final FetchTurn fetchTurn = new FetchTurn();
-  final ReadAhead readAhead = new ReadAhead(this);
-  final NonBlockingReader coldReader;
-
-  /** False for a session of {@link DataPlane#openForRequest}. */
+  /** False for a session that lasts for one request. */
   private final boolean isConnection;
-
-  final NativeDivergence divergence = new NativeDivergence();
 
   private long recordRequests;
   private long discoveryRequests;
-  private int rotation;
   private boolean held;
 
   /**
@@ -114,7 +79,7 @@ public final class Session {
     void slowDown(Pressure pressure);
 
     /**
-     * Whether the queue of unsent responses is full. The peer must call {@link Session#relieved}
+     * Whether the queue of unsent responses is full. The peer must resume the session's fetches
      * when the congestion ends.
      */
     boolean congested();
@@ -131,9 +96,9 @@ public final class Session {
     }
   }
 
-  Session(DataPlane data, Caller caller, Endpoint endpoint, Peer peer, boolean isConnection) {
+  protected Session(
+      DataPlane data, Caller caller, Endpoint endpoint, Peer peer, boolean isConnection) {
     this.isConnection = isConnection;
-    this.coldReader = isConnection ? new NonBlockingReader() : data.parkedFetches().requestReader;
     this.endpoint = endpoint;
     this.data = data;
     this.caller = caller;
@@ -202,24 +167,6 @@ public final class Session {
     return caller.connection();
   }
 
-  /**
-   * Writes the burst's batches. Also call it before handling any request other than a produce,
-   * because that request must see the batches.
-   */
-  public void endOfBurst() {
-    burst.drain();
-  }
-
-  /** Resumes the queued reads once {@link Peer#congested} is false again. */
-  public void relieved() {
-    startReads();
-  }
-
-  /** Reports that the socket has accepted all responses so far. */
-  public void onAllSent() {
-    readAhead.start();
-  }
-
   /** Records whether a limit of the broker has paused reading from the client. */
   public void held(boolean isHeld) {
     held = isHeld;
@@ -229,23 +176,9 @@ public final class Session {
     }
   }
 
-  /** Completes the fetches that wait for records, to free heap for other requests. */
-  public void finishParkedFetches() {
-    waiting.stream().filter(FetchRun::isParked).toList().forEach(FetchRun::finish);
-    shareSessions.values().forEach(ShareSession::stopWaiting);
-  }
-
   /** Abandons the waiting requests and frees their resources, after the connection has closed. */
   public void close() {
     authentication.close();
-    if (isConnection) {
-      coldReader.close();
-    }
-    readAhead.clear();
-    burst.drain();
-    List.copyOf(waiting).forEach(FetchRun::abandon);
-    FetchSession.of(this).ifPresent(FetchSession::close);
-    List.copyOf(shareSessions.values()).forEach(ShareSession::abandon);
     groupCalls.forEach(GroupCall::abandon);
     if (inGroups) {
       data.clients().onDisconnect(caller);
@@ -278,7 +211,7 @@ public final class Session {
     return fetchThrottle().delayMs(caller.principal());
   }
 
-  Throttle fetchThrottle() {
+  public Throttle fetchThrottle() {
     return data.security().quotas().fetch();
   }
 
@@ -298,62 +231,12 @@ public final class Session {
         });
   }
 
-  DataPlane data() {
+  public DataPlane data() {
     return data;
-  }
-
-  Burst burst() {
-    return burst;
   }
 
   public Peer peer() {
     return peer;
-  }
-
-  /**
-   * Queues a fetch's read. Reads wait while the connection is congested, because more responses
-   * would only fill memory.
-   */
-  void read(FetchRun<?> fetch) {
-    recordRequests++;
-    reads.add(fetch);
-    readAhead.hurry();
-    startReads();
-  }
-
-  void workerReadBegins() {
-    workerReads++;
-  }
-
-  void workerReadEnds() {
-    workerReads--;
-    startReads();
-  }
-
-  private void startReads() {
-    if (startingReads) {
-      // A read can trigger another. The running loop will start it, which avoids recursion.
-      return;
-    }
-    startingReads = true;
-    try {
-      while (!reads.isEmpty()
-          && workerReads < MAX_WORKER_READS
-          && !readAhead.isRunning()
-          && !peer.congested()) {
-        reads.remove().readNow();
-      }
-    } finally {
-      startingReads = false;
-    }
-  }
-
-  void waits(FetchRun<?> fetch) {
-    waiting.add(fetch);
-  }
-
-  void waitsNoLonger(FetchRun<?> fetch) {
-    waiting.remove(fetch);
   }
 
   /**
@@ -431,6 +314,10 @@ public final class Session {
     return recordRequests;
   }
 
+  public void countFetchRead() {
+    recordRequests++;
+  }
+
   /** Counts a request that asks which broker leads a partition or coordinates a group. */
   public void countDiscoveryRequest() {
     discoveryRequests++;
@@ -442,7 +329,7 @@ public final class Session {
 
   /** Whether the client may have a group membership, share locks or an open transaction. */
   public boolean isCoordinated() {
-    return inGroups || inTransaction || !shareSessions.isEmpty();
+    return inGroups || inTransaction;
   }
 
   /** Records whether the client's latest request may have left a transaction open. Any thread. */
@@ -452,15 +339,6 @@ public final class Session {
 
   /** Returns how many requests wait for records or for the coordinator. */
   public int parked() {
-    int parked = groupCalls.size();
-    for (FetchRun<?> fetch : waiting) {
-      parked += fetch.isParked() ? 1 : 0;
-    }
-    return parked;
-  }
-
-  /** Returns a counter that rotates the first partition of each fetch, for fairness. */
-  int nextRotation() {
-    return rotation++ & Integer.MAX_VALUE;
+    return groupCalls.size();
   }
 }

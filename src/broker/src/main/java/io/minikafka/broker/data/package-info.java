@@ -1,6 +1,6 @@
 /**
- * Produce, fetch, offset lookup and per-connection state, independent of any wire format. Called on
- * the connection's event loop; blocking reads run on the worker.
+ * What appends, fetches and share fetches have in common: the broker's components, and a client's
+ * identity, quotas and group requests. Called on the connection's event loop.
  */
 @NullMarked
 package io.minikafka.broker.data;

@@ -10,9 +10,11 @@ import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
-import io.minikafka.broker.data.ShareFetch;
-import io.minikafka.broker.data.ShareSession;
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.session.DataSession;
+import io.minikafka.broker.session.DataSessions;
+import io.minikafka.broker.share.ShareFetch;
+import io.minikafka.broker.share.ShareSession;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.share.Worker;
@@ -50,6 +52,7 @@ final class JobFetch<H> {
   private static final Refusal POSTPONED =
       Refusal.of(BrokerError.PARTITION_OFFLINE, "The next job cannot be read yet; retry");
 
+  private final DataSessions sessions;
   private final DataPlane data;
   private final Session session;
   private final ShareSession share;
@@ -75,18 +78,19 @@ final class JobFetch<H> {
   private int valueBytes;
 
   JobFetch(
-      DataPlane data,
-      Session session,
+      DataSessions sessions,
+      DataSession session,
       JobRequest<H> request,
       UUID token,
       Consumer<Reply<Optional<Job<H>>>> done) {
-    this.data = data;
+    this.sessions = sessions;
+    this.data = sessions.data();
     this.session = session;
     this.group = request.group();
     this.topic = request.topic();
     this.describe = request.describe();
     String member = "http:" + session.caller().principal() + ":" + topic;
-    this.share = ShareSession.open(session, group, Worker.withToken(member, token));
+    this.share = session.shares().open(group, Worker.withToken(member, token));
     this.token = token;
     this.deadlineNanos = data.timers().nanoTime() + MILLISECONDS.toNanos(request.waitMs());
     this.done = done;
@@ -113,7 +117,7 @@ final class JobFetch<H> {
     if (denied.isPresent()) {
       return Result.refused(denied.get());
     }
-    if (data.isStopping()) {
+    if (sessions.isStopping()) {
       return Result.refused(BrokerError.SHUTTING_DOWN, "The broker is shutting down");
     }
     if (session.fetchDelayMs() > MAX_QUOTA_DELAY_MS) {

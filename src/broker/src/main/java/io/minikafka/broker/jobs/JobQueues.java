@@ -7,6 +7,8 @@ import io.minikafka.Pressure;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
+import io.minikafka.broker.session.DataSessions;
 import io.minikafka.caller.Caller;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;
@@ -30,18 +32,20 @@ public final class JobQueues {
       Refusal.of(BrokerError.NOT_OWNER, "The receipt's topic does not exist any more");
   private static final SecureRandom RANDOM = new SecureRandom();
 
+  private final DataSessions sessions;
   private final DataPlane data;
   private final RandomGenerator random;
 
-  public JobQueues(DataPlane data) {
-    this(data, RANDOM);
+  public JobQueues(DataSessions sessions) {
+    this(sessions, RANDOM);
   }
 
   /**
    * @param random creates the requests' tokens, which also decide the order of the partitions
    */
-  JobQueues(DataPlane data, RandomGenerator random) {
-    this.data = data;
+  JobQueues(DataSessions sessions, RandomGenerator random) {
+    this.sessions = sessions;
+    this.data = sessions.data();
     this.random = random;
   }
 
@@ -57,9 +61,9 @@ public final class JobQueues {
       JobRequest<H> request,
       Executor thread,
       Consumer<Reply<Optional<Job<H>>>> done) {
-    Session session = data.openForRequest(caller, new RequestPeer(thread));
+    DataSession session = sessions.openForRequest(caller, new RequestPeer(thread));
     var token = new UUID(random.nextLong(), random.nextLong());
-    var fetch = new JobFetch<>(data, session, request, token, done);
+    var fetch = new JobFetch<>(sessions, session, request, token, done);
     fetch.start();
     return fetch::abandon;
   }

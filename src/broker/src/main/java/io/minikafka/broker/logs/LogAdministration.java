@@ -10,7 +10,7 @@ import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.fetch.ParkedFetches;
 import io.minikafka.broker.records.resend.AppendedRecord;
 import io.minikafka.broker.records.scan.TailItem;
 import io.minikafka.caller.Caller;

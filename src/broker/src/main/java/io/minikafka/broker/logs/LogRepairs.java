@@ -1,7 +1,7 @@
 package io.minikafka.broker.logs;
 
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.fetch.ParkedFetches;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.partition.admin.Repair;

@@ -4,7 +4,7 @@ import static io.minikafka.security.acl.Operation.READ;
 
 import io.minikafka.Counted;
 import io.minikafka.PartitionId;
-import io.minikafka.broker.data.ColdLookups;
+import io.minikafka.broker.fetch.ColdLookups;
 import io.minikafka.broker.offsets.PartitionReset.Clamp;
 import io.minikafka.group.admin.AdminEvent.OffsetChange;
 import io.minikafka.group.record.CommittedOffset;

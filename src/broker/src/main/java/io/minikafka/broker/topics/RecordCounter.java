@@ -1,6 +1,6 @@
 package io.minikafka.broker.topics;
 
-import io.minikafka.broker.data.EntryVerifier;
+import io.minikafka.broker.fetch.EntryVerifier;
 import io.minikafka.codec.Blob;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.kafkabatch.OutputBuffer;

@@ -198,7 +198,7 @@ class JobQueuesTest {
   @Test
   void shutdownEndsTheWait() {
     Request waiting = rig.next(20_000);
-    rig.data.stop();
+    rig.sessions.stop();
     rig.advanceMs(0);
     assertEquals(BrokerError.SHUTTING_DOWN, waiting.reply().resultNow().error());
   }

@@ -15,6 +15,7 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.records.scan.RawRecord;
+import io.minikafka.broker.session.DataSessions;
 import io.minikafka.caller.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.GroupTopics;
@@ -52,6 +53,7 @@ final class JobsRig implements AutoCloseable {
   final HeapPool pool = new HeapPool();
   final TestDataPlane broker;
   DataPlane data;
+  DataSessions sessions;
   Topic topic;
   private final Random tokens = new Random(1);
   private JobQueues queues;
@@ -95,8 +97,6 @@ final class JobsRig implements AutoCloseable {
             data.topics(),
             coordinator,
             data.producerIds(),
-            data.parkedFetches(),
-            data.replays(),
             data.limits(),
             timers,
             data.worker(),
@@ -107,7 +107,8 @@ final class JobsRig implements AutoCloseable {
             UNOBSERVED,
             data.leaderEpochs(),
             data.writes());
-    queues = new JobQueues(data, tokens);
+    sessions = broker.sessionsOf(data);
+    queues = new JobQueues(sessions, tokens);
     return queues;
   }
 

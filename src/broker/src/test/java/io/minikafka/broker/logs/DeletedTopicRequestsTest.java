@@ -11,13 +11,12 @@ import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestDataPlane;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Fetcher;
-import io.minikafka.broker.data.Fetches;
-import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator;
-import io.minikafka.broker.data.OffsetLookup;
-import io.minikafka.broker.data.PartitionData;
-import io.minikafka.broker.data.Position;
+import io.minikafka.broker.fetch.Fetcher;
+import io.minikafka.broker.fetch.Isolation;
+import io.minikafka.broker.fetch.OffsetLookup;
+import io.minikafka.broker.fetch.PartitionData;
+import io.minikafka.broker.fetch.Position;
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.caller.Caller;
 import io.minikafka.partition.FlushPolicy;
@@ -97,12 +96,14 @@ class DeletedTopicRequestsTest {
   void fetch() {
     var peer = new HandPeer();
     List<Reply<List<PartitionData>>> replies = new ArrayList<>();
-    Fetches.fetch(
-        broker.data.open(TestDataPlane.caller(1), peer),
-        List.of(new Position(Result.done(target), 0, 0, 1000)),
-        new Fetcher.Limits(0, 1, 1000, 0, Fetcher.Api.NATIVE, false, Isolation.NATIVE),
-        (entries, _, _, _) -> entries,
-        replies::add);
+    broker
+        .open(TestDataPlane.caller(1), peer)
+        .fetches()
+        .fetch(
+            List.of(new Position(Result.done(target), 0, 0, 1000)),
+            new Fetcher.Limits(0, 1, 1000, 0, Fetcher.Api.NATIVE, false, Isolation.NATIVE),
+            (entries, _, _, _) -> entries,
+            replies::add);
     peer.run();
     var answer = (Reply.Answer<List<PartitionData>>) replies.getFirst();
     assertEquals(expected, answer.response().getFirst().error());

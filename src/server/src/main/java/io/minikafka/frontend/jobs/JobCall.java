@@ -2,6 +2,7 @@ package io.minikafka.frontend.jobs;
 
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.jobs.JobQueues;
 import io.minikafka.caller.Caller;
 import io.minikafka.frontend.grpc.BrokerAccess;
 import io.minikafka.frontend.grpc.http.CallAdmission;
@@ -97,6 +98,10 @@ final class JobCall extends HttpCall<JobError> {
 
   DataPlane data() {
     return Objects.requireNonNull(server).data();
+  }
+
+  JobQueues queues() {
+    return new JobQueues(Objects.requireNonNull(server).sessions());
   }
 
   NetMemory memory() {

@@ -6,7 +6,6 @@ import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.jobs.Job;
-import io.minikafka.broker.jobs.JobQueues;
 import io.minikafka.broker.jobs.JobRequest;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;
@@ -54,7 +53,7 @@ final class NextHandler {
             isTurnedAway ? 0 : waitMs,
             JobHeaders::ofRecord);
     Runnable abandon =
-        new JobQueues(call.data())
+        call.queues()
             .next(
                 call.caller(),
                 request,

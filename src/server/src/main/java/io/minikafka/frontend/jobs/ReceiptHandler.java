@@ -1,6 +1,5 @@
 package io.minikafka.frontend.jobs;
 
-import io.minikafka.broker.jobs.JobQueues;
 import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.group.share.Acknowledgement;
 
@@ -16,7 +15,7 @@ final class ReceiptHandler {
                     "The receipt is malformed; use the job's %s header as it is"
                         .formatted(JobHeaders.RECEIPT)));
     call.await(
-        new JobQueues(call.data()).settle(call.caller(), receipt, action),
+        call.queues().settle(call.caller(), receipt, action),
         result -> {
           var _ = JobError.orThrow(result);
           call.response().setStatusCode(204).end();

@@ -4,8 +4,8 @@ import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.data.Session;
 import io.minikafka.broker.data.slowclient.SlowClientDetector;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
@@ -99,7 +99,7 @@ public final class KafkaCall {
   }
 
   /** Most of its methods are for the connection's event loop only. */
-  public Session session() {
+  public DataSession session() {
     return connection.session;
   }
 

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka;
 
 import io.minikafka.broker.data.DepartureFence;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
 import io.minikafka.net.Response;
@@ -39,7 +39,7 @@ final class KafkaConnection implements Consumer<Request> {
 
   private final KafkaProtocol protocol;
   private final CompletableFuture<ApiTable> table;
-  final Session session;
+  final DataSession session;
   final InetSocketAddress local;
   final InetSocketAddress remote;
   final RefusedBatches refusedBatches = new RefusedBatches();
@@ -61,7 +61,7 @@ final class KafkaConnection implements Consumer<Request> {
   KafkaConnection(
       KafkaProtocol protocol,
       CompletableFuture<ApiTable> table,
-      Session session,
+      DataSession session,
       InetSocketAddress local,
       InetSocketAddress remote) {
     this.protocol = protocol;
@@ -167,7 +167,7 @@ final class KafkaConnection implements Consumer<Request> {
         && !broker().data().coordinator().isCongested()) {
       start.run();
     } else {
-      session.endOfBurst();
+      session.appender().endOfBurst();
       request.startInTurn(start);
     }
   }
@@ -231,7 +231,7 @@ final class KafkaConnection implements Consumer<Request> {
       then.run();
       startProduces();
     } finally {
-      session.endOfBurst();
+      session.appender().endOfBurst();
     }
   }
 

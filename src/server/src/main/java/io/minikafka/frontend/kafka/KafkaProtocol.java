@@ -1,6 +1,6 @@
 package io.minikafka.frontend.kafka;
 
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.net.FrameFilter;
 import io.minikafka.net.Request;
 import io.minikafka.net.WireProtocol;
@@ -74,7 +74,7 @@ public final class KafkaProtocol implements WireProtocol {
   }
 
   @Override
-  public Consumer<Request> open(Session session, SocketAddress local, SocketAddress remote) {
+  public Consumer<Request> open(DataSession session, SocketAddress local, SocketAddress remote) {
     CompletableFuture<ApiTable> loading = table();
     if (!loading.isDone()) {
       session.pauseUntil(loading);

@@ -4,16 +4,15 @@ import static io.minikafka.security.acl.Operation.READ;
 
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.data.FetchEncoder;
-import io.minikafka.broker.data.FetchSession;
-import io.minikafka.broker.data.FetchSession.PartitionKey;
-import io.minikafka.broker.data.Fetcher;
-import io.minikafka.broker.data.Fetcher.Limits;
-import io.minikafka.broker.data.Fetches;
-import io.minikafka.broker.data.Isolation;
-import io.minikafka.broker.data.PartitionData;
-import io.minikafka.broker.data.Position;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.fetch.FetchEncoder;
+import io.minikafka.broker.fetch.FetchSession;
+import io.minikafka.broker.fetch.FetchSession.PartitionKey;
+import io.minikafka.broker.fetch.Fetcher;
+import io.minikafka.broker.fetch.Fetcher.Limits;
+import io.minikafka.broker.fetch.Isolation;
+import io.minikafka.broker.fetch.PartitionData;
+import io.minikafka.broker.fetch.Position;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.record.Entry;
@@ -39,7 +38,7 @@ final class FetchHandler {
     this.data = data;
   }
 
-  void fetch(Fetch.Request request, Session session, Consumer<Reply<Fetch.Response>> done) {
+  void fetch(Fetch.Request request, DataSession session, Consumer<Reply<Fetch.Response>> done) {
     if (rejects(request, done)) {
       return;
     }
@@ -50,26 +49,30 @@ final class FetchHandler {
       positions.add(new Position(located, one.offset(), one.lastEpoch(), one.maxBytes()));
     }
     long overhead = HEADER_BYTES + (long) V1_PARTITION_BYTES * asked.size();
-    Fetches.fetch(
-        session,
-        positions,
-        limits(request, overhead),
-        encoder(request),
-        reply ->
-            done.accept(
-                reply.map(all ->
-                    new Fetch.Response(zip(asked, all, (one, got) -> version1(key(one), got))))));
+    session
+        .fetches()
+        .fetch(
+            positions,
+            limits(request, overhead),
+            encoder(request),
+            reply ->
+                done.accept(
+                    reply.map(all ->
+                        new Fetch.Response(
+                            zip(asked, all, (one, got) -> version1(key(one), got))))));
   }
 
   void fetchVersion2(
-      Fetch.RequestV2 incremental, Session session, Consumer<Reply<Fetch.ResponseV2>> done) {
+      Fetch.RequestV2 incremental, DataSession session, Consumer<Reply<Fetch.ResponseV2>> done) {
     Fetch.Request request = incremental.request();
     if (rejects(request, done)) {
       return;
     }
     boolean full = incremental.sequence() == 0;
     FetchSession fetches =
-        full ? FetchSession.open(session) : FetchSession.of(session).orElse(null);
+        full
+            ? FetchSession.open(session.fetches())
+            : FetchSession.of(session.fetches()).orElse(null);
     var updates =
         request.partitions().stream()
             .map(one ->
@@ -131,7 +134,7 @@ final class FetchHandler {
   }
 
   void fetchVersion0(
-      Fetch.RequestV0 request, Session session, Consumer<Reply<Fetch.ResponseV0>> done) {
+      Fetch.RequestV0 request, DataSession session, Consumer<Reply<Fetch.ResponseV0>> done) {
     List<Fetch.PartitionV0> asked = request.partitions();
     if (data.limits().rejects(asked.size(), V0_PARTITION_BYTES, done)) {
       return;
@@ -144,21 +147,23 @@ final class FetchHandler {
       // UTF-8 takes at most three bytes per char.
       overhead += V0_PARTITION_BYTES + 3L * one.topic().length();
     }
-    Fetches.fetch(
-        session,
-        positions,
-        new Limits(
-            request.maxWaitMs(),
-            1,
-            Integer.MAX_VALUE,
-            overhead,
-            Fetcher.Api.NATIVE_V0,
-            true,
-            Isolation.NATIVE_V0),
-        (entries, log, from, _) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),
-        reply ->
-            done.accept(
-                reply.map(all -> new Fetch.ResponseV0(zip(asked, all, FetchHandler::version0)))));
+    session
+        .fetches()
+        .fetch(
+            positions,
+            new Limits(
+                request.maxWaitMs(),
+                1,
+                Integer.MAX_VALUE,
+                overhead,
+                Fetcher.Api.NATIVE_V0,
+                true,
+                Isolation.NATIVE_V0),
+            (entries, log, from, _) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),
+            reply ->
+                done.accept(
+                    reply.map(
+                        all -> new Fetch.ResponseV0(zip(asked, all, FetchHandler::version0)))));
   }
 
   private static Fetch.ResponseV2 version2(List<FetchSession.Change> changes) {

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.nativeprotocol;
 
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.FrameFilter;
@@ -72,11 +72,11 @@ public final class NativeProtocol implements WireProtocol {
 
   @Override
   public Consumer<Request> open(
-      Session session, SocketAddress localAddress, SocketAddress remoteAddress) {
+      DataSession session, SocketAddress localAddress, SocketAddress remoteAddress) {
     return request -> handle(session, request);
   }
 
-  private void handle(Session session, Request request) {
+  private void handle(DataSession session, Request request) {
     ByteBuffer frame = request.frame().order(ByteOrder.LITTLE_ENDIAN);
     Optional<Api> api = Api.of(frame.get());
     int version = Byte.toUnsignedInt(frame.get());
@@ -99,7 +99,7 @@ public final class NativeProtocol implements WireProtocol {
   }
 
   private <Q, R> void start(
-      Session session, Request request, int id, Call<Q, R> call, ByteBuffer body) {
+      DataSession session, Request request, int id, Call<Q, R> call, ByteBuffer body) {
     Consumer<Reply<R>> done =
         reply -> request.respond(new NativeResponse<>(id, call, reply, maxFrameBytes));
     if (session.authentication().isRequired()
@@ -145,7 +145,11 @@ public final class NativeProtocol implements WireProtocol {
   }
 
   private <Q, R> void dispatch(
-      Session session, Request request, Call<Q, R> call, ByteBuffer body, Consumer<Reply<R>> done) {
+      DataSession session,
+      Request request,
+      Call<Q, R> call,
+      ByteBuffer body,
+      Consumer<Reply<R>> done) {
     if (call.api() == Api.PRODUCE) {
       session.chargeProduce(body.remaining());
     }

@@ -1,10 +1,10 @@
 package io.minikafka.frontend.nativeprotocol;
 
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Appender;
+import io.minikafka.broker.append.Appender;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.ProducerIds;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
@@ -53,17 +53,18 @@ final class ProduceHandler {
                     }));
   }
 
-  void produce(Produce.Request request, Session session, Consumer<Reply<Produce.Response>> done) {
+  void produce(
+      Produce.Request request, DataSession session, Consumer<Reply<Produce.Response>> done) {
     produce(request, 0, session, done);
   }
 
   void produceVersion2(
-      Produce.RequestV2 request, Session session, Consumer<Reply<Produce.Response>> done) {
+      Produce.RequestV2 request, DataSession session, Consumer<Reply<Produce.Response>> done) {
     produce(request.request(), Integer.toUnsignedLong(request.precedingBytes()), session, done);
   }
 
   void produceVersion3(
-      Produce.RequestV3 request, Session session, Consumer<Reply<Produce.ResponseV3>> done) {
+      Produce.RequestV3 request, DataSession session, Consumer<Reply<Produce.ResponseV3>> done) {
     var results = new Produce.BatchResult[request.batches().size()];
     if (results.length == 0) {
       done.accept(Reply.answer(new Produce.ResponseV3(List.of())));
@@ -111,7 +112,7 @@ final class ProduceHandler {
   private void produce(
       Produce.Request request,
       long precedingBytes,
-      Session session,
+      DataSession session,
       Consumer<Reply<Produce.Response>> done) {
     if (request.durability() >= DURABILITIES.size()) {
       done.accept(
@@ -121,27 +122,29 @@ final class ProduceHandler {
                   .formatted(request.durability(), DURABILITIES.size() - 1)));
       return;
     }
-    Appender.append(
-        session,
-        locator.locate(request.topic(), Integer.toUnsignedLong(request.partition())),
-        request.epoch(),
-        Math.max(request.batch().length(), precedingBytes),
-        () -> BatchCheck.version1(request.batch()),
-        DURABILITIES.get(request.durability()),
-        reply -> done.accept(reply.map(ProduceHandler::response)));
+    session
+        .appender()
+        .append(
+            locator.locate(request.topic(), Integer.toUnsignedLong(request.partition())),
+            request.epoch(),
+            Math.max(request.batch().length(), precedingBytes),
+            () -> BatchCheck.version1(request.batch()),
+            DURABILITIES.get(request.durability()),
+            reply -> done.accept(reply.map(ProduceHandler::response)));
   }
 
   void produceVersion0(
-      Produce.RequestV0 request, Session session, Consumer<Reply<Produce.ResponseV0>> done) {
+      Produce.RequestV0 request, DataSession session, Consumer<Reply<Produce.ResponseV0>> done) {
     Bytes records = request.records();
-    Appender.append(
-        session,
-        locator.locate(request.topic(), request.partition()),
-        0,
-        (long) BatchMarker.BYTES + records.length(),
-        () -> BatchCheck.version0(records, request.count()),
-        Durability.TOPIC,
-        reply -> done.accept(reply.map(r -> new Produce.ResponseV0(r.baseOffset()))));
+    session
+        .appender()
+        .append(
+            locator.locate(request.topic(), request.partition()),
+            0,
+            (long) BatchMarker.BYTES + records.length(),
+            () -> BatchCheck.version0(records, request.count()),
+            Durability.TOPIC,
+            reply -> done.accept(reply.map(r -> new Produce.ResponseV0(r.baseOffset()))));
   }
 
   private static Produce.Response response(Appended done) {

@@ -4,9 +4,9 @@ import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.data.Session;
 import io.minikafka.broker.groups.AuditedRequests;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Authenticate;
@@ -46,7 +46,7 @@ public final class RequestDispatcher {
 
   /** Handles one kind of request. Responds exactly once, on any thread. */
   private interface Handler<Q, R> {
-    void handle(Q request, Session session, Consumer<Reply<R>> done);
+    void handle(Q request, DataSession session, Consumer<Reply<R>> done);
   }
 
   /**
@@ -99,9 +99,10 @@ public final class RequestDispatcher {
   }
 
   /** Starts a request on the connection's thread. Its bytes must stay valid until the reply. */
-  public <Q, R> void handle(Session session, Call<Q, R> call, Q request, Consumer<Reply<R>> done) {
+  public <Q, R> void handle(
+      DataSession session, Call<Q, R> call, Q request, Consumer<Reply<R>> done) {
     if (call.api() != Api.PRODUCE) {
-      session.endOfBurst();
+      session.appender().endOfBurst();
     }
     Answering<R> answering = new Answering<>(call, done);
     try {

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.nativeprotocol;
 
 import io.minikafka.broker.api.BufferPool;
-import io.minikafka.broker.data.EntryVerifier;
+import io.minikafka.broker.fetch.EntryVerifier;
 import io.minikafka.codec.Blob;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.record.CorruptEntryException;

@@ -2,7 +2,7 @@ package io.minikafka.frontend.nativeprotocol;
 
 import io.minikafka.TopicIds;
 import io.minikafka.broker.api.BufferPool;
-import io.minikafka.broker.data.FetchEncoder;
+import io.minikafka.broker.fetch.FetchEncoder;
 import io.minikafka.codec.Blob;
 import io.minikafka.partition.Partition;
 import io.minikafka.record.BatchMarker;

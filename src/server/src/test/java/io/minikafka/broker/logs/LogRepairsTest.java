@@ -12,7 +12,7 @@ import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
@@ -38,7 +38,7 @@ class LogRepairsTest {
   private final List<Reply<Fetch.Response>> replies = new ArrayList<>();
   private TestBroker broker;
   private LogAdministration logs;
-  private Session session;
+  private DataSession session;
   private Topic topic;
 
   /** Three records, and a fetch that waits behind them. */
@@ -65,7 +65,7 @@ class LogRepairsTest {
                 broker.coordinator,
                 Audit.OFF));
     topic = broker.create("t", 1);
-    session = broker.data.open(TestBroker.caller(1), peer);
+    session = broker.open(TestBroker.caller(1), peer);
     for (String value : List.of("a", "b", "c")) {
       append(value);
     }

@@ -15,9 +15,10 @@ import io.minikafka.broker.UpgradeAdministration;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.api.StopSignal;
-import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.deadletter.DeadLetterQueues;
 import io.minikafka.broker.deadletter.DeadLetterTopics;
+import io.minikafka.broker.fetch.ParkedFetches;
+import io.minikafka.broker.fetch.SessionMemory;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.LogAdministration;
@@ -261,7 +262,7 @@ public class FakeBroker implements BrokerAccess {
                         logTimers,
                         logClock,
                         0,
-                        new ParkedFetches(10, 0, () -> 0),
+                        new ParkedFetches(10, new SessionMemory(0), () -> 0),
                         coordinator,
                         Audit.OFF)),
                 records,

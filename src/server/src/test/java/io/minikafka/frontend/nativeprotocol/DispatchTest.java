@@ -10,7 +10,7 @@ import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.protocol.Call;
@@ -35,7 +35,7 @@ class DispatchTest {
   private final List<String> observed = new ArrayList<>();
   private final HandTimers timers = new HandTimers();
   private TestBroker broker;
-  private Session session;
+  private DataSession session;
 
   @BeforeEach
   void start() throws Exception {
@@ -55,7 +55,7 @@ class DispatchTest {
             Runnable::run,
             new HeapPool(),
             observer);
-    session = broker.data.open(TestBroker.caller(1), new HandPeer());
+    session = broker.open(TestBroker.caller(1), new HandPeer());
   }
 
   @AfterEach
@@ -68,7 +68,7 @@ class DispatchTest {
     ByteBuffer zeros = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
     Q request = call.request().read(zeros);
     broker.dispatcher.handle(session, call, request, replies::add);
-    session.endOfBurst();
+    session.appender().endOfBurst();
   }
 
   @Test

@@ -12,7 +12,7 @@ import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.protocol.ErrorCode;
@@ -49,7 +49,7 @@ class FetchTest {
   private final Queue<Runnable> worker = new ArrayDeque<>();
   private boolean workerStopped;
   private TestBroker broker;
-  private Session session;
+  private DataSession session;
   private Topic topic;
   private final List<Reply<Fetch.Response>> replies = new ArrayList<>();
 
@@ -60,7 +60,7 @@ class FetchTest {
         new TestBroker(
             directory, FlushPolicy.NONE, limits, timers, this::onWorker, pool, EngineObserver.NONE);
     topic = broker.create("t", 3);
-    session = broker.data.open(TestBroker.caller(1), peer);
+    session = broker.open(TestBroker.caller(1), peer);
   }
 
   private boolean inTest;
@@ -323,7 +323,7 @@ class FetchTest {
     send(0, 1, 5000, part(0, 0, 5000));
     assertEquals(0, broker.stores.leases.get());
     peer.congested = false;
-    session.relieved();
+    session.fetches().relieved();
     assertEquals(2, replies.size());
   }
 
@@ -369,7 +369,7 @@ class FetchTest {
   void stopCompletesParkedFetchesAndParksNoNewOnes() {
     send(5000, 1, 5000, part(0, 0, 5000));
     assertEquals(1, broker.parkedFetches.count());
-    broker.data.stop();
+    broker.sessions.stop();
     peer.run();
     assertEquals(1, replies.size());
     send(5000, 1, 5000, part(0, 0, 5000));

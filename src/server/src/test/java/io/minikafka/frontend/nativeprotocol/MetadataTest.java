@@ -9,7 +9,7 @@ import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.result.BrokerError;
@@ -29,7 +29,7 @@ class MetadataTest {
   @TempDir Path directory;
 
   private TestBroker broker;
-  private Session session;
+  private DataSession session;
 
   @BeforeEach
   void start() throws Exception {
@@ -42,7 +42,7 @@ class MetadataTest {
             Runnable::run,
             new HeapPool(),
             EngineObserver.NONE);
-    session = broker.data.open(TestBroker.caller(1), new HandPeer());
+    session = broker.open(TestBroker.caller(1), new HandPeer());
   }
 
   @AfterEach
@@ -53,7 +53,7 @@ class MetadataTest {
   private Reply<?> ask(List<String> names) {
     List<Reply<?>> replies = new ArrayList<>();
     broker.dispatcher.handle(session, Metadata.V1, new Metadata.Request(names), replies::add);
-    session.endOfBurst();
+    session.appender().endOfBurst();
     assertEquals(1, replies.size());
     return replies.getFirst();
   }

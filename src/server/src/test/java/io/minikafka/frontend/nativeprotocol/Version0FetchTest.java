@@ -11,7 +11,7 @@ import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Session;
+import io.minikafka.broker.session.DataSession;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.ReadResult;
@@ -46,7 +46,7 @@ class Version0FetchTest {
   private final HandPeer peer = new HandPeer();
   private final List<Reply<Fetch.ResponseV0>> replies = new ArrayList<>();
   private TestBroker broker;
-  private Session session;
+  private DataSession session;
   private Topic topic;
 
   @BeforeEach
@@ -56,7 +56,7 @@ class Version0FetchTest {
         new TestBroker(
             directory, FlushPolicy.NONE, limits, timers, Runnable::run, pool, EngineObserver.NONE);
     topic = broker.create("t", 2);
-    session = broker.data.open(TestBroker.caller(1), peer);
+    session = broker.open(TestBroker.caller(1), peer);
   }
 
   @AfterEach

@@ -1,7 +1,7 @@
 package io.minikafka.broker.records.scan;
 
-import io.minikafka.broker.data.EntryVerifier;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.fetch.EntryVerifier;
 import io.minikafka.broker.records.scan.Skipped.Reason;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;

@@ -2,8 +2,8 @@ package io.minikafka.frontend.kafka.data;
 
 import io.minikafka.broker.api.BufferSource;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.broker.data.EntryVerifier;
-import io.minikafka.broker.data.FetchEncoder;
+import io.minikafka.broker.fetch.EntryVerifier;
+import io.minikafka.broker.fetch.FetchEncoder;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Chain;

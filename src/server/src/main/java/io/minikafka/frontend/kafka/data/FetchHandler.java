@@ -5,17 +5,16 @@ import static io.minikafka.security.acl.Operation.READ;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.FetchEncoder;
-import io.minikafka.broker.data.FetchSession;
-import io.minikafka.broker.data.FetchSession.Change;
-import io.minikafka.broker.data.FetchSession.PartitionKey;
-import io.minikafka.broker.data.FetchSession.Update;
-import io.minikafka.broker.data.Fetcher;
-import io.minikafka.broker.data.Fetches;
-import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator;
-import io.minikafka.broker.data.PartitionData;
-import io.minikafka.broker.data.Position;
+import io.minikafka.broker.fetch.FetchEncoder;
+import io.minikafka.broker.fetch.FetchSession;
+import io.minikafka.broker.fetch.FetchSession.Change;
+import io.minikafka.broker.fetch.FetchSession.PartitionKey;
+import io.minikafka.broker.fetch.FetchSession.Update;
+import io.minikafka.broker.fetch.Fetcher;
+import io.minikafka.broker.fetch.Isolation;
+import io.minikafka.broker.fetch.PartitionData;
+import io.minikafka.broker.fetch.Position;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.frontend.kafka.BlobRecords;
@@ -65,14 +64,15 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
   @Override
   public void handle(FetchRequestData request, KafkaCall call) {
     Optional<FetchSession> known =
-        FetchSession.of(call.session()).filter(session -> session.id() == request.sessionId());
+        FetchSession.of(call.session().fetches())
+            .filter(session -> session.id() == request.sessionId());
     int epoch = request.sessionEpoch();
     boolean full = epoch == NEW_SESSION_EPOCH || epoch == NO_SESSION_EPOCH;
     if (full) {
       known.ifPresent(FetchSession::close);
       if (epoch == NO_SESSION_EPOCH
           || request.topics().isEmpty()
-          || !fetchInSession(FetchSession.open(call.session()), request, call)) {
+          || !fetchInSession(FetchSession.open(call.session().fetches()), request, call)) {
         fetchWithoutSession(request, call);
       }
     } else if (known.isPresent() && !known.get().expects(epoch)) {
@@ -187,19 +187,20 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
                 .inLeaderEpoch(one.currentLeaderEpoch()));
       }
     }
-    Fetches.fetch(
-        call.session(),
-        positions,
-        limits(request, overhead),
-        encoder,
-        reply -> {
-          switch (reply) {
-            case Reply.Answer<List<PartitionData>>(var read) ->
-                call.respond(response(request, call, changes(request, read.iterator()::next)));
-            case Reply.Failure<?>(var why) -> fail(request, call, why.error());
-            case Reply.Abandoned<?> _ -> call.abandon();
-          }
-        });
+    call.session()
+        .fetches()
+        .fetch(
+            positions,
+            limits(request, overhead),
+            encoder,
+            reply -> {
+              switch (reply) {
+                case Reply.Answer<List<PartitionData>>(var read) ->
+                    call.respond(response(request, call, changes(request, read.iterator()::next)));
+                case Reply.Failure<?>(var why) -> fail(request, call, why.error());
+                case Reply.Abandoned<?> _ -> call.abandon();
+              }
+            });
   }
 
   private void fail(FetchRequestData request, KafkaCall call, BrokerError code) {

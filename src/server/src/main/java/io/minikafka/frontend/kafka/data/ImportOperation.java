@@ -4,7 +4,7 @@ import static io.minikafka.security.acl.Operation.ALTER;
 import static io.minikafka.security.acl.Operation.DELETE;
 import static io.minikafka.security.acl.Operation.WRITE;
 
-import io.minikafka.broker.data.ImportAppend;
+import io.minikafka.broker.append.ImportAppend;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;

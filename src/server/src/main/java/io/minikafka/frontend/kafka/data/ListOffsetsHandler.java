@@ -4,11 +4,11 @@ import static io.minikafka.security.acl.Operation.DESCRIBE;
 import static io.minikafka.security.acl.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.data.OffsetLookup;
-import io.minikafka.broker.data.OffsetLookup.Offsets;
-import io.minikafka.broker.data.OffsetLookup.Query;
+import io.minikafka.broker.fetch.Isolation;
+import io.minikafka.broker.fetch.OffsetLookup;
+import io.minikafka.broker.fetch.OffsetLookup.Offsets;
+import io.minikafka.broker.fetch.OffsetLookup.Query;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;

@@ -6,7 +6,7 @@ import static io.minikafka.security.acl.ResourceType.TRANSACTIONAL_ID;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.Appender;
+import io.minikafka.broker.append.Appender;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.slowclient.SlowClientDetector;
 import io.minikafka.codec.Blob;
@@ -444,14 +444,15 @@ final class ProduceOperation {
       }
       // Clients rely on an acknowledged record being visible, so acks=1 follows flush.policy too.
       Durability durability = acks == 0 ? Durability.WRITTEN : Durability.TOPIC;
-      Appender.append(
-          call.session(),
-          Result.done(target),
-          0,
-          records.remaining(),
-          () -> batch,
-          durability,
-          reply -> complete(batch, reply));
+      call.session()
+          .appender()
+          .append(
+              Result.done(target),
+              0,
+              records.remaining(),
+              () -> batch,
+              durability,
+              reply -> complete(batch, reply));
     }
 
     private void refuseUnlessDuplicate(CheckedBatch batch, SchemaIdCheck failed) {

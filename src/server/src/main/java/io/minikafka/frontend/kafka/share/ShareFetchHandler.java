@@ -2,9 +2,9 @@ package io.minikafka.frontend.kafka.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.FetchEncoder;
-import io.minikafka.broker.data.ShareFetch;
-import io.minikafka.broker.data.ShareSession;
+import io.minikafka.broker.fetch.FetchEncoder;
+import io.minikafka.broker.share.ShareFetch;
+import io.minikafka.broker.share.ShareSession;
 import io.minikafka.codec.Bytes;
 import io.minikafka.frontend.kafka.BlobRecords;
 import io.minikafka.frontend.kafka.KafkaBroker;
@@ -76,8 +76,8 @@ final class ShareFetchHandler {
     }
     Optional<ShareSession> session =
         epoch == OPEN_SESSION
-            ? Optional.of(ShareSession.open(call.session(), request.groupId(), request.memberId()))
-            : ShareSession.find(call.session(), request.groupId(), request.memberId());
+            ? Optional.of(call.session().shares().open(request.groupId(), request.memberId()))
+            : call.session().shares().find(request.groupId(), request.memberId());
     Errors error = epoch == OPEN_SESSION ? Errors.NONE : advance(session, epoch);
     boolean closes = epoch == CLOSE_SESSION;
     if (error == Errors.NONE && !closes && !session.orElseThrow().update(named, forgotten)) {
@@ -129,7 +129,7 @@ final class ShareFetchHandler {
       return;
     }
     Optional<ShareSession> session =
-        ShareSession.find(call.session(), request.groupId(), request.memberId());
+        call.session().shares().find(request.groupId(), request.memberId());
     Errors error =
         epoch == OPEN_SESSION ? Errors.INVALID_SHARE_SESSION_EPOCH : advance(session, epoch);
     if (error != Errors.NONE) {

@@ -1,0 +1,35 @@
+package io.minikafka.broker.session;
+
+import io.minikafka.broker.api.Endpoint;
+import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.data.Session;
+import io.minikafka.broker.fetch.ParkedFetches;
+import io.minikafka.broker.fetch.Replays;
+import io.minikafka.broker.share.ShareFetches;
+import io.minikafka.caller.Caller;
+
+/** Opens the sessions of clients, and ends their waits at shutdown. Thread-safe. */
+public record DataSessions(
+    DataPlane data, ParkedFetches parkedFetches, Replays replays, ShareFetches shareFetches) {
+  public DataSession open(Caller caller, Endpoint endpoint, Session.Peer peer) {
+    return new DataSession(this, caller, endpoint, peer, /* isConnection= */ true);
+  }
+
+  /**
+   * Opens a session that lasts for one request. The coordinator does not track it as a connection.
+   */
+  public DataSession openForRequest(Caller caller, Session.Peer peer) {
+    return new DataSession(this, caller, Endpoint.DEFAULT, peer, /* isConnection= */ false);
+  }
+
+  public boolean isStopping() {
+    return shareFetches.isDraining();
+  }
+
+  /** Completes every parked request and parks no more: the broker is shutting down. */
+  public void stop() {
+    data.security().quotas().stop();
+    parkedFetches.stop();
+    var _ = shareFetches.drain().thenCompose(_ -> data.coordinator().stop());
+  }
+}
