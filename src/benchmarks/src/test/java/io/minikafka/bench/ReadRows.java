@@ -121,8 +121,7 @@ final class ReadRows {
       long paid = fill(jobs, batches, count);
       minikafka.run(
           "group alter %s --config errors.deadletterqueue.topic.name=%s".formatted(group, letters)
-              + " --config errors.deadletterqueue.copy.record.enable=true"
-              + " --config share.auto.offset.reset=earliest");
+              + " --config errors.deadletterqueue.copy.record.enable=true");
       rejectPaid(group, jobs, count);
       letters.awaitRecords(paid);
 

@@ -93,8 +93,7 @@ public final class Admin implements AutoCloseable {
   /**
    * Asks which hash placed the keys of a topic's newest records. It needs only the right to write.
    *
-   * @throws ServerException with STORAGE_FAILED if the broker cannot read those records, or with
-   *     UNKNOWN_API if it is older than 1.0
+   * @throws ServerException with STORAGE_FAILED if the broker cannot read those records
    */
   public TopicKeyHash inferKeyHash(String topic) {
     return read(api -> api.inferKeyHash(topic));

@@ -313,8 +313,8 @@ public final class Producer implements AutoCloseable {
   }
 
   /**
-   * Whether the topic is a schedule, which holds each record until its timestamp. Always false with
-   * a broker older than 1.0. It blocks and throws as {@link #partitionCount} does.
+   * Whether the topic is a schedule, which holds each record until its timestamp. It blocks and
+   * throws as {@link #partitionCount} does.
    */
   public boolean isSchedule(String topic) {
     return queuesOf(topic, -1).info().schedule();

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -25,17 +24,9 @@ final class DirectFile implements DiskFile {
     }
     this.path = path;
     this.blockBytes = (int) block;
-    this.channel = FileChannel.open(path, StandardOpenOption.READ, directOption());
-  }
-
-  /** Not part of Java SE, so a runtime may lack it. */
-  private static OpenOption directOption() throws IOException {
-    try {
-      return (OpenOption)
-          Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
-    } catch (ReflectiveOperationException e) {
-      throw new IOException("this Java runtime has no direct I/O", e);
-    }
+    // Java SE has no option for direct I/O. The module jdk.unsupported exports this one.
+    var direct = com.sun.nio.file.ExtendedOpenOption.DIRECT;
+    this.channel = FileChannel.open(path, StandardOpenOption.READ, direct);
   }
 
   @Override

@@ -45,12 +45,7 @@ final class ScheduleGuard {
           "%s, and --at is beyond the default of %s; add --admin if the topic has a higher limit"
               .formatted(problem, MAX_AHEAD));
     }
-    Optional<TopicServiceDescribeResponse> described = describe();
-    if (described.filter(TopicServiceDescribeResponse::hasSchedule).isPresent()) {
-      // The data port of release 0.11.0 does not mark schedules.
-      return;
-    }
-    if (described.stream()
+    if (describe().stream()
         .flatMap(response -> response.getSettingsList().stream())
         .anyMatch(
             one -> one.getKey().equals(MAX_AHEAD) && aheadMs > Long.parseLong(one.getValue()))) {

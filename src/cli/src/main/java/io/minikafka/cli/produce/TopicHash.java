@@ -1,10 +1,7 @@
 package io.minikafka.cli.produce;
 
-import io.minikafka.TopicPartition;
 import io.minikafka.client.Admin;
 import io.minikafka.client.ClientSettings;
-import io.minikafka.client.Consumer;
-import io.minikafka.client.ConsumerSettings;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerException;
 import io.minikafka.client.TopicKeyHash;
@@ -13,9 +10,7 @@ import io.minikafka.serde.ClientHash;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the broker which hash placed a topic's newest keys, and warns if they leave a doubt. */
@@ -41,13 +36,7 @@ final class TopicHash {
         // No choice of a hash would help.
         throw e;
       }
-      if (e.error() != ErrorCode.UNKNOWN_API) {
-        throw refusal(e.getMessage());
-      }
-      if (!isEmpty(topic, partitionCount, client)) {
-        throw refusal("this broker is too old to report the key hash of " + topic);
-      }
-      return DEFAULT;
+      throw refusal(e.getMessage());
     } catch (MinikafkaException e) {
       throw refusal(e.getMessage());
     }
@@ -76,13 +65,5 @@ final class TopicHash {
         ? Optional.empty()
         : Optional.of(
             "the recent keys of %s fit %s".formatted(topic, String.join(" and ", keys.fitting())));
-  }
-
-  private static boolean isEmpty(String topic, int partitionCount, ClientSettings client) {
-    List<TopicPartition> all =
-        IntStream.range(0, partitionCount).mapToObj(i -> new TopicPartition(topic, i)).toList();
-    try (Consumer consumer = Consumer.open(ConsumerSettings.builder(client).build())) {
-      return consumer.beginningOffsets(all).equals(consumer.endOffsets(all));
-    }
   }
 }
