@@ -94,7 +94,8 @@
          1. Remove netty.version and its BOM once the Quarkus BOM has Netty 4.1.138 or later. Do the same for
             the other overrides below once it has their versions.
          2. Review DataPort, ClusterPorts, Relays, HttpLimits, OpenCalls and LocalCall, which use the impl packages
-            of Vert.x. Review SettingsReader, HealthGrpcService and the filters in frontend.grpc.http, which use
+            of Vert.x. Review SettingsReader, HealthGrpcService and the filters in frontend.http and frontend.grpc.http,
+            which use
             Quarkus's runtime classes. Review PausableInput, which depends on how Netty's epoll transport reads
             after a disconnect, and run PausableInputTest and DepartureMemoryTest on Linux.
          3. If the layout of target/quarkus-app changes, update the launcher, trim-natives, BenchCurves and

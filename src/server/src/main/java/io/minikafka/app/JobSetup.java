@@ -2,7 +2,7 @@ package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.frontend.jobs.JobAdmission;
 import io.minikafka.frontend.jobs.JobRoutes;
 import io.minikafka.monitoring.JobMeters;

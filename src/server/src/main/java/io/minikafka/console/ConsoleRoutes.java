@@ -3,7 +3,7 @@ package io.minikafka.console;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.console.http.Console;
 import io.minikafka.console.http.Exchange;
-import io.minikafka.frontend.grpc.LocalChannels;
+import io.minikafka.frontend.grpc.local.LocalChannels;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;

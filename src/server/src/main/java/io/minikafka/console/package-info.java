@@ -2,9 +2,9 @@
  * The web console under {@code /ui/}. {@code http} handles requests, {@code view}, {@code records},
  * {@code jobs} and {@code security} have the pages and actions, and {@code ui} has the parts that
  * they are made of. {@code sso} is the client of an identity provider. All data comes from the gRPC
- * admin services, through {@link io.minikafka.frontend.grpc.LocalChannels}. The services enforce
- * the ACLs, and {@link io.minikafka.console.http.Offers} leaves out the links that they would
- * refuse.
+ * admin services, through {@link io.minikafka.frontend.grpc.local.LocalChannels}. The services
+ * enforce the ACLs, and {@link io.minikafka.console.http.Offers} leaves out the links that they
+ * would refuse.
  *
  * <p>A confirmation does what its dialog showed, or is refused: the dialog carries a precondition
  * or the whole call ({@code Dialog.previewed}), and {@code Submissions} ignores a repeat.

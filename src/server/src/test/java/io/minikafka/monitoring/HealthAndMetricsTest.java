@@ -19,7 +19,7 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
-import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.net.BufferLeaks;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;

@@ -60,7 +60,7 @@ final class LayerRules {
           entry("registry.rest", "com.fasterxml.jackson"),
           entry("registry.client", "javax com.fasterxml.jackson"),
           entry("frontend.registry", "jakarta io.vertx"),
-          entry("frontend.grpc.http", "com.fasterxml.jackson.core"),
+          entry("frontend.http", "jakarta io.quarkus io.vertx com.fasterxml.jackson.core"),
           entry("frontend.jobs", "io.vertx io.netty.buffer"),
           entry("console.sso", "com.nimbusds net.minidev.json javax"),
           entry("console.schemas", "com.github.difflib"),
@@ -93,8 +93,10 @@ final class LayerRules {
               "broker.records.resend"),
           entry("frontend.kafka", "frontend.nativeprotocol"),
           entry("frontend.grpc", "frontend.kafka frontend.nativeprotocol"),
+          entry("frontend.kafka frontend.nativeprotocol", "frontend.http frontend.grpc"),
+          entry("frontend.jobs frontend.registry", "frontend.grpc"),
           entry(
-              "frontend.grpc monitoring app cli main",
+              "frontend.http frontend.grpc monitoring app cli main",
               "log.segment log.recovery log.journal log.state log.flush log.producer log.read log.write log.compact log.repair"));
 
   /** Only {@code bucket.provider} may import one of these, and none may import another. */

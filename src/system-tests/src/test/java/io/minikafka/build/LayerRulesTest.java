@@ -20,7 +20,7 @@ class LayerRulesTest {
   private static final String CONSOLE = "io.minikafka.console..";
   private static final String CONSOLE_MAY_USE =
       "io\\.minikafka\\.([^.]+|(console|admin|caller|text|codec|record|serde|cli|app\\.settings)\\..*"
-          + "|frontend\\.grpc\\.(LocalChannels|Identity(.Profile)?)"
+          + "|frontend\\.grpc\\.local\\.(LocalChannels|Identity(.Profile)?)"
           + "|time\\.LogRateLimiter"
           // The names and limits of health checks, without any state.
           + "|broker\\.health\\.(Check|Thresholds)"

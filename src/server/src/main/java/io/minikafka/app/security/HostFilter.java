@@ -3,7 +3,7 @@ package io.minikafka.app.security;
 import io.minikafka.app.listener.HttpAddress;
 import io.minikafka.app.settings.AllowedHosts;
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.frontend.grpc.http.JobPaths;
+import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.registry.rest.RestPaths;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.http.HttpServerRequest;

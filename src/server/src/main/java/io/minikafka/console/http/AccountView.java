@@ -7,7 +7,7 @@ import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
-import io.minikafka.frontend.grpc.Identity;
+import io.minikafka.frontend.grpc.local.Identity;
 import java.util.List;
 
 /** Shows visitors the names by which ACLs match them. It needs no permission. */

@@ -12,7 +12,7 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Templates;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
-import io.minikafka.frontend.grpc.Identity;
+import io.minikafka.frontend.grpc.local.Identity;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.io.OutputStream;

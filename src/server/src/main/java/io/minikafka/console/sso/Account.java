@@ -2,7 +2,7 @@ package io.minikafka.console.sso;
 
 import com.nimbusds.oauth2.sdk.token.RefreshToken;
 import io.minikafka.caller.UserGroups;
-import io.minikafka.frontend.grpc.Identity;
+import io.minikafka.frontend.grpc.local.Identity;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -43,7 +43,7 @@ import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.app.security.SsoConfig;
-import io.minikafka.frontend.grpc.Identity;
+import io.minikafka.frontend.grpc.local.Identity;
 import io.minikafka.security.login.GroupsClaim;
 import io.minikafka.text.PasswordFile;
 import java.io.IOException;

@@ -12,6 +12,8 @@ import io.minikafka.admin.v1.AclServiceListResponse;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
+import io.minikafka.frontend.grpc.call.Calls;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.RuleWarning;

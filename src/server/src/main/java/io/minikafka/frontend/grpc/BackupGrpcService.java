@@ -6,6 +6,8 @@ import io.minikafka.admin.v1.BackupService;
 import io.minikafka.admin.v1.BackupServiceCreateRequest;
 import io.minikafka.admin.v1.BackupServiceCreateResponse;
 import io.minikafka.directory.Backup;
+import io.minikafka.frontend.grpc.call.Calls;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 

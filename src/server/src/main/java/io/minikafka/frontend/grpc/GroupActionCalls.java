@@ -9,6 +9,7 @@ import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.groups.GroupReport;
 import io.minikafka.caller.Caller;
+import io.minikafka.frontend.grpc.call.GrpcRules;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
 import java.util.OptionalLong;

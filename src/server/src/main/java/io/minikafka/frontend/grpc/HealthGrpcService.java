@@ -18,6 +18,8 @@ import io.grpc.Status;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.minikafka.frontend.grpc.call.CallContext;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.quarkus.grpc.GrpcService;
 import io.quarkus.grpc.runtime.GrpcServerRecorder;
 import io.smallrye.mutiny.Multi;

@@ -6,6 +6,8 @@ import io.minikafka.admin.v1.QuotaServiceListRequest;
 import io.minikafka.admin.v1.QuotaServiceListResponse;
 import io.minikafka.admin.v1.QuotaServiceSetRequest;
 import io.minikafka.admin.v1.QuotaServiceSetResponse;
+import io.minikafka.frontend.grpc.call.Calls;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.RuleWarning;

@@ -5,16 +5,13 @@ import io.minikafka.admin.v1.SchemaSelector;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.SchemaCache;
-import io.minikafka.broker.schema.Subjects;
 import io.minikafka.caller.Caller;
 import io.minikafka.codec.Bytes;
-import io.minikafka.registry.BuiltInRegistry;
+import io.minikafka.frontend.grpc.call.GrpcRules;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.acl.Access;
-import io.minikafka.security.acl.Operation;
-import io.minikafka.security.acl.SubjectAcls;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,15 +34,6 @@ final class SchemaCalls {
             Refusal.invalid("version", "version is %d, must be 0 or more".formatted(version)));
   }
 
-  static boolean sees(ControlPlane controls, Access access, String subject) {
-    if (controls.registry().isPresent()) {
-      BuiltInRegistry registry = controls.registry().get();
-      return registry.shows(new SubjectAcls(access, registry), subject);
-    }
-    return access.allowsCluster(Operation.DESCRIBE)
-        || Subjects.topicOf(subject).filter(access::seesTopic).isPresent();
-  }
-
   static CompletableFuture<Result<RecordEncoder.Encoded>> encode(
       ControlPlane controls,
       Caller caller,
@@ -65,7 +53,7 @@ final class SchemaCalls {
             schema.getVersion(),
             schema.getMessageType(),
             Bytes.of(schema.getSameAs().toByteArray()),
-            subject -> sees(controls, access, subject));
+            subject -> GrpcRules.seesSubject(controls, access, subject));
     return version(schema.getVersion())
         .flatMap(_ -> registry(controls))
         .compose(it -> it.encoder().encode(target, selector, json, stored));

@@ -25,8 +25,11 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.RegisteredSchema;
 import io.minikafka.broker.schema.Subjects;
+import io.minikafka.frontend.grpc.call.Calls;
+import io.minikafka.frontend.grpc.call.GrpcRules;
 import io.minikafka.frontend.grpc.convert.LogMessages;
 import io.minikafka.frontend.grpc.convert.SchemaMessages;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.RegistryWrites;
 import io.minikafka.registry.SubjectAccess;
@@ -68,7 +71,7 @@ public class SchemaGrpcService implements SchemaService {
     var index = controls.registry().flatMap(registry -> registry.visibility(SubjectAccess.ALL));
     for (String name : subjects) {
       String topic = Subjects.topicOf(name).orElse("");
-      if (SchemaCalls.sees(controls, access, name)) {
+      if (GrpcRules.seesSubject(controls, access, name)) {
         var subject = response.addSubjectsBuilder().setName(name).setTopic(topic);
         index
             .flatMap(all -> all.summary(name))

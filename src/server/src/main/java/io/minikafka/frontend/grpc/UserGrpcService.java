@@ -13,6 +13,8 @@ import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.admin.v1.UserServiceSetPasswordResponse;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
+import io.minikafka.frontend.grpc.call.Calls;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.protocol.Authenticate;
 import io.minikafka.result.Result;
 import io.minikafka.security.Security;

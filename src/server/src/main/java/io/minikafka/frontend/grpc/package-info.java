@@ -1,6 +1,6 @@
 /**
  * The gRPC admin services. They translate between messages and calls of the broker, which they
- * reach through {@link io.minikafka.frontend.grpc.BrokerAccess}. Calls start on event loops; disk
+ * reach through {@link io.minikafka.frontend.http.BrokerAccess}. Calls start on event loops; disk
  * access and long listings run on workers.
  *
  * <p>{@code TransactionGrpcService} is a short example. To add a call, after the common steps in

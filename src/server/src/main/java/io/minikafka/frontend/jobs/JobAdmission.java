@@ -1,8 +1,8 @@
 package io.minikafka.frontend.jobs;
 
 import io.minikafka.broker.HttpUse;
-import io.minikafka.frontend.grpc.BrokerAccess;
-import io.minikafka.frontend.grpc.http.JobPaths;
+import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.net.http.HttpSettings;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;

@@ -2,8 +2,8 @@ package io.minikafka.frontend.jobs;
 
 import static java.util.stream.Collectors.joining;
 
-import io.minikafka.frontend.grpc.BrokerAccess;
-import io.minikafka.frontend.grpc.http.JobPaths;
+import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.frontend.http.JobPaths;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;

@@ -1,7 +1,7 @@
 package io.minikafka.frontend.registry;
 
 import io.minikafka.broker.ControlPlane;
-import io.minikafka.frontend.grpc.http.HttpCall;
+import io.minikafka.frontend.http.HttpCall;
 import io.minikafka.net.http.OpenCalls;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.RegistryError;

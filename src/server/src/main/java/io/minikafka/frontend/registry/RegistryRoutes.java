@@ -1,6 +1,6 @@
 package io.minikafka.frontend.registry;
 
-import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.rest.RestApi;
 import io.minikafka.registry.rest.RestPaths;

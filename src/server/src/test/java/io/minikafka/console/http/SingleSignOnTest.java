@@ -12,7 +12,7 @@ import io.minikafka.app.security.SsoConfig;
 import io.minikafka.app.settings.AllowedHosts;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.console.sso.Account;
-import io.minikafka.frontend.grpc.Identity;
+import io.minikafka.frontend.grpc.local.Identity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.console.sso.Account;
-import io.minikafka.frontend.grpc.Identity;
+import io.minikafka.frontend.grpc.local.Identity;
 import io.minikafka.suite.Poll;
 import java.time.Duration;
 import java.util.Optional;

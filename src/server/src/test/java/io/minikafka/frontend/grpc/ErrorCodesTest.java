@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.minikafka.frontend.grpc.call.Statuses;
 import io.minikafka.frontend.kafka.KafkaErrors;
 import io.minikafka.frontend.nativeprotocol.NativeErrors;
 import io.minikafka.monitoring.MetricsObserver;

@@ -36,6 +36,7 @@ import io.minikafka.directory.FormatGate;
 import io.minikafka.directory.HeldDeletions;
 import io.minikafka.directory.RetentionControl;
 import io.minikafka.disk.Disk;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.log.DirectorySettingsBuilder;

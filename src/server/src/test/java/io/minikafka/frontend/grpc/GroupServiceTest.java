@@ -18,6 +18,7 @@ import io.minikafka.admin.v1.MemberState;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.PartitionRef;
 import io.minikafka.frontend.grpc.convert.GroupMessages;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.time.Duration;

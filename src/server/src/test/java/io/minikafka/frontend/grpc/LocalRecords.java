@@ -17,6 +17,7 @@ import io.minikafka.broker.records.scan.Location;
 import io.minikafka.caller.Caller;
 import io.minikafka.cli.recordjson.FoundRecords;
 import io.minikafka.cli.recordjson.RecordJson;
+import io.minikafka.frontend.grpc.call.Statuses;
 import io.minikafka.frontend.grpc.convert.RecordMessages;
 import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.partition.Durability;

@@ -14,6 +14,7 @@ import io.minikafka.admin.v1.SchemaSubject;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.schema.FakeRegistry;
 import io.minikafka.caller.Caller;
+import io.minikafka.frontend.grpc.call.GrpcRules;
 import io.minikafka.registry.Schema;
 import io.minikafka.registry.SubjectAccess;
 import io.minikafka.registry.format.SchemaType;
@@ -137,9 +138,7 @@ class SchemaAccessTest {
         for (Function<String, Message> request : REQUESTS) {
           assertEquals(
               user.getValue(),
-              SUBJECTS.stream()
-                  .filter(name -> rules.check(request.apply(name)).isEmpty())
-                  .toList());
+              SUBJECTS.stream().filter(name -> rules.allows(request.apply(name))).toList());
         }
       }
     }

@@ -2,7 +2,6 @@ package io.minikafka.frontend.grpc;
 
 import static io.minikafka.frontend.grpc.ControlPlane.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import grpc.health.v1.HealthGrpc;
@@ -113,19 +112,5 @@ class TopicServiceRacesTest extends TopicServiceBench {
                     .setService("minikafka.admin.v1.TopicService")
                     .build());
     assertEquals(HealthCheckResponse.ServingStatus.SERVING, health.getStatus());
-  }
-
-  @Test
-  void grpcTimeoutHeadersAreParsed() {
-    assertEquals("PT2H", CallContext.timeout("2H").orElseThrow().toString());
-    assertEquals("PT2M", CallContext.timeout("2M").orElseThrow().toString());
-    assertEquals("PT2S", CallContext.timeout("2S").orElseThrow().toString());
-    assertEquals("PT0.002S", CallContext.timeout("2m").orElseThrow().toString());
-    assertEquals("PT0.000002S", CallContext.timeout("2u").orElseThrow().toString());
-    assertEquals("PT0.000000002S", CallContext.timeout("2n").orElseThrow().toString());
-    assertEquals("PT27777H46M39S", CallContext.timeout("99999999S").orElseThrow().toString());
-    for (String bad : List.of("", "S", "2", "-2S", "2s", "123456789S", "2 S")) {
-      assertFalse(CallContext.timeout(bad).isPresent(), bad);
-    }
   }
 }

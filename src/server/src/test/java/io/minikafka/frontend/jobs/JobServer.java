@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.HttpUse;
-import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.net.DataServer;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.net.http.HttpSettings;

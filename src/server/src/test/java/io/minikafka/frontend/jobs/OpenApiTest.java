@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.minikafka.frontend.grpc.http.JobPaths;
+import io.minikafka.frontend.http.JobPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

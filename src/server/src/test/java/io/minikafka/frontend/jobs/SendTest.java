@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.scan.RawRecord;
-import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.net.BufferLeaks;
 import io.minikafka.serde.ClientHash;
 import io.minikafka.suite.Poll;

@@ -1,16 +1,14 @@
 package io.minikafka.frontend.grpc.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.minikafka.broker.ControlPlane;
-import io.minikafka.frontend.grpc.AuthenticationResult;
-import io.minikafka.frontend.grpc.BrokerAccess;
-import io.minikafka.frontend.grpc.ClientOrigin;
-import io.minikafka.frontend.grpc.HttpExchange;
-import io.minikafka.frontend.grpc.Statuses;
+import io.minikafka.frontend.grpc.call.AuthenticationResult;
+import io.minikafka.frontend.grpc.call.HttpExchange;
+import io.minikafka.frontend.grpc.call.Statuses;
+import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.frontend.http.ClientOrigin;
+import io.minikafka.frontend.http.RequestHeaders;
 import io.minikafka.net.http.OpenCalls;
 import io.minikafka.result.Result;
-import io.minikafka.security.login.Authenticator;
 import io.minikafka.security.login.Login;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.Context;
@@ -19,7 +17,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
-import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -30,9 +27,6 @@ import java.util.concurrent.CompletableFuture;
 public class CallAuthentication {
   /** After {@link DisconnectDetector} and {@link RequestSizeLimit}. */
   private static final int PRIORITY = 90;
-
-  private static final String BASIC = "Basic ";
-  private static final String BEARER = "Bearer ";
 
   private final BrokerAccess broker;
 
@@ -48,7 +42,7 @@ public class CallAuthentication {
     HttpServerRequest request = routing.request();
     if (!broker.requiresAuthentication()) {
       proceed(routing, AuthenticationResult.OPEN);
-    } else if (!RequestSizeLimit.isCall(request)
+    } else if (!RequestHeaders.isGrpc(request)
         || request.path().startsWith("/" + AuthenticationResult.HEALTH_SERVICE)) {
       routing.next();
     } else {
@@ -58,7 +52,7 @@ public class CallAuthentication {
         case BrokerAccess.State.Serving(ControlPlane controls) ->
             await(
                 routing,
-                check(
+                RequestHeaders.authenticate(
                     request,
                     ClientOrigin.of(request, broker).orElseThrow(),
                     "grpc",
@@ -101,52 +95,5 @@ public class CallAuthentication {
     }
     Vertx.currentContext().putLocal(AuthenticationResult.class, result);
     routing.next();
-  }
-
-  /** Checks the credentials of any request on the HTTP port. */
-  public static CompletableFuture<Result<Login>> check(
-      HttpServerRequest request,
-      ClientOrigin client,
-      String protocol,
-      Authenticator authenticator) {
-
-    var source = new Authenticator.Source(protocol, client.host());
-    String header = request.getHeader("authorization");
-    if (header == null) {
-      return CompletableFuture.completedFuture(
-          client
-              .subject()
-              .flatMap(authenticator::certificateSubject)
-              .map(Result::done)
-              .orElseGet(() ->
-                  Result.refused(
-                      authenticator.refuse(
-                          source,
-                          Authenticator.whyRequired(
-                              request.isSSL(),
-                              client.subject(),
-                              AuthenticationResult.CREDENTIALS)))));
-    }
-    if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-      return authenticator.token(source, header.substring(BEARER.length()).strip());
-    }
-    String[] parts = decode(header).split(":", 2);
-    return parts.length == 2
-        ? authenticator.password(source, parts[0], parts[1])
-        : Result.refusedFuture(
-            authenticator.refuse(
-                source,
-                "The authorization header must be 'Basic ' and the Base64 of user:password, or 'Bearer ' and a token"));
-  }
-
-  /** Empty if the header is malformed. */
-  private static String decode(String header) {
-    try {
-      return header.regionMatches(true, 0, BASIC, 0, BASIC.length())
-          ? new String(Base64.getDecoder().decode(header.substring(BASIC.length()).strip()), UTF_8)
-          : "";
-    } catch (IllegalArgumentException e) {
-      return "";
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.grpc.http;
 
+import io.minikafka.frontend.http.RequestHeaders;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.Context;
@@ -62,7 +63,7 @@ public class CallShutdown {
   }
 
   private void watch(RoutingContext exchange) {
-    if (RequestSizeLimit.isCall(exchange.request())) {
+    if (RequestHeaders.isGrpc(exchange.request())) {
       Open call = new Open(exchange, Vertx.currentContext());
       open.add(call);
       exchange.addEndHandler(ended -> open.remove(call));

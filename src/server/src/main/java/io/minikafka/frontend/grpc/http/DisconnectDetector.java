@@ -1,6 +1,6 @@
 package io.minikafka.frontend.grpc.http;
 
-import io.minikafka.frontend.grpc.HttpExchange;
+import io.minikafka.frontend.grpc.call.HttpExchange;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -1,6 +1,8 @@
 package io.minikafka.frontend.grpc.http;
 
 import io.grpc.Status;
+import io.minikafka.frontend.http.JobPaths;
+import io.minikafka.frontend.http.RequestHeaders;
 import io.minikafka.registry.RegistryError;
 import io.minikafka.registry.rest.RestPaths;
 import io.minikafka.registry.rest.RestResponse;
@@ -66,7 +68,7 @@ final class ForwardedCall {
       if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
         exchange.response().writeContinue();
       }
-      if (!RequestSizeLimit.isCall(request)) {
+      if (!RequestHeaders.isGrpc(request)) {
         // Otherwise the leader could neither refuse nor time out a body that has not begun.
         var _ = call.sendHead();
       }
@@ -114,7 +116,7 @@ final class ForwardedCall {
       response.reset(reset.getCode());
     } else if (response.headWritten()) {
       // gRPC clients retry after the code 0, but a browser would keep a partial download.
-      response.reset(RequestSizeLimit.isCall(exchange.request()) ? 0 : INTERNAL_ERROR);
+      response.reset(RequestHeaders.isGrpc(exchange.request()) ? 0 : INTERNAL_ERROR);
     } else {
       respondUnavailable(exchange, "the connection to the leader was lost");
     }
@@ -126,7 +128,7 @@ final class ForwardedCall {
   static void respondUnavailable(RoutingContext exchange, String message) {
     HttpServerResponse response = exchange.response();
     response.headers().clear();
-    if (RequestSizeLimit.isCall(exchange.request())) {
+    if (RequestHeaders.isGrpc(exchange.request())) {
       response
           .putHeader("content-type", "application/grpc")
           .putHeader("grpc-status", String.valueOf(Status.Code.UNAVAILABLE.value()))

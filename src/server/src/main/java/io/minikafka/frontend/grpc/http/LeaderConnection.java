@@ -1,6 +1,6 @@
 package io.minikafka.frontend.grpc.http;
 
-import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.net.http.HttpLimits;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.relay.Route;

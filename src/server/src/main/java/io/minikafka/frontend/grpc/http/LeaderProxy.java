@@ -1,8 +1,10 @@
 package io.minikafka.frontend.grpc.http;
 
-import io.minikafka.frontend.grpc.AuthenticationResult;
-import io.minikafka.frontend.grpc.BrokerAccess;
-import io.minikafka.frontend.grpc.ClientOrigin;
+import io.minikafka.frontend.grpc.call.AuthenticationResult;
+import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.frontend.http.ClientOrigin;
+import io.minikafka.frontend.http.JobPaths;
+import io.minikafka.frontend.http.RequestHeaders;
 import io.minikafka.net.relay.Route;
 import io.minikafka.net.relay.Routing;
 import io.minikafka.registry.rest.RestPaths;
@@ -88,7 +90,7 @@ public class LeaderProxy {
     if (exchange.request().headers().contains(FORWARDED)) {
       return false;
     }
-    if (!RequestSizeLimit.isCall(exchange.request())) {
+    if (!RequestHeaders.isGrpc(exchange.request())) {
       return path.startsWith("/ui") || RestPaths.contains(path) || JobPaths.contains(path);
     }
     // Only the leader can authenticate. Otherwise reflection and the status work without one.

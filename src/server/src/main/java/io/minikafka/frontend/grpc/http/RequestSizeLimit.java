@@ -1,13 +1,12 @@
 package io.minikafka.frontend.grpc.http;
 
+import io.minikafka.frontend.http.RequestHeaders;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.MultiMap;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
-import java.util.Map;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
@@ -20,14 +19,9 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 public class RequestSizeLimit {
   private static final int PRIORITY = 100;
 
-  /**
-   * For all headers of a call, counted as in HTTP/2: names, values and 32 bytes per header. A
-   * bearer token is exempt, because its issuer decides its size.
-   */
+  /** For all headers of a call. A bearer token is exempt, because its issuer decides its size. */
   static final int MAX_HEADER_BYTES = 16 << 10;
 
-  private static final int HEADER_OVERHEAD_BYTES = 32;
-  private static final String BEARER = "Bearer ";
   private static final String STATUS = "grpc-status";
   private static final String MESSAGE = "grpc-message";
   private static final String EXHAUSTED =
@@ -45,8 +39,10 @@ public class RequestSizeLimit {
   }
 
   private void watch(RoutingContext context) {
-    if (isCall(context.request())) {
-      int headerBytes = bytes(context.request().headers()) - tokenBytes(context.request());
+    if (RequestHeaders.isGrpc(context.request())) {
+      int headerBytes =
+          RequestHeaders.bytes(context.request().headers())
+              - RequestHeaders.tokenBytes(context.request());
       if (headerBytes > MAX_HEADER_BYTES) {
         refuse(context.response(), headerBytes);
         return;
@@ -56,21 +52,6 @@ public class RequestSizeLimit {
     context.next();
   }
 
-  private static int tokenBytes(HttpServerRequest request) {
-    String value = request.getHeader("authorization");
-    return value != null && value.regionMatches(true, 0, BEARER, 0, BEARER.length())
-        ? value.length()
-        : 0;
-  }
-
-  static int bytes(MultiMap headers) {
-    int bytes = 0;
-    for (Map.Entry<String, String> header : headers) {
-      bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
-    }
-    return bytes;
-  }
-
   private static void refuse(HttpServerResponse response, int headerBytes) {
     response.putHeader("content-type", "application/grpc");
     response.putHeader(STATUS, EXHAUSTED);
@@ -78,11 +59,6 @@ public class RequestSizeLimit {
         MESSAGE,
         "request headers are %d bytes; the limit is %d".formatted(headerBytes, MAX_HEADER_BYTES));
     response.end();
-  }
-
-  static boolean isCall(HttpServerRequest request) {
-    String type = request.getHeader("content-type");
-    return type != null && type.startsWith("application/grpc");
   }
 
   /** The broker's own errors always have a message. The one added here needs no escaping. */

@@ -1,6 +1,3 @@
-/**
- * Admits and authenticates requests on the HTTP port: filters for gRPC calls, and {@code HttpCall}
- * for the plain HTTP APIs. Runs on event loops.
- */
+/** The HTTP filters that limit, authenticate and forward gRPC calls. They run on event loops. */
 @org.jspecify.annotations.NullMarked
 package io.minikafka.frontend.grpc.http;

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import io.minikafka.broker.api.Feed;
 import io.minikafka.result.Futures;

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.http;
 
 import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc.http;
+package io.minikafka.frontend.http;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.vertx.core.http.HttpServerResponse;

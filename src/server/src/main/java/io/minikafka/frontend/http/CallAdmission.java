@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc.http;
+package io.minikafka.frontend.http;
 
 import io.minikafka.net.http.OpenCalls;
 import io.quarkus.vertx.http.runtime.filters.Filters;
@@ -29,7 +29,7 @@ public class CallAdmission {
 
   private static void admit(RoutingContext routing) {
     HttpServerRequest request = routing.request();
-    int headerBytes = RequestSizeLimit.bytes(request.headers()) + request.uri().length();
+    int headerBytes = RequestHeaders.bytes(request.headers()) + request.uri().length();
     // Only plain responses have a length. ResponseMemory counts those of gRPC.
     var responseBytes = new AtomicLong();
     routing.addHeadersEndHandler(_ -> {
@@ -41,7 +41,7 @@ public class CallAdmission {
             ? () -> headerBytes + BODY_COPIES * unboundedJobBytes(routing)
             : () -> headerBytes + BODY_COPIES * request.bytesRead() + responseBytes.get();
     OpenCalls.of(request).ifPresent(calls -> calls.watchForEnd(request));
-    if (!RequestSizeLimit.isCall(request)) {
+    if (!RequestHeaders.isGrpc(request)) {
       OpenCalls.of(request)
           .map(OpenCalls::requestStarted)
           .ifPresent(onEnd -> routing.addEndHandler(_ -> onEnd.run()));

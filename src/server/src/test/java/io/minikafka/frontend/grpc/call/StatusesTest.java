@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

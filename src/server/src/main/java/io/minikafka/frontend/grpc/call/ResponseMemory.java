@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.local;
 
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;

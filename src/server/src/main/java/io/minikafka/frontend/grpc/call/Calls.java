@@ -1,10 +1,11 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.caller.Caller;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -28,7 +29,7 @@ import java.util.regex.Pattern;
  * deadline, and converts the result to a unary response, a streaming response or a status. Any
  * thread.
  */
-final class Calls {
+public final class Calls {
   private static final System.Logger LOG = System.getLogger(Calls.class.getName());
 
   /** Reads, and what an operator needs to save the data or to take the bucket back. */
@@ -42,7 +43,7 @@ final class Calls {
   /**
    * @param service the service name, for logging
    */
-  Calls(String service, BrokerAccess broker) {
+  public Calls(String service, BrokerAccess broker) {
     this.service = service;
     this.broker = broker;
   }
@@ -86,7 +87,7 @@ final class Calls {
    * @param path maps the broker's name of a field to its path in the request
    * @param toResponse converts the result to the response
    */
-  <T, A> Uni<A> ask(
+  public <T, A> Uni<A> ask(
       BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> operation,
       UnaryOperator<String> path,
       Function<T, A> toResponse) {
@@ -100,7 +101,7 @@ final class Calls {
   }
 
   /** For requests whose fields have the names that the broker uses. */
-  <T, A> Uni<A> ask(
+  public <T, A> Uni<A> ask(
       BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> operation,
       Function<T, A> toResponse) {
     return ask(operation, field -> field, toResponse);
@@ -110,7 +111,7 @@ final class Calls {
    * Runs a unary call that needs neither the engine nor the lease. If security is enabled, {@link
    * CallAuthentication} lets it in only while the broker serves.
    */
-  <T, A> Uni<A> askInAnyState(
+  public <T, A> Uni<A> askInAnyState(
       Supplier<CompletableFuture<Result<T>>> operation, Function<T, A> toResponse) {
     CallContext.Call call = CallContext.current();
     return respond(call, start(call, operation), field -> field, toResponse);
@@ -148,7 +149,7 @@ final class Calls {
    * @param operation invokes the broker; called immediately, on this thread
    * @param toResponse converts one element to a message
    */
-  <T, A> Multi<A> stream(
+  public <T, A> Multi<A> stream(
       BiFunction<ControlPlane, Caller, Result<Feed<T>>> operation, Function<T, A> toResponse) {
     return switch (enter()) {
       case Entry.Refused(StatusRuntimeException why) -> Multi.createFrom().failure(why);
@@ -276,7 +277,7 @@ final class Calls {
   }
 
   /** Starts a call whose result depends on what the caller may see. */
-  <A> Uni<A> withAccess(Function<Access, Uni<A>> call) {
+  public <A> Uni<A> withAccess(Function<Access, Uni<A>> call) {
     return switch (enter()) {
       case Entry.Refused(StatusRuntimeException why) -> Uni.createFrom().failure(why);
       case Entry.Admitted(ControlPlane controls, CallContext.Call admitted) ->

@@ -1,19 +1,14 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.grpc.Grpc;
-import io.grpc.ServerCall;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.security.login.Authenticator;
-import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where an HTTP request comes from. A standby passes it to the leader in a signed header.
@@ -42,16 +37,7 @@ public record ClientOrigin(String host, int port, Optional<String> subject) {
             Authenticator.subject(request.sslSession())));
   }
 
-  /** The client's address, on the thread that starts the call. */
-  static @Nullable SocketAddress addressOf(ServerCall<?, ?> call) {
-    var context = Vertx.currentContext();
-    ClientOrigin origin = context == null ? null : context.getLocal(ClientOrigin.class);
-    return origin == null
-        ? call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
-        : origin.address();
-  }
-
-  InetSocketAddress address() {
+  public InetSocketAddress address() {
     return InetSocketAddress.createUnresolved(host, port);
   }
 

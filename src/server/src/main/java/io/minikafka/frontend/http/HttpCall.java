@@ -1,9 +1,7 @@
-package io.minikafka.frontend.grpc.http;
+package io.minikafka.frontend.http;
 
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.caller.Caller;
-import io.minikafka.frontend.grpc.BrokerAccess;
-import io.minikafka.frontend.grpc.ClientOrigin;
 import io.minikafka.net.http.OpenCalls;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
@@ -92,7 +90,7 @@ public abstract class HttpCall<E extends RuntimeException> {
       return;
     }
     await(
-        CallAuthentication.check(request(), client, protocol, security.authenticator()),
+        RequestHeaders.authenticate(request(), client, protocol, security.authenticator()),
         result -> {
           Login user =
               switch (result) {

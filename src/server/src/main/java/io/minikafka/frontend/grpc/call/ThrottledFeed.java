@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import com.google.protobuf.Message;
 import io.minikafka.broker.api.Feed;
@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A stream that counts against its caller's quota. */
-record ThrottledFeed<T, M extends Message>(
+public record ThrottledFeed<T, M extends Message>(
     Feed<T> source, Function<T, M> encode, Throttle throttle, String principal) implements Feed<M> {
   @Override
   public CompletableFuture<Result<Optional<M>>> next() {

@@ -1,9 +1,10 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
+import io.minikafka.frontend.http.RequestHeaders;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -19,7 +20,6 @@ public record AuthenticationResult(
     @Nullable Login login, @Nullable StatusRuntimeException refusal) {
   public static final AuthenticationResult OPEN = new AuthenticationResult(null, null);
   public static final String HEALTH_SERVICE = "grpc.health.v1.Health/";
-  public static final String CREDENTIALS = "Basic credentials, a bearer token";
 
   public static AuthenticationResult of(Result<Login> result) {
     return switch (result) {
@@ -67,6 +67,7 @@ public record AuthenticationResult(
         ? result
         : AuthenticationResult.of(
             Result.refused(
-                BrokerError.UNAUTHENTICATED, Authenticator.whyRequired(null, CREDENTIALS)));
+                BrokerError.UNAUTHENTICATED,
+                Authenticator.whyRequired(null, RequestHeaders.CREDENTIALS)));
   }
 }

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.local;
 
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
@@ -16,6 +16,13 @@ import io.minikafka.audit.EventDraft;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
+import io.minikafka.frontend.grpc.call.AuthenticationResult;
+import io.minikafka.frontend.grpc.call.CallContext;
+import io.minikafka.frontend.grpc.call.GrpcRules;
+import io.minikafka.frontend.grpc.call.Statuses;
+import io.minikafka.frontend.grpc.call.StreamLimit;
+import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.frontend.http.ClientOrigin;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Security;

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -6,6 +6,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.caller.Caller;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.net.http.CallMemory;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
@@ -46,7 +47,7 @@ public class StreamLimit implements ServerInterceptor {
     String client =
         broker.requiresAuthentication()
             ? AuthenticationResult.current(call).principal()
-            : String.valueOf(ClientOrigin.addressOf(call));
+            : String.valueOf(CallContext.addressOf(call));
     Optional<Refusal> refusal =
         broker
             .http()

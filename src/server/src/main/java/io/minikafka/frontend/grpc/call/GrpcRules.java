@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import static io.minikafka.security.acl.Operation.ALTER;
 import static io.minikafka.security.acl.Operation.ALTER_CONFIGS;
@@ -88,6 +88,7 @@ import io.minikafka.admin.v1.UserServiceSetGroupsRequest;
 import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.schema.Subjects;
+import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.registry.SubjectAccess.Action;
 import io.minikafka.result.Refusal;
 import io.minikafka.security.acl.Access;
@@ -99,12 +100,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The authorization rule of every gRPC method. A method without a rule is denied. */
-record GrpcRules(Access access, ControlPlane controls) {
+public record GrpcRules(Access access, ControlPlane controls) {
   /** The service returns only what the caller may see. */
   private static final Optional<Refusal> FILTERED = Optional.empty();
 
   /** Like {@link #check}, but it logs no denial. */
-  boolean allows(Message request) {
+  public boolean allows(Message request) {
     return new GrpcRules(access.quiet(), controls).check(request).isEmpty();
   }
 
@@ -239,7 +240,7 @@ record GrpcRules(Access access, ControlPlane controls) {
         .map(registry -> new SubjectAcls(access, registry))
         .filter(who ->
             action == Action.READ
-                ? !SchemaCalls.sees(controls, access, name)
+                ? !seesSubject(controls, access, name)
                 : !who.allows(action, name) && !who.mayPresent(action, name))
         .map(who -> who.deny(action, name));
   }
@@ -273,5 +274,14 @@ record GrpcRules(Access access, ControlPlane controls) {
 
   private Optional<Refusal> read(List<TopicPartitions> partitions) {
     return access.checkTopics(READ, partitions.stream().map(TopicPartitions::getTopic));
+  }
+
+  public static boolean seesSubject(ControlPlane controls, Access access, String subject) {
+    if (controls.registry().isPresent()) {
+      BuiltInRegistry registry = controls.registry().get();
+      return registry.shows(new SubjectAcls(access, registry), subject);
+    }
+    return access.allowsCluster(Operation.DESCRIBE)
+        || Subjects.topicOf(subject).filter(access::seesTopic).isPresent();
   }
 }

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.local;
 
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
@@ -9,6 +9,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.minikafka.frontend.grpc.call.AuthenticationResult;
+import io.minikafka.frontend.grpc.call.CallContext;
+import io.minikafka.frontend.grpc.call.HttpExchange;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.impl.ContextInternal;

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import com.google.protobuf.Message;
 import io.grpc.Context;
@@ -11,6 +11,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.caller.Caller;
+import io.minikafka.frontend.http.BrokerAccess;
+import io.minikafka.frontend.http.ClientOrigin;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.quarkus.grpc.GlobalInterceptor;
@@ -35,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 @GlobalInterceptor
 @ApplicationScoped
 public class CallContext implements ServerInterceptor {
-  static final Metadata.Key<String> TIMEOUT = ascii("grpc-timeout");
-  static final Metadata.Key<String> USER_AGENT = ascii("user-agent");
+  public static final Metadata.Key<String> TIMEOUT = ascii("grpc-timeout");
+  public static final Metadata.Key<String> USER_AGENT = ascii("user-agent");
 
   /** Longer client names are truncated. */
   private static final int MAX_NAME_CHARS = 100;
@@ -66,7 +68,7 @@ public class CallContext implements ServerInterceptor {
    * @param outlet flow control for a streaming response
    * @param request set before the service method is called
    */
-  record Call(
+  public record Call(
       Caller caller,
       InetAddress local,
       Optional<Duration> timeout,
@@ -85,7 +87,7 @@ public class CallContext implements ServerInterceptor {
   }
 
   /** The call that is starting on this thread. Read it before switching threads. */
-  static Call current() {
+  public static Call current() {
     return KEY.get();
   }
 
@@ -98,7 +100,7 @@ public class CallContext implements ServerInterceptor {
             lastNumber.decrementAndGet(),
             verdict.principal(),
             clientName(headers.get(USER_AGENT)),
-            host(ClientOrigin.addressOf(call)),
+            host(addressOf(call)),
             verdict.groups());
     HttpExchange exchange = HttpExchange.current();
     CompletableFuture<Void> cancelled = exchange.over();
@@ -221,5 +223,14 @@ public class CallContext implements ServerInterceptor {
         };
     denial.ifPresent(why -> call.close(why.getStatus(), Objects.requireNonNull(why.getTrailers())));
     return denial.isPresent();
+  }
+
+  /** The client's address, on the thread that starts the call. */
+  static @Nullable SocketAddress addressOf(ServerCall<?, ?> call) {
+    var context = Vertx.currentContext();
+    ClientOrigin origin = context == null ? null : context.getLocal(ClientOrigin.class);
+    return origin == null
+        ? call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+        : origin.address();
   }
 }

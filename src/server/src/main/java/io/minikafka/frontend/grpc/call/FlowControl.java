@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 /** Paces a response to the rate at which the client reads. Any thread. */
 interface FlowControl {

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import com.google.protobuf.Any;
 import com.google.rpc.BadRequest;
@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.minikafka.frontend.http.BrokerAccess;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Refusal.FieldError;
@@ -29,7 +30,7 @@ public final class Statuses {
 
   private Statuses() {}
 
-  static StatusRuntimeException of(Refusal refusal) {
+  public static StatusRuntimeException of(Refusal refusal) {
     return of(refusal, field -> field);
   }
 

@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import io.grpc.StatusRuntimeException;
 import io.quarkus.runtime.StartupEvent;

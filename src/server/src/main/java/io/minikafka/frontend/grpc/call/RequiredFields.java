@@ -1,4 +1,4 @@
-package io.minikafka.frontend.grpc;
+package io.minikafka.frontend.grpc.call;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -24,13 +24,13 @@ import java.util.regex.Pattern;
  * <p>The comment of such a field in proto/ ends with "Required." A field option would need an
  * import in each file, which breaks users who pass only one file to protoc or grpcurl.
  */
-final class RequiredFields {
+public final class RequiredFields {
   private static final Map<Descriptor, List<String>> BY_REQUEST = new ConcurrentHashMap<>();
 
   private RequiredFields() {}
 
   /** The names of the fields and oneofs whose comment ends with this regex and a period. */
-  static List<String> marked(Descriptor type, String words) {
+  public static List<String> marked(Descriptor type, String words) {
     String file = type.getFile().getName();
     try (InputStream in = RequiredFields.class.getResourceAsStream("/" + file)) {
       String source = new String(Objects.requireNonNull(in, file).readAllBytes(), UTF_8);
