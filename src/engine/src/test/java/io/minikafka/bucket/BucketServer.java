@@ -6,14 +6,12 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.minikafka.FreePorts;
 import io.minikafka.bucket.http.ClientOptions;
 import io.minikafka.bucket.provider.Buckets;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -29,11 +27,6 @@ public abstract class BucketServer implements AutoCloseable {
 
   BucketServer(Path directory) throws IOException {
     this.directory = Files.createDirectories(directory);
-  }
-
-  public static boolean isInstalled(String program) {
-    return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
   /** The variables of a client that reaches the server, or a proxy, at this address. */

@@ -10,13 +10,13 @@ import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
 import io.minikafka.suite.Extended;
+import io.minikafka.suite.Fuzz;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -32,8 +32,7 @@ class BatchFuzzTest {
         .map(codec -> Bytes.of(KafkaBatches.wire(codec, plain, tombstone)).toArray());
   }
 
-  /** Off by default: Jazzer's instrumentation would slow every later test in the JVM. */
-  @EnabledIfEnvironmentVariable(named = "JAZZER_FUZZ", matches = "1")
+  @Fuzz
   @MethodSource("seeds")
   @FuzzTest(maxDuration = "30s")
   void fuzz(byte[] input) throws IOException {

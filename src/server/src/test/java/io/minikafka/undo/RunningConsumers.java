@@ -4,7 +4,6 @@ import static io.minikafka.app.EngineBench.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.Consumer;
@@ -13,6 +12,7 @@ import io.minikafka.client.LogTruncatedException;
 import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ResetPolicy;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -105,10 +105,10 @@ public final class RunningConsumers implements AutoCloseable {
   /** Adds librdkafka, kafka-python and KafkaJS, or skips the test. */
   public void addPrograms() throws Exception {
     String python = System.getProperty("interop.python", "/usr/bin/python3");
-    assumeTrue(
+    TestTools.require(
         succeeds(python, "-c", "import confluent_kafka, kafka"),
-        "needs confluent_kafka and kafka-python");
-    assumeTrue(succeeds("node", "-e", "require('kafkajs')"), "needs kafkajs");
+        "confluent_kafka and kafka-python");
+    TestTools.require(succeeds("node", "-e", "require('kafkajs')"), "kafkajs");
     commitStart("group");
     commitStart("kafkajs");
     addProgram(List.of("assigned", "twin", "group"), python, "restored_consumers.py");

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.Feed;
@@ -20,6 +19,7 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.remote.RemoteManifest;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
+import io.minikafka.suite.TestTools;
 import io.minikafka.topic.TopicEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -100,11 +100,11 @@ abstract class UndoRig {
   /** Starts a librdkafka program, or skips the test. */
   Process python(String program) throws Exception {
     String interpreter = System.getProperty("interop.python", "/usr/bin/python3");
-    assumeTrue(
+    TestTools.require(
         Path.of(interpreter).toFile().canExecute()
             && new ProcessBuilder(interpreter, "-c", "import confluent_kafka").start().waitFor()
                 == 0,
-        "python3-confluent-kafka is not installed");
+        "python3-confluent-kafka");
     Process python =
         new ProcessBuilder(
                 interpreter, "-Bu", "src/system-tests/programs/" + program, broker.address())

@@ -1,9 +1,9 @@
 package io.minikafka.bucket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.hash.Hashing;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -42,7 +42,7 @@ public final class Azurite extends BucketServer {
 
   /** Skips the test if Azurite is not installed. */
   public static Azurite start(Path directory) throws IOException, InterruptedException {
-    assumeTrue(isInstalled("azurite-blob"), "no azurite-blob on the PATH; see .ci/tools.txt");
+    TestTools.require("azurite-blob");
     return new Azurite(directory);
   }
 

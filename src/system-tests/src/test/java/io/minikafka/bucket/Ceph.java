@@ -3,6 +3,7 @@ package io.minikafka.bucket;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.FreePorts;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ public final class Ceph extends S3Server {
   /** Skips the test if Ceph is not installed. */
   public static Ceph start(Path directory) throws IOException, InterruptedException {
     assumeTrue(
-        Stream.of("ceph-mon", "ceph-osd", "radosgw", "curl").allMatch(BucketServer::isInstalled),
+        Stream.of("ceph-mon", "ceph-osd", "radosgw", "curl")
+            .allMatch(program -> TestTools.find(program).isPresent()),
         "no ceph-mon, ceph-osd, radosgw or curl on the PATH");
     Ceph ceph = new Ceph(directory);
     ceph.startStorage();

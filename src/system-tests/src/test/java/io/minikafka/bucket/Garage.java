@@ -1,7 +1,6 @@
 package io.minikafka.bucket;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -13,7 +12,7 @@ public final class Garage extends GarageProcess {
 
   /** Skips the test if Garage is not installed. */
   public static Garage start(Path directory) throws IOException, InterruptedException {
-    assumeTrue(isInstalled("garage"), "no garage on the PATH; see .ci/tools.txt");
+    TestTools.require("garage");
     return new Garage(directory);
   }
 }

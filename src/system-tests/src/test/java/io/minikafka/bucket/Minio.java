@@ -1,7 +1,6 @@
 package io.minikafka.bucket;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -13,7 +12,7 @@ public final class Minio extends MinioProcess {
 
   /** Skips the test if MinIO is not installed. */
   public static Minio start(Path directory) throws IOException, InterruptedException {
-    assumeTrue(isInstalled("minio"), "no minio on the PATH; see .ci/tools.txt");
+    TestTools.require("minio");
     return new Minio(directory);
   }
 }

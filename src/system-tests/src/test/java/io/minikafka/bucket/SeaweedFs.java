@@ -1,8 +1,7 @@
 package io.minikafka.bucket;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.minikafka.FreePorts;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ final class SeaweedFs extends S3Server {
   }
 
   static SeaweedFs start(Path directory) throws IOException, InterruptedException {
-    assumeTrue(isInstalled("weed"), "no weed on the PATH; see .ci/tools.txt");
+    TestTools.require("weed");
     SeaweedFs server = new SeaweedFs(directory);
     Files.writeString(
         directory.resolve("s3.json"),

@@ -2,10 +2,9 @@ package io.minikafka.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.FreePorts;
-import java.io.File;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -59,12 +57,11 @@ public final class Browser implements AutoCloseable {
 
   /** Skips the test without Chromium. Downloads go to {@code dir/downloads}. */
   public Browser(Path dir, int httpPort) throws IOException {
-    Optional<Path> chromium = onPath("chromium");
-    Optional<Path> program = onPath("chromedriver");
-    assumeTrue(chromium.isPresent() && program.isPresent(), "needs chromium and chromedriver");
+    Path chromium = TestTools.require("chromium");
+    Path program = TestTools.require("chromedriver");
     origin = "http://127.0.0.1:" + httpPort;
     port = FreePorts.next();
-    var builder = new ProcessBuilder(program.get().toString(), "--port=" + port);
+    var builder = new ProcessBuilder(program.toString(), "--port=" + port);
     builder.environment().put("TZ", "Europe/Berlin");
     chromedriver =
         builder
@@ -75,7 +72,7 @@ public final class Browser implements AutoCloseable {
       poll(() -> listens(port));
       var options =
           Map.of(
-              "binary", chromium.get().toString(),
+              "binary", chromium.toString(),
               "args", arguments(dir),
               "prefs", Map.of("download.default_directory", dir.resolve("downloads").toString()));
       var capabilities =
@@ -108,13 +105,6 @@ public final class Browser implements AutoCloseable {
       arguments.add("--no-sandbox");
     }
     return arguments;
-  }
-
-  private static Optional<Path> onPath(String program) {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .map(directory -> Path.of(directory, program))
-        .filter(Files::isExecutable)
-        .findFirst();
   }
 
   private static boolean listens(int port) {

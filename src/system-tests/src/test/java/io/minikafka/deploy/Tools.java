@@ -4,24 +4,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /** Outside programs. A test is skipped if its program is missing. */
 final class Tools {
+  /** The programs of these tests that {@code .ci/tools.txt} installs. */
+  private static final Set<String> INSTALLED_BY_CI =
+      Set.of("helm", "kubectl", "prometheus", "promtool", "weed");
+
   private Tools() {}
 
   static void require(String program) {
-    assumeTrue(
-        Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
-        "no " + program + " on the PATH");
+    if (INSTALLED_BY_CI.contains(program)) {
+      TestTools.require(program);
+    } else {
+      assumeTrue(TestTools.find(program).isPresent(), "no " + program + " on the PATH");
+    }
   }
 
   /** Fails with the program's output unless it exits with 0. */

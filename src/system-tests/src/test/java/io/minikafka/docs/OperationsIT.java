@@ -4,11 +4,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.CaseFormat;
 import io.minikafka.docs.Transcript.Step;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,10 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * runs one page.
  */
 class OperationsIT {
-  private static final boolean HAS_GRPCURL =
-      Stream.of(System.getenv("PATH").split(":", -1))
-          .anyMatch(directory -> Files.isExecutable(Path.of(directory, "grpcurl")));
-
   /** What only looks is asked again until it sees what others bring about. */
   private static final long PATIENCE_S = 30;
 
@@ -84,10 +79,9 @@ class OperationsIT {
   @MethodSource("pages")
   void commandsPrintWhatThePageShows(Path page) throws IOException, InterruptedException {
     Transcript transcript = new Transcript(Files.readString(page));
-    assumeTrue(
-        HAS_GRPCURL
-            || transcript.steps().stream().noneMatch(step -> step.line().startsWith("grpcurl ")),
-        "grpcurl is not on the PATH; .ci/run installs it");
+    if (transcript.steps().stream().anyMatch(step -> step.line().startsWith("grpcurl "))) {
+      TestTools.require("grpcurl");
+    }
     List<String> answers = new ArrayList<>();
     List<String> different = new ArrayList<>();
     List<String> skipped = new ArrayList<>();
@@ -112,7 +106,7 @@ class OperationsIT {
     } else {
       assertEquals("", String.join("\n\n", different));
     }
-    assumeTrue(skipped.isEmpty(), "the client is not installed (see .ci/tools.txt): " + skipped);
+    TestTools.require(skipped.isEmpty(), "the client of " + skipped);
   }
 
   private boolean lacksClient(String line) throws IOException, InterruptedException {

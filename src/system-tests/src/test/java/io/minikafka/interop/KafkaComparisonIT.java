@@ -2,9 +2,9 @@ package io.minikafka.interop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.suite.Interop;
+import io.minikafka.suite.TestTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ class KafkaComparisonIT {
   void everydayWorkloadsFillTheirTables() throws Exception {
     String python = System.getProperty("interop.python", "/usr/bin/python3");
     Process probe = new ProcessBuilder("sh", "-c", python + " -c 'import confluent_kafka'").start();
-    assumeTrue(probe.waitFor() == 0, "confluent_kafka is not installed");
+    TestTools.require(probe.waitFor() == 0, "confluent_kafka");
 
     compare(
         "--rows services,small,series --services-warm-up-ms 0 --services-ms 500 --small-ms 300"
@@ -51,8 +51,7 @@ class KafkaComparisonIT {
 
   @Test
   void bothClientsReplayBothBatchSizes() throws Exception {
-    Process probe = new ProcessBuilder("sh", "-c", "command -v kcat").start();
-    assumeTrue(probe.waitFor() == 0, "kcat is not installed");
+    TestTools.require("kcat");
 
     compare("--rows replay --replay-mb 1");
 

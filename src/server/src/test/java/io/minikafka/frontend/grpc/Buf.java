@@ -1,7 +1,6 @@
 package io.minikafka.frontend.grpc;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The command {@code buf}, a gRPC client and linter that is not ours: from {@code $BUF}, else from
@@ -26,26 +24,13 @@ public final class Buf {
     this.command = command;
   }
 
-  /** The command, if it is to be had. */
-  public static Optional<Buf> find() {
-    return Stream.concat(
-            Stream.ofNullable(System.getenv("BUF")).map(Path::of),
-            Stream.ofNullable(System.getenv("PATH"))
-                .flatMap(path -> Stream.of(path.split(":")))
-                .map(directory -> Path.of(directory, "buf")))
-        .filter(Files::isExecutable)
-        .findFirst()
-        .map(Buf::new);
-  }
-
+  /** The program in {@code $BUF}, or else on the {@code PATH}. */
   static Buf orSkip() {
-    Optional<Buf> found = find();
-    String reason = "skipped: no buf in $BUF or on the PATH (npm install @bufbuild/buf)";
-    if (found.isEmpty()) {
-      System.out.println(reason);
-    }
-    assumeTrue(found.isPresent(), reason);
-    return found.orElseThrow();
+    return new Buf(
+        Optional.ofNullable(System.getenv("BUF"))
+            .map(Path::of)
+            .filter(Files::isExecutable)
+            .orElseGet(() -> TestTools.require("buf")));
   }
 
   public Run run(Path directory, String... arguments) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import io.minikafka.suite.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks with buf that the gRPC API is compatible with the committed descriptors of the last
  * release. {@code -Ddescriptors=write} replaces them with the current ones.
  */
+@Extended
 class ProtoBreakingTest {
   private static final Path SET = Path.of("src/test-data/admin-v1.binpb").toAbsolutePath();
   private static final Path TOPICS = Path.of("minikafka/admin/v1/topic_service.proto");

@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.api.BugDetectors;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.suite.Extended;
+import io.minikafka.suite.Fuzz;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -64,8 +64,7 @@ class RequestFuzzTest {
                 .map(version -> KafkaWire.frame(samples.of(api, version), version, 1)));
   }
 
-  /** Off by default: Jazzer's instrumentation would slow every later test in the JVM. */
-  @EnabledIfEnvironmentVariable(named = "JAZZER_FUZZ", matches = "1")
+  @Fuzz
   @MethodSource("seeds")
   @FuzzTest(maxDuration = "60s")
   void fuzz(byte[] input) throws Exception {

@@ -2,10 +2,9 @@ package io.minikafka.interop.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.interop.KafkaInstallation;
+import io.minikafka.suite.TestTools;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -119,15 +118,15 @@ public record Program(List<String> command) {
   }
 
   private static void assumeSucceeds(String... command) throws InterruptedException {
-    String reason = "not installed (see .ci/tools.txt): " + String.join(" ", command);
+    String line = String.join(" ", command);
     var probe =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD);
     try {
-      assumeTrue(probe.start().waitFor() == 0, reason);
-    } catch (IOException e) {
-      abort(reason);
+      TestTools.require(probe.start().waitFor() == 0, line);
+    } catch (IOException _) {
+      TestTools.missing(line);
     }
   }
 }

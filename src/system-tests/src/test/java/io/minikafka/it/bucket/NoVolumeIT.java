@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.app.EngineBench;
 import io.minikafka.bucket.Bucket;
@@ -16,6 +15,7 @@ import io.minikafka.bucket.provider.Buckets;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.suite.Chaos;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,10 +50,10 @@ class NoVolumeIT {
 
   @Test
   void plannedReplacementsLoseAndSkipNothing() throws Exception {
-    assumeTrue(
+    TestTools.require(
         Files.isExecutable(Path.of(PYTHON))
             && new ProcessBuilder(PYTHON, "-c", "import confluent_kafka").start().waitFor() == 0,
-        "python3-confluent-kafka is not installed");
+        "python3-confluent-kafka");
     start("bucket.require-ownership=true");
     broker.createTopic("rd", 1 + REPLACEMENTS, Map.of());
     String address = "127.0.0.1:" + broker.process().port();

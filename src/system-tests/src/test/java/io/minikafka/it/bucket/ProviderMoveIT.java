@@ -2,7 +2,6 @@ package io.minikafka.it.bucket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.bucket.Azurite;
 import io.minikafka.bucket.BucketServer;
@@ -10,6 +9,7 @@ import io.minikafka.bucket.Minio;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.suite.Interop;
+import io.minikafka.suite.TestTools;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProviderMoveIT {
   @Test
   void aStoppedBrokersPrefixIsCopiedFromS3ToAzureAndRestored(@TempDir Path dir) throws Exception {
-    assumeTrue(BucketServer.isInstalled("rclone"), "no rclone on the PATH; see .ci/tools.txt");
+    TestTools.require("rclone");
     try (Minio minio = Minio.start(dir.resolve("minio"));
         Azurite azurite = Azurite.start(dir.resolve("azurite"))) {
       List<String> variables = new ArrayList<>(BucketServer.env(minio.environment()));

@@ -3,7 +3,6 @@ package io.minikafka.it.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.app.EngineBench;
@@ -16,6 +15,7 @@ import io.minikafka.it.fixture.CommandLineRig;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.SharedRig;
 import io.minikafka.partition.Partition;
+import io.minikafka.suite.TestTools;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class KeyPlacementIT {
 
   @Test
   void commandsFollowKcat() throws Exception {
-    assumeTrue(SHARED.get().shell("command -v kcat").exitCode() == 0, "no kcat; see .ci/tools.txt");
+    TestTools.require("kcat");
     CommandLineRig rig = create("kcat");
     rig.shell("seq -f k%g:v 0 29 | kcat -P -t kcat -K: -b 127.0.0.1:" + rig.broker().port());
 

@@ -3,10 +3,8 @@ package io.minikafka.it.memory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.FreePorts;
-import io.minikafka.bucket.BucketServer;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.it.fixture.BrokerProcess;
@@ -14,6 +12,7 @@ import io.minikafka.it.fixture.WarmCommands;
 import io.minikafka.it.smallpod.Workload;
 import io.minikafka.suite.Chaos;
 import io.minikafka.suite.Poll;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -41,7 +40,7 @@ class SocketMemoryIT {
 
   @BeforeEach
   void needsSs() {
-    assumeTrue(BucketServer.isInstalled("ss"), "not installed (see .ci/tools.txt): ss");
+    TestTools.require("ss");
   }
 
   @Test

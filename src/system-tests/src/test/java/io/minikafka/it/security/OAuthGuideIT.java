@@ -2,13 +2,13 @@ package io.minikafka.it.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.security.TestIssuer;
 import io.minikafka.security.TestKey;
 import io.minikafka.suite.Slow;
+import io.minikafka.suite.TestTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,11 +37,8 @@ class OAuthGuideIT {
 
   @Test
   void bothClientsSeeOnlyTheAllowedTopic() throws Exception {
-    assumeTrue(
-        Launcher.runCommand(Map.of(), List.of("sh", "-c", "command -v curl && command -v jq"))
-                .exitCode()
-            == 0,
-        "needs curl and jq");
+    TestTools.require("curl");
+    TestTools.require("jq");
     Path password = Files.writeString(dir.resolve("admin.txt"), "password");
     try (var issuer = new TestIssuer()) {
       String page = Files.readString(Path.of("docs/operate/security.md"));

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -27,6 +26,7 @@ import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.WarmCommands;
 import io.minikafka.security.TestIssuer;
 import io.minikafka.security.TestKey;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -116,9 +116,8 @@ class OAuthIT {
   }
 
   private static void assumeInstalled(String probe) throws Exception {
-    assumeTrue(
-        Launcher.runCommand(Map.of(), List.of("sh", "-c", probe)).exitCode() == 0,
-        "not installed (see .ci/tools.txt): " + probe);
+    TestTools.require(
+        Launcher.runCommand(Map.of(), List.of("sh", "-c", probe)).exitCode() == 0, probe);
   }
 
   @Test

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.it.fixture.WarmCommands;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.suite.Slow;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -225,7 +225,7 @@ class TlsErrorsIT {
         }
         output.append(line).append('\n');
       }
-      assumeTrue(kcat.waitFor() != 127, "not installed: kcat");
+      TestTools.require(kcat.waitFor() != 127, "kcat");
       fail("kcat did not report '%s':%n%s".formatted(message, output));
     } finally {
       kcat.destroyForcibly().waitFor();
@@ -234,7 +234,7 @@ class TlsErrorsIT {
 
   private static String shellError(String line) throws Exception {
     Launcher.Result result = Launcher.runCommand(Map.of(), List.of("sh", "-c", line));
-    assumeTrue(result.exitCode() != 127, "not installed: " + line);
+    TestTools.require(result.exitCode() != 127, line);
     assertEquals(1, result.exitCode(), result::err);
     return result.err();
   }

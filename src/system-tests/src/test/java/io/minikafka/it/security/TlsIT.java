@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.client.Tls;
 import io.minikafka.it.fixture.BrokerProcess;
@@ -14,6 +13,7 @@ import io.minikafka.it.fixture.WarmCommands;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.security.TestStore;
 import io.minikafka.suite.Slow;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -131,7 +131,7 @@ class TlsIT {
 
   private static Launcher.Result shell(String line) throws Exception {
     Launcher.Result result = Launcher.runCommand(Map.of(), List.of("sh", "-c", line));
-    assumeTrue(result.exitCode() != 127, "not installed: " + line);
+    TestTools.require(result.exitCode() != 127, line);
     return result;
   }
 

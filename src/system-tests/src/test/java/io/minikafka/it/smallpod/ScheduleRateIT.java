@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.it.fixture.Launcher;
+import io.minikafka.suite.Measurement;
 import io.minikafka.suite.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code schedule.jobs} is the number of jobs, and {@code schedule.fill-ms} the time that is
  * allowed for sending them.
  */
+@Measurement
 @EnabledIfSystemProperty(
     named = "schedule.jobs",
     matches = "\\d+",

@@ -19,6 +19,7 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.suite.Measurement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * consume rate. {@code -Dsearch.client=kafka} writes and consumes with kafka-clients instead of the
  * native client.
  */
+@Measurement
 @EnabledIfSystemProperty(
     named = "search.gigabytes",
     matches = "\\d+(\\.\\d)?",

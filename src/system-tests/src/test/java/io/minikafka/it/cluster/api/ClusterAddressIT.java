@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.FreePorts;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.OnCluster;
 import io.minikafka.it.cluster.SharedStorage;
 import io.minikafka.security.TestCertificate;
+import io.minikafka.suite.TestTools;
 import io.minikafka.suite.Upgrade;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +54,9 @@ class ClusterAddressIT {
 
   @Test
   void everyClientWorksThroughTheStandbyBeforeDuringAndAfterAFailover() throws Exception {
-    assumeTrue(start("which kcat grpcurl curl").waitFor() == 0, "see .ci/tools.txt");
+    TestTools.require("kcat");
+    TestTools.require("grpcurl");
+    TestTools.require("curl");
     TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
     ca.issue("alice", 30);
     Files.writeString(dir.resolve("password"), PASSWORD);

@@ -12,6 +12,7 @@ import io.minikafka.FreePorts;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.OnCluster;
 import io.minikafka.it.cluster.SharedStorage;
+import io.minikafka.suite.TestTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,9 +55,8 @@ class ClusterClientsIT {
 
   @BeforeEach
   void requireTools() throws Exception {
-    assumeTrue(
-        run(List.of("sh", "-c", "command -v kcat && command -v grpcurl")).exitCode == 0,
-        "kcat or grpcurl is not installed (see .ci/tools.txt)");
+    TestTools.require("kcat");
+    TestTools.require("grpcurl");
     password = Files.writeString(dir.resolve("password"), PASSWORD);
   }
 

@@ -8,9 +8,7 @@ import io.minikafka.it.client.TopicRecreationIT;
 import io.minikafka.it.cluster.OnCluster;
 import io.minikafka.it.group.GroupClientIT;
 import io.minikafka.it.group.OffsetsLogIT;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
 
 /** The process tests of the native protocol, against a cluster. */
 @OnCluster
@@ -33,16 +31,13 @@ class ClusterNativeIT {
   @Nested
   class RecreatedTopics extends TopicRecreationIT {}
 
+  /** The overrides without {@code @Test} remove the tests that replace a local segment file. */
   @Nested
   class ProduceAndConsume extends ProduceConsumeIT {
     @Override
-    @Test
-    @Disabled("it replaces a local segment file")
     protected void offlinePartitionFailsEveryMode() {}
 
     @Override
-    @Test
-    @Disabled("it replaces a local segment file")
     protected void unreadableKeysAreRefusedWithTheOptionThatHelps() {}
   }
 }
