@@ -143,7 +143,7 @@ paths:
   /v1/receipts/{receipt}/release:
     post:
       operationId: release
-      summary: Return the job for another attempt
+      summary: End this attempt, and retry the job after its delay
       parameters:
         - $ref: "#/components/parameters/receipt"
       responses:
@@ -182,6 +182,21 @@ paths:
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /v1/receipts/{receipt}/return:
+    post:
+      operationId: return
+      summary: Hand the job back at once, without using an attempt
+      parameters:
+        - $ref: "#/components/parameters/receipt"
+      responses:
+        "204": {$ref: "#/components/responses/Changed"}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "410": {$ref: "#/components/responses/Gone"}
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/Unavailable"}

@@ -157,7 +157,7 @@ class ReceiptSimulationTest {
           take();
         } else if (dice < 82 && !receipts.isEmpty()) {
           int age = random.nextInt(Math.min(receipts.size(), random.nextBoolean() ? 4 : 40));
-          settle(receipts.reversed().get(age), List.of(Action.values()).get(random.nextInt(4)));
+          settle(receipts.reversed().get(age), List.of(Action.values()).get(random.nextInt(5)));
         } else if (dice < 93) {
           advance(100L * random.nextInt(8));
         } else if (dice < 95) {
@@ -230,6 +230,10 @@ class ReceiptSimulationTest {
       switch (action) {
         case RENEW -> row.lockedUntilMs = nowMs + LOCK_MS;
         case RELEASE -> release(row, End.SETTLED);
+        case RETURN -> {
+          unlock(row, End.SETTLED);
+          row.attempts--;
+        }
         case FINISH, REJECT -> {
           unlock(row, End.SETTLED);
           row.finished = true;

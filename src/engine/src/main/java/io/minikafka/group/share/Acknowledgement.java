@@ -14,6 +14,8 @@ public record Acknowledgement(long first, long end, Action action) {
     /** The records can be delivered again, unless they have reached the delivery limit. */
     RELEASE,
     /** Restarts the lock timeout. */
-    RENEW
+    RENEW,
+    /** The records are available again at once, and this delivery does not count. */
+    RETURN
   }
 }

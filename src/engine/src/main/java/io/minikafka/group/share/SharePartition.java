@@ -164,6 +164,7 @@ final class SharePartition {
               case REJECT -> old.failed(Failure.REJECTED);
               case RELEASE -> released(old);
               case RENEW -> new State(old.count, renewed);
+              case RETURN -> new State(old.count - 1, null);
             });
       }
     }

@@ -68,7 +68,7 @@ public final class JobAdmission {
     return switch (route) {
       case SEND -> 2 * reservedPlaces;
       case NEXT -> reservedPlaces;
-      case ACCEPT, RELEASE, REJECT, RENEW -> 0;
+      case ACCEPT, RELEASE, REJECT, RENEW, RETURN -> 0;
     };
   }
 

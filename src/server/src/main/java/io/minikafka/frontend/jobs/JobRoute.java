@@ -14,7 +14,8 @@ enum JobRoute {
   ACCEPT("/v1/receipts/{receipt}/accept"),
   RELEASE("/v1/receipts/{receipt}/release"),
   REJECT("/v1/receipts/{receipt}/reject"),
-  RENEW("/v1/receipts/{receipt}/renew");
+  RENEW("/v1/receipts/{receipt}/renew"),
+  RETURN("/v1/receipts/{receipt}/return");
 
   private final List<String> template;
   private final List<String> parameters;

@@ -68,6 +68,7 @@ public final class JobRoutes {
       case RELEASE -> ReceiptHandler.handle(call, Action.RELEASE);
       case REJECT -> ReceiptHandler.handle(call, Action.REJECT);
       case RENEW -> ReceiptHandler.handle(call, Action.RENEW);
+      case RETURN -> ReceiptHandler.handle(call, Action.RETURN);
     }
   }
 }

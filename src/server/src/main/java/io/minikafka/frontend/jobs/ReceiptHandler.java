@@ -3,7 +3,7 @@ package io.minikafka.frontend.jobs;
 import io.minikafka.broker.jobs.Receipt;
 import io.minikafka.group.share.Acknowledgement;
 
-/** Accepts, releases, rejects or renews the attempt that a receipt names. */
+/** Accepts, releases, rejects, renews or returns the attempt that a receipt names. */
 final class ReceiptHandler {
   private ReceiptHandler() {}
 
