@@ -3,6 +3,7 @@ package io.minikafka.coordinator;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.TopicsView;
 import io.minikafka.partition.Partition;
 import java.time.InstantSource;
@@ -32,6 +33,11 @@ public record Dependencies(
   public interface Topics {
     /** Returns the current topics. */
     TopicsView view();
+
+    /** Returns the {@link FormatVersion} that the offsets log may use. It never falls. */
+    default int formatVersion() {
+      return FormatVersion.LATEST;
+    }
 
     /** Returns the partition if groups can consume it. */
     Optional<Partition> partition(PartitionId id);

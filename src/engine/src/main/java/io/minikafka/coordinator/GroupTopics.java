@@ -44,6 +44,11 @@ public final class GroupTopics implements Dependencies.Topics {
   }
 
   @Override
+  public int formatVersion() {
+    return topics.formatVersion();
+  }
+
+  @Override
   public Optional<Partition> partition(PartitionId id) {
     return topics
         .topic(id.topicId())

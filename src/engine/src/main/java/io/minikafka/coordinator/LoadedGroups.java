@@ -65,6 +65,7 @@ record LoadedGroups(Groups groups, List<Step> steps, Status.Loaded loaded, long 
     long nowMs = toMs.applyAsLong(nanos);
     long wallMs = dependencies.wallClock().millis();
     Groups groups = result.groups();
+    groups.useFormat(dependencies.topics().formatVersion());
     List<Step> steps = new ArrayList<>();
     steps.add(tombstones(result.leftOut()));
     steps.add(groups.opened(dependencies.topics().view(), run, nowMs, wallMs));

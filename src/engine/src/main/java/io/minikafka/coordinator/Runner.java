@@ -287,6 +287,7 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
     long wallMs =
         groupEvent instanceof GroupEvent.Sweep ? expiryMs : dependencies.wallClock().millis();
     Optional<String> writtenCommit = early.writtenCommit(groupEvent, groups);
+    groups.useFormat(dependencies.topics().formatVersion());
     Step step = groups.on(groupEvent, lastMs, wallMs, expiryMs);
     addToRound(step, groupEvent.effect() == GroupEvent.Effect.ATOMIC_WRITE, round);
     boolean isEarlyRequest =

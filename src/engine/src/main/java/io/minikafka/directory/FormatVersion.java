@@ -22,7 +22,10 @@ public final class FormatVersion {
   /** Schedules. An older broker would reject their topic config. */
   public static final int SCHEDULES = 7;
 
-  public static final int LATEST = SCHEDULES;
+  /** Pages, stored locks and used topics of queues. An older broker would reject their records. */
+  public static final int QUEUES = 8;
+
+  public static final int LATEST = QUEUES;
 
   private FormatVersion() {}
 
@@ -31,6 +34,7 @@ public final class FormatVersion {
     return switch (version) {
       case BASELINE -> "0.6.0";
       case SCHEDULES -> "0.11.0";
+      case QUEUES -> "1.0.0";
       default -> throw new IllegalArgumentException("no release for format " + version);
     };
   }

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.limit.LargestFamily;
@@ -42,6 +43,8 @@ public final class GroupTable {
   public final Deadlines deadlines = new Deadlines();
 
   public TopicsView topics = TopicsView.EMPTY;
+
+  int formatVersion = FormatVersion.LATEST;
 
   /** Number of the last opening in the log, 0 before the first. Written by apply only. */
   public long opening;
@@ -134,6 +137,11 @@ public final class GroupTable {
     if (record instanceof GroupRecord.Tombstone) {
       group(name).ifPresent(this::dropIfBare);
     }
+  }
+
+  /** Whether the records of {@link FormatVersion#QUEUES} may be written. */
+  public boolean hasQueueFormat() {
+    return formatVersion >= FormatVersion.QUEUES;
   }
 
   private void storedChanged(long growth) {

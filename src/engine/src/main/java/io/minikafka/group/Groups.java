@@ -49,6 +49,14 @@ public final class Groups {
   /** How far ids and numbers of one opening have come. Immutable. */
   public record Run(long opening, long idsMade, long numbersMade) {}
 
+  /**
+   * Sets the format version that later steps may write, which is the latest by default. It rises
+   * between two events when the operator finalizes an upgrade.
+   */
+  public void useFormat(int version) {
+    table.formatVersion = version;
+  }
+
   /** Takes one record of the offsets log; the very same change that {@link #on} makes for it. */
   public void replay(GroupRecord record) {
     if (open) {

@@ -243,6 +243,11 @@ public final class Topics {
     return registry.topic(id);
   }
 
+  /** Returns the format version of the data directory. Never blocks. */
+  public int formatVersion() {
+    return stores.meta().formatVersion();
+  }
+
   /** Returns a topic's name, even during recovery, or empty if the topic is unknown or deleted. */
   public Optional<String> nameOf(UUID id) {
     return registry.topic(id).map(Topic::name).or(() -> Optional.ofNullable(recovering.get(id)));
