@@ -31,8 +31,8 @@ final class Admission implements FrameGate {
 
   /** The connection. */
   interface Client extends Executor {
-    /** Whether the connection accepts a frame of this size now, if memory is free. */
-    boolean accepts(long frameBytes);
+    /** Announces a frame. Returns whether the connection accepts it now, if memory is free. */
+    boolean tryAccept(long frameBytes);
 
     /** Called when reading is paused or resumed. */
     void held(boolean held);
@@ -50,7 +50,7 @@ final class Admission implements FrameGate {
   @Override
   public boolean admit(int frameBytes, boolean complete) {
     long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;
-    if (reservation == null && client.accepts(bytes)) {
+    if (reservation == null && client.tryAccept(bytes)) {
       arrival = arrival == 0 ? memory.nextArrival() : arrival;
       reservation = new Reservation(bytes, arrival, onGranted(granted));
       if (memory.reserve(reservation, complete)) {

@@ -10,7 +10,9 @@ import io.minikafka.broker.session.DataSession;
 import io.minikafka.broker.session.DataSessions;
 import io.minikafka.caller.Caller;
 import io.minikafka.net.memory.NetMemory;
+import io.minikafka.net.relay.RelayKey;
 import io.minikafka.net.socket.PausableInput;
+import io.minikafka.text.HostPort;
 import io.minikafka.text.Printable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -64,7 +66,6 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  final Opening opening;
   private final Dependencies dependencies;
   private final NetMemory memory;
   private final ChannelHandlerContext socket;
@@ -72,6 +73,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final Consumer<Connection> onClosed;
   private final Lifecycle lifecycle = new Lifecycle(this);
   private final Abandonment abandonment = new Abandonment();
+  private final Opening opening;
   private final Admission admission;
   private final FrameDecoder decoder;
   private final ResponseQueue responses;
@@ -79,6 +81,10 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final ConnectionTimeouts timeouts;
   private final SlowFrameTimer slowFrameTimer;
   private final Instant openedAt;
+
+  // A relay's handshake replaces these.
+  private DataSession session;
+  private String peer;
 
   private @Nullable TlsWriter tlsWriter;
   private @Nullable FrameReads reads;
@@ -107,22 +113,27 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.socket = socket;
     this.slot = slot;
     this.onClosed = onClosed;
-    DataSession session = dependencies.sessions.open(caller, endpoint, this);
-    this.opening = new Opening(dependencies, socket, slot, this, session, peer);
+    this.session = dependencies.sessions.open(caller, endpoint, this);
+    this.peer = peer;
+    this.opening = new Opening(dependencies, socket, slot, this);
     this.admission = new Admission(memory, dependencies.spooler, this);
     this.decoder = new FrameDecoder(settings.maxFrameBytes(), opening, admission, this);
     var encoder = new ResponseEncoder(socket.alloc(), memory, settings.sendfileMinBytes());
     this.responses =
         new ResponseQueue(socket, memory, encoder, lifecycle, this, this::runReportingOutOfMemory);
-    this.inFlight = new InFlight(memory, lifecycle, responses, decoder, slot, this);
+    this.inFlight = new InFlight(memory, lifecycle, responses, decoder, this);
     this.timeouts = new ConnectionTimeouts(settings, decoder);
     this.slowFrameTimer = new SlowFrameTimer(decoder, this::hasUnreadInput, this::afterGrace);
     this.seenFailedSpills = memory.failedSpills();
     this.openedAt = dependencies.clock.instant();
   }
 
-  /** Adds this connection's handlers to the pipeline, before the handler of {@link #socket}. */
-  void begin(Optional<Supplier<SSLEngine>> tls) {
+  /**
+   * Adds this connection's handlers to the pipeline, before the handler of {@link #socket}.
+   *
+   * @param relayKey present in a cluster, where a standby may relay the connection
+   */
+  void begin(Optional<Supplier<SSLEngine>> tls, Optional<RelayKey> relayKey) {
     slot.onEviction(() -> execute(() -> close(CloseReason.TOO_MANY_CONNECTIONS)));
     socket.pipeline().addFirst(new PausableInput(lifecycle::disconnect));
     tls.ifPresent(engines -> tlsWriter = opening.startTls(engines.get()));
@@ -133,6 +144,16 @@ final class Connection extends ChannelInboundHandlerAdapter
         .pipeline()
         .addBefore(socket.name(), "frames", decoder)
         .addBefore(socket.name(), "requests", this);
+    relayKey.ifPresent(opening::acceptRelay);
+  }
+
+  /** Continues under the address of a relay's client, before the first request. */
+  void moveTo(String host, int port) {
+    slot.moveTo(host);
+    peer = HostPort.format(host, port);
+    session.close();
+    var caller = new Caller(session.id(), Caller.ANONYMOUS, "", host);
+    session = dependencies.sessions.open(caller, session.endpoint(), this);
   }
 
   // Requests.
@@ -151,7 +172,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     Request request = new Request(inFlight, frame, admission.handOver(), oversized);
     request.oneWay = oneWay;
     if (oversized != null && oversized.hasDiscarded()) {
-      dependencies.wrongProtocol.logOversized(opening.peer, request.oversizedBytes());
+      dependencies.wrongProtocol.logOversized(peer, request.oversizedBytes());
     }
     handle(request);
   }
@@ -165,7 +186,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void onDelay() {
-    opening.session.departureFence().onDelay();
+    session.departureFence().onDelay();
   }
 
   @Override
@@ -173,7 +194,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     try {
       start.run();
     } finally {
-      opening.session.appender().endOfBurst();
+      session.appender().endOfBurst();
       resumeLater();
     }
   }
@@ -181,9 +202,9 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void onBurstEnd() {
     try {
-      opening.session.appender().endOfBurst();
+      session.appender().endOfBurst();
       // Each frame protects the slot when it arrives, before its kind is known.
-      if (abandonment.holds(opening.session, requests) && !isReceiving()) {
+      if (abandonment.holds(session, requests) && !isReceiving()) {
         slot.abandon();
       }
     } finally {
@@ -233,12 +254,14 @@ final class Connection extends ChannelInboundHandlerAdapter
   // Back-pressure.
 
   boolean isPaused() {
-    return inFlight.pause() != InFlight.Pause.NONE;
+    return inFlight.isPaused();
   }
 
   @Override
-  public boolean accepts(long frameBytes) {
-    return inFlight.accepts(frameBytes, dependencies.settings.connectionInFlightBytes());
+  public boolean tryAccept(long frameBytes) {
+    // A frame protects an abandoned connection from eviction, unless it comes too late.
+    return (lifecycle.isDisconnected() || slot.tryUse())
+        && inFlight.accepts(frameBytes, dependencies.settings.connectionInFlightBytes());
   }
 
   @Override
@@ -248,7 +271,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void held(boolean held) {
-    opening.session.held(held);
+    session.held(held);
   }
 
   @Override
@@ -262,7 +285,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       return;
     }
     if (responses.unsentBytes() == 0) {
-      opening.session.fetches().onAllSent();
+      session.fetches().onAllSent();
     }
     resumeLater();
     inFlight.reportIfAnswered();
@@ -284,7 +307,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     resuming = false;
     if (!lifecycle.isClosed()) {
       if (congested && !congested()) {
-        opening.session.fetches().relieved();
+        session.fetches().relieved();
       }
       decoder.resume();
     }
@@ -305,8 +328,17 @@ final class Connection extends ChannelInboundHandlerAdapter
     return socket.executor();
   }
 
+  DataSession session() {
+    return session;
+  }
+
+  /** The client's host:port. */
+  String peer() {
+    return peer;
+  }
+
   long id() {
-    return opening.session.id();
+    return session.id();
   }
 
   boolean isDraining() {
@@ -319,7 +351,6 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   Optional<ConnectionDescription> describe() {
-    Session session = opening.session;
     return lifecycle.isClosed()
         ? Optional.empty()
         : Optional.of(
@@ -327,7 +358,7 @@ final class Connection extends ChannelInboundHandlerAdapter
                 id(),
                 session.caller().clientName(),
                 session.caller().principal(),
-                opening.peer,
+                peer,
                 openedAt,
                 inFlight.version < 0 ? OptionalInt.empty() : OptionalInt.of(inFlight.version),
                 requests,
@@ -373,7 +404,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     boolean contended = memory.isContended() || failedSpills != seenFailedSpills;
     seenFailedSpills = failedSpills;
     if (memory.heap().isContended()) {
-      opening.session.finishParkedFetches();
+      session.finishParkedFetches();
     }
     boolean needsLogin = opening.mustAuthenticate();
     var state =
@@ -383,8 +414,7 @@ final class Connection extends ChannelInboundHandlerAdapter
         .check(intervalMs, state)
         .ifPresent(close -> close(close.reason(), label(), close.advice()));
     // Producers that disconnect faster than their quota drains must not lock out other addresses.
-    if (isDraining()
-        || abandonment.check(opening.session, requests, busy, opening.ageMs, intervalMs)) {
+    if (isDraining() || abandonment.check(session, requests, busy, opening.ageMs(), intervalMs)) {
       slot.abandon();
     }
     if (opening.hasAddress() && !slot.tryKeep(!needsLogin) && timeouts.idleMs() > 0) {
@@ -393,8 +423,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private String label() {
-    String name = Printable.of(opening.session.caller().clientName());
-    return name.isEmpty() ? opening.peer : "'%s' at %s".formatted(name, opening.peer);
+    String name = Printable.of(session.caller().clientName());
+    return name.isEmpty() ? peer : "'%s' at %s".formatted(name, peer);
   }
 
   /** Logs the advice, unless it is empty. */
@@ -487,7 +517,7 @@ final class Connection extends ChannelInboundHandlerAdapter
           handle(new Request(inFlight, Unpooled.wrappedBuffer(frame), 0, null));
         }
       }
-      opening.session.close();
+      session.close();
     } finally {
       inFlight.releaseParts();
       slot.release();

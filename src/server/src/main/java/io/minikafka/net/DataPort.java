@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -141,10 +142,8 @@ final class DataPort extends AbstractVerticle {
     connections.add(connection);
     server.table.add(caller.connection(), connection);
     server.data.observer().onConnection(true);
-    connection.begin(listener.tls());
-    if (server.clusterPorts != null) {
-      connection.opening.acceptRelay(server.clusterPorts.key());
-    }
+    connection.begin(
+        listener.tls(), Optional.ofNullable(server.clusterPorts).map(ClusterPorts::key));
   }
 
   private void scheduleCheck() {

@@ -16,16 +16,6 @@ final class InFlight {
   /** The limit on in-flight requests whose response may be far larger than the request. */
   private static final int MAX_LARGE_RESPONSES = 4;
 
-  /** Why the connection accepts no frame, whatever its size and the free memory. */
-  enum Pause {
-    NONE,
-    ENDING,
-    REQUEST_AWAITS_HEAP,
-    QUOTA_OR_PARTITION,
-    RESPONSE_ORDER,
-    LARGE_RESPONSES
-  }
-
   /** The connection. */
   interface Client extends Executor {
     /** Called when a request has to wait before it starts. */
@@ -41,7 +31,6 @@ final class InFlight {
   final Lifecycle lifecycle;
   final ResponseQueue responses;
   private final FrameDecoder decoder;
-  private final ConnectionLimit.Slot slot;
   private final Client client;
 
   /** A quota and a partition's back-pressure can both apply. */
@@ -67,13 +56,11 @@ final class InFlight {
       Lifecycle lifecycle,
       ResponseQueue responses,
       FrameDecoder decoder,
-      ConnectionLimit.Slot slot,
       Client client) {
     this.memory = memory;
     this.lifecycle = lifecycle;
     this.responses = responses;
     this.decoder = decoder;
-    this.slot = slot;
     this.client = client;
   }
 
@@ -85,26 +72,21 @@ final class InFlight {
     return bytes;
   }
 
-  /** Asking also protects an abandoned connection from eviction, because a frame has arrived. */
-  Pause pause() {
-    if (!lifecycle.acceptsFrames(decoder.receivedBytes())
-        || (!lifecycle.isDisconnected() && !slot.tryUse())) {
-      return Pause.ENDING;
-    } else if (awaitingHeap != null) {
-      return Pause.REQUEST_AWAITS_HEAP;
-    } else if (!slowedBy.isEmpty() && !decoder.awaitsPart()) {
-      // A client that timed out between the parts of a split request would resend the stored ones.
-      return Pause.QUOTA_OR_PARTITION;
-    } else if (responses.isBlocked()) {
-      return Pause.RESPONSE_ORDER;
-    }
-    return largeResponses >= MAX_LARGE_RESPONSES ? Pause.LARGE_RESPONSES : Pause.NONE;
+  /** Whether the connection accepts no frame, whatever its size and the free memory. */
+  boolean isPaused() {
+    return !lifecycle.acceptsFrames(decoder.receivedBytes())
+        || awaitingHeap != null
+        // A client that timed out between the parts of a split request would resend the stored
+        // ones.
+        || (!slowedBy.isEmpty() && !decoder.awaitsPart())
+        || responses.isBlocked()
+        || largeResponses >= MAX_LARGE_RESPONSES;
   }
 
   /** A nearly idle connection may exceed the limit, or a larger frame would never be admitted. */
   boolean accepts(long frameBytes, long limitBytes) {
     long used = bytes + responses.unsentBytes();
-    return pause() == Pause.NONE && (used + frameBytes <= limitBytes || used <= limitBytes / 16);
+    return !isPaused() && (used + frameBytes <= limitBytes || used <= limitBytes / 16);
   }
 
   void slowDown(Pressure pressure) {

@@ -1,12 +1,9 @@
 package io.minikafka.net;
 
-import io.minikafka.broker.session.DataSession;
-import io.minikafka.caller.Caller;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
 import io.minikafka.security.login.Authentication;
-import io.minikafka.text.HostPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
@@ -40,12 +37,8 @@ final class Opening implements FrameDecoder.Rules {
   private final ConnectionLimit.Slot slot;
   private final Connection connection;
 
-  // A relay's handshake replaces these.
-  DataSession session;
-  String peer;
-
   /** Counted from the first timeout check, without time in which the broker was stalled. */
-  long ageMs;
+  private long ageMs;
 
   private RelayHandshake.@Nullable Addresses relayed;
   private @Nullable WireProtocol protocol;
@@ -54,17 +47,13 @@ final class Opening implements FrameDecoder.Rules {
       Connection.Dependencies dependencies,
       ChannelHandlerContext socket,
       ConnectionLimit.Slot slot,
-      Connection connection,
-      DataSession session,
-      String peer) {
+      Connection connection) {
     this.dependencies = dependencies;
     this.settings = dependencies.settings();
     this.wrong = dependencies.wrongProtocol();
     this.socket = socket;
     this.slot = slot;
     this.connection = connection;
-    this.session = session;
-    this.peer = peer;
   }
 
   void limitSendBuffer() {
@@ -99,13 +88,8 @@ final class Opening implements FrameDecoder.Rules {
   }
 
   private void useAddresses(RelayHandshake.Addresses client) {
-    String host = client.remote().getAddress().getHostAddress();
     relayed = client;
-    slot.moveTo(host);
-    peer = HostPort.format(host, client.remote().getPort());
-    session.close();
-    var caller = new Caller(session.id(), Caller.ANONYMOUS, "", host);
-    session = dependencies.sessions().open(caller, session.endpoint(), connection);
+    connection.moveTo(client.remote().getAddress().getHostAddress(), client.remote().getPort());
   }
 
   TlsWriter startTls(SSLEngine engine) {
@@ -130,14 +114,14 @@ final class Opening implements FrameDecoder.Rules {
   }
 
   private void refuse(CloseReason reason, String advice) {
-    connection.close(reason, peer, advice);
+    connection.close(reason, connection.peer(), advice);
   }
 
   @Override
   public @Nullable Framing framing(int firstFour, int fifth) {
     Optional<CloseReason> reason = wrong.detect(firstFour, fifth);
     if (reason.isPresent() && fifth >= 0) {
-      wrong.log(reason.get(), peer);
+      wrong.log(reason.get(), connection.peer());
       // Send an HTTP error, even to a TLS client, which then reports a protocol mismatch instead of
       // a lost connection.
       if (reason.get() == CloseReason.HTTP_CLIENT || reason.get() == CloseReason.TLS_CLIENT) {
@@ -164,8 +148,8 @@ final class Opening implements FrameDecoder.Rules {
     connection.serve(
         chosen,
         relayed != null
-            ? chosen.open(session, relayed.local(), relayed.remote())
-            : chosen.open(session, channel.localAddress(), channel.remoteAddress()));
+            ? chosen.open(connection.session(), relayed.local(), relayed.remote())
+            : chosen.open(connection.session(), channel.localAddress(), channel.remoteAddress()));
     return chosen.framing();
   }
 
@@ -175,21 +159,21 @@ final class Opening implements FrameDecoder.Rules {
     if (frameBytes <= Authentication.MAX_FRAME_BYTES
         || connection.isPaused()
         || !mustAuthenticate()
-        || frameBytes <= session.authentication().maxFrameBytes()) {
+        || frameBytes <= authentication().maxFrameBytes()) {
       return false;
     }
     refuse(
         CloseReason.UNAUTHENTICATED,
         ("It sent a request of %d bytes, but the limit before authentication is %d. Configure the"
                 + " client for SASL, or use a shorter token.")
-            .formatted(frameBytes, session.authentication().maxFrameBytes()));
+            .formatted(frameBytes, authentication().maxFrameBytes()));
     return true;
   }
 
   @Override
   public void badLength(int frameBytes) {
     if (frameBytes < 0 || frameBytes > settings.maxFrameBytes()) {
-      wrong.logOversized(peer, Integer.toUnsignedLong(frameBytes));
+      wrong.logOversized(connection.peer(), Integer.toUnsignedLong(frameBytes));
       connection.close(CloseReason.FRAME_TOO_LONG);
     } else {
       connection.close(CloseReason.FRAME_TOO_SHORT);
@@ -214,17 +198,25 @@ final class Opening implements FrameDecoder.Rules {
   private void useCertificate() {
     SslHandler tls = socket.pipeline().get(SslHandler.class);
     if (tls != null && tls.handshakeFuture().isSuccess()) {
-      session.authentication().useCertificate(tls.engine().getSession());
+      authentication().useCertificate(tls.engine().getSession());
     }
   }
 
+  private Authentication authentication() {
+    return connection.session().authentication();
+  }
+
+  long ageMs() {
+    return ageMs;
+  }
+
   boolean mustAuthenticate() {
-    return session.authentication().isRequired();
+    return authentication().isRequired();
   }
 
   /** A SASL token may come without a request's header, and so look like any request. */
   boolean expectsRequests() {
-    return !mustAuthenticate() && !session.authentication().expectsToken();
+    return !mustAuthenticate() && !authentication().expectsToken();
   }
 
   /** Whether no relay can still change the client's address. */

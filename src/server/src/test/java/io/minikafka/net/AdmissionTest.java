@@ -59,7 +59,7 @@ class AdmissionTest {
     boolean throttled;
 
     @Override
-    public boolean accepts(long frameBytes) {
+    public boolean tryAccept(long frameBytes) {
       return !throttled;
     }
 

@@ -76,7 +76,7 @@ class SendBufferTest extends DataPortHarness {
                       new Caller(1, Caller.ANONYMOUS, "", "127.0.0.1"),
                       String.valueOf(client.socket().getLocalSocketAddress()),
                       _ -> {})
-                  .begin(Optional.empty()))
+                  .begin(Optional.empty(), Optional.empty()))
           .sync();
       int bytes = accepted.getOption(StandardSocketOptions.SO_SNDBUF);
       channel.close().sync();

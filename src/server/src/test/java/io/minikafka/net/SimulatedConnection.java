@@ -71,8 +71,7 @@ final class SimulatedConnection
     var encoder = new ResponseEncoder(channel.alloc(), memory, 0);
     var socket = channel.pipeline().firstContext();
     var responses = new ResponseQueue(socket, memory, encoder, lifecycle, this, Runnable::run);
-    var slot = new ConnectionLimit(1, 0, () -> 0).admit("", false, false).orElseThrow();
-    inFlight = new InFlight(memory, lifecycle, responses, decoder, slot, this);
+    inFlight = new InFlight(memory, lifecycle, responses, decoder, this);
   }
 
   private static FrameGate withoutStorage(Admission real) {
@@ -230,7 +229,7 @@ final class SimulatedConnection
   }
 
   @Override
-  public boolean accepts(long frameBytes) {
+  public boolean tryAccept(long frameBytes) {
     return inFlight.accepts(frameBytes, simulation.settings.connectionInFlightBytes());
   }
 
