@@ -91,8 +91,7 @@
     <it.excluded>none</it.excluded>
 
     <!-- To upgrade Quarkus:
-         1. Remove netty.version and its BOM once the Quarkus BOM has Netty 4.1.138 or later. Do the same for
-            the other overrides below once it has their versions.
+         1. Remove each override below, and the pins in src/broker-parent/pom.xml, that the new BOM makes needless.
          2. Review DataPort, ClusterPorts, Relays, HttpLimits, OpenCalls and LocalCall, which use the impl packages
             of Vert.x. Review SettingsReader, HealthGrpcService and the filters in frontend.http and frontend.grpc.http,
             which use
@@ -102,20 +101,18 @@
             src/benchmarks/run.
          4. Run ".ci/release long-commands long small-pod images", compare "minikafka bench start" before and
             after, and try a live reload. -->
-    <quarkus.version>3.33.2</quarkus.version>
-    <!-- Newer than in the Quarkus BOM, for the HTTP/2 security fixes of 4.1.138. -->
+    <quarkus.version>3.40.2.1</quarkus.version>
+    <!-- Newer than in the Quarkus BOM or in BookKeeper. Netty 4.2, Vert.x 5 and Jackson 3 need Quarkus 4,
+         and gRPC 1.83 needs Netty 4.2. -->
     <netty.version>4.1.142.Final</netty.version>
-    <!-- Newer than in the Quarkus BOM and in BookKeeper, for the security fixes of 2.21.5. -->
     <jackson.version>2.23.1</jackson.version>
-    <!-- Newer than in the Quarkus BOM or in BookKeeper, for security fixes. -->
     <vertx.version>4.5.38</vertx.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <parsson.version>1.1.9</parsson.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <grpc.version>1.82.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <guava.version>33.8.0-jre</guava.version>
-    <commons-codec.version>1.23.0</commons-codec.version>
     <commons-collections.version>4.6.0</commons-collections.version>
     <commons-configuration.version>2.15.1</commons-configuration.version>
-    <commons-text.version>1.15.0</commons-text.version>
     <!-- To upgrade Kafka:
          1. Set the same version in the POMs under src/system-tests/programs, and raise the codecs below if it has newer ones.
          2. Review frontend.kafka and cli.importer, which use the internals of org.apache.kafka.common.
@@ -150,13 +147,13 @@
            API for that.
          * LedgerScan can go when the client's listing of ledgers continues after the first 10,000 IDs. -->
     <bookkeeper.version>4.17.3</bookkeeper.version>
-    <!-- Newer than in BookKeeper, for security fixes. After an upgrade, run the parts of step 3 above. -->
+    <!-- The newest of the line that BookKeeper is built with. After an upgrade, run the parts of step 3 above. -->
     <zookeeper.version>3.9.7</zookeeper.version>
     <metrics-core.version>4.2.40</metrics-core.version>
     <msal4j.version>1.26.1</msal4j.version>
     <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
     <!-- What that SDK is built with. The Quarkus BOM has an older one. -->
-    <nimbus-jose.version>10.11.1</nimbus-jose.version>
+    <nimbus-jose.version>10.11.2</nimbus-jose.version>
     <!-- Fencing needs each PUT sent once. After an upgrade, compare RetryAndFollowUpInterceptor with bucket.http.Connections. -->
     <okhttp.version>5.5.1</okhttp.version>
     <aws.version>2.61.10</aws.version>
@@ -167,15 +164,15 @@
     <!-- 3.x needs Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
-    <htmx.version>2.0.10</htmx.version>
+    <htmx.version>2.0.11</htmx.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.55.0</selenium.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <xchart.version>4.0.3</xchart.version>
+    <xchart.version>4.0.4</xchart.version>
     <archunit.version>1.5.1</archunit.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <errorprone.version>2.54.0</errorprone.version>
     <jmh.version>1.37</jmh.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -251,7 +248,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.8.0</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>io.quarkus</groupId>

@@ -17,6 +17,86 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- Quarkus 3.40 could not be obtained with these modules, so they stay at the last version that could.
+           Delete this block once the build resolves without it. -->
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-api</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-codegen</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-common</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-common-deployment</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-deployment</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-dev</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-protoc-plugin</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-protoc-plugin</artifactId>
+        <version>3.37.4</version>
+        <classifier>shaded</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-reflection</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-grpc-stubs</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-smallrye-stork</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quarkus</groupId>
+        <artifactId>quarkus-smallrye-stork-deployment</artifactId>
+        <version>3.37.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.smallrye.stork</groupId>
+        <artifactId>stork-api</artifactId>
+        <version>2.7.9</version>
+      </dependency>
+      <dependency>
+        <groupId>io.smallrye.stork</groupId>
+        <artifactId>stork-core</artifactId>
+        <version>2.7.9</version>
+      </dependency>
+      <!-- End of the block. -->
+
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -39,9 +119,16 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>org.junit</groupId>
-        <artifactId>junit-bom</artifactId>
-        <version>${junit.version}</version>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-bom</artifactId>
+        <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -210,11 +297,6 @@
         <version>${guava.version}</version>
       </dependency>
       <dependency>
-        <groupId>commons-codec</groupId>
-        <artifactId>commons-codec</artifactId>
-        <version>${commons-codec.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-collections4</artifactId>
         <version>${commons-collections.version}</version>
@@ -223,11 +305,6 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-configuration2</artifactId>
         <version>${commons-configuration.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.parsson</groupId>
-        <artifactId>parsson</artifactId>
-        <version>${parsson.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.bookkeeper</groupId>

@@ -18,6 +18,8 @@
     <quarkus.package.output-directory>${launcher.directory}/quarkus-app</quarkus.package.output-directory>
     <unit.forks>3</unit.forks>
     <test.flags>-Djava.util.logging.manager=org.jboss.logmanager.LogManager</test.flags>
+    <!-- Quarkus gives @QuarkusTest this path relative to the module, but tests run in the root directory. -->
+    <test.model>${project.build.directory}/quarkus/bootstrap/test-app-model.dat</test.model>
   </properties>
 
   <dependencies>
@@ -239,6 +241,22 @@
             </goals>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <quarkus-internal-test.serialized-app-model.path>${test.model}</quarkus-internal-test.serialized-app-model.path>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <quarkus-internal-test.serialized-app-model.path>${test.model}</quarkus-internal-test.serialized-app-model.path>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
       <!-- The native code of the compression libraries and BoringSSL, as native/ARCH/libNAME.so for the launcher. -->
       <plugin>

@@ -19,6 +19,7 @@
     <bookkeeper.version>4.18.2</bookkeeper.version>
     <!-- Newer than in BookKeeper, for security fixes. -->
     <netty.version>4.2.22.Final</netty.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
 

@@ -50,7 +50,7 @@ class ConsoleSettingsIT {
           policy.startsWith("default-src 'none'") && policy.contains("frame-ancestors 'none'"),
           policy);
       assertFalse(policy.contains("unsafe"), policy);
-      assertEquals(404, visitor.get("/webjars/htmx.org/2.0.10/package.json").statusCode());
+      assertEquals(404, visitor.get("/webjars/htmx.org/2.0.11/package.json").statusCode());
 
       assertTrue(getAs("kafka.example.org", broker).startsWith("HTTP/1.1 200"));
       String rebound = getAs("other.example.org", broker);
