@@ -108,9 +108,12 @@
     <jackson.version>2.23.1</jackson.version>
     <vertx.version>4.5.38</vertx.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <grpc.version>1.82.0</grpc.version>
+    <grpc.version>1.82.4</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
+    <google-protos.version>2.85.0</google-protos.version>
+    <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
+    <commons-lang.version>3.22.0</commons-lang.version>
     <commons-collections.version>4.6.0</commons-collections.version>
     <commons-configuration.version>2.15.1</commons-configuration.version>
     <!-- To upgrade Kafka:
