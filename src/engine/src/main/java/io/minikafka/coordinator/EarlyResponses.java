@@ -50,7 +50,7 @@ final class EarlyResponses {
   private final GroupEvent.LogStarts starts;
 
   // For each group, the newest unflushed round (batch of events) that delays its responses. Any
-  // record other than a commit or a page of failed records delays heartbeats. Any record other than
+  // record other than a commit or a page delays heartbeats. Any record other than
   // a safe-to-lose commit delays commits.
   private final Map<String, Round> delaysHeartbeats = new HashMap<>();
   private final Map<String, Round> delaysCommits = new HashMap<>();
@@ -114,6 +114,7 @@ final class EarlyResponses {
       round.changedGroups.add(group);
       delaysCommits.put(group, round);
       if (!(record instanceof GroupRecord.Commit
+          || record.key() instanceof GroupRecord.DeliveryPageKey
           || record.key() instanceof GroupRecord.FailedKey)) {
         delaysHeartbeats.put(group, round);
       }

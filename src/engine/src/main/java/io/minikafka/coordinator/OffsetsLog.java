@@ -52,6 +52,9 @@ final class OffsetsLog {
   /** The overflow batches, in append order. */
   private final Deque<BatchBuilder> overflow = new ArrayDeque<>();
 
+  /** The batch of the last buffered record. */
+  private BatchBuilder last = batch;
+
   /**
    * @param clock supplies the record timestamps
    */
@@ -70,14 +73,19 @@ final class OffsetsLog {
    */
   void gather(
       ByteBuffer key, @Nullable ByteBuffer value, List<Header> headers, boolean standsAlone) {
-    BatchBuilder to = batch;
+    last = batch;
     if (standsAlone && isLarge(batch)) {
       if (overflow.isEmpty() || isLarge(overflow.getLast())) {
         overflow.add(new BatchBuilder(BUFFER_BYTES));
       }
-      to = overflow.getLast();
+      last = overflow.getLast();
     }
-    to.append(clock.millis(), array(key), value == null ? null : array(value), headers);
+    gatherInSameBatch(key, value, headers);
+  }
+
+  /** Buffers a record that must be written atomically with the one that was just buffered. */
+  void gatherInSameBatch(ByteBuffer key, @Nullable ByteBuffer value, List<Header> headers) {
+    last.append(clock.millis(), array(key), value == null ? null : array(value), headers);
   }
 
   private static boolean isLarge(BatchBuilder builder) {
@@ -97,6 +105,7 @@ final class OffsetsLog {
   void drop() {
     batch.clear();
     overflow.clear();
+    last = batch;
   }
 
   /**
@@ -123,6 +132,7 @@ final class OffsetsLog {
     } else {
       batch.clear();
     }
+    last = batch;
   }
 
   private void appendNext(AppendResult result, Consumer<Optional<Failed>> done) {

@@ -15,9 +15,12 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -308,26 +311,41 @@ final class Runner implements Mailbox.Handler<CoordinatorEvent> {
   }
 
   private void addToRound(Step step, boolean isAllOrNothing, Round round) {
-    for (GroupRecord original : step.records()) {
-      GroupRecord record = NegativeCommits.toStored(original);
-      boolean isOfOffset =
-          record.key() instanceof GroupRecord.CommitKey
-              || record.key() instanceof GroupRecord.ResetKey;
-      openLog()
-          .gather(
-              GroupRecordCodec.key(record),
-              GroupRecordCodec.value(record).orElse(null),
-              GroupRecordCodec.headers(record),
-              (isOfOffset || record.key() instanceof GroupRecord.TransactionKey)
-                  && !isAllOrNothing);
-      if (record instanceof GroupRecord.Commit) {
+    Map<GroupRecord.Key, List<GroupRecord>> units = new LinkedHashMap<>();
+    for (GroupRecord record : step.records()) {
+      // A commit and its pages must reach the same batch, even if that is an overflow batch.
+      GroupRecord.Key unit =
+          record.key() instanceof GroupRecord.DeliveryPageKey page ? page.commit() : record.key();
+      units.computeIfAbsent(unit, _ -> new ArrayList<>(1)).add(NegativeCommits.toStored(record));
+    }
+    units.forEach((key, records) -> {
+      boolean isCommit = key instanceof GroupRecord.CommitKey;
+      boolean isIndependent =
+          isCommit
+              || key instanceof GroupRecord.ResetKey
+              || key instanceof GroupRecord.TransactionKey;
+      gather(records, isIndependent && !isAllOrNothing);
+      if (isCommit && !(records.getFirst() instanceof GroupRecord.Tombstone)) {
         round.commits++;
       }
-    }
+    });
     round.news.addAll(step.news());
     round.tasks.addAll(step.tasks());
     round.nextDeadlineMs = step.nextDeadlineMs();
     round.stepped = true;
+  }
+
+  private void gather(List<GroupRecord> unit, boolean standsAlone) {
+    for (int i = 0; i < unit.size(); i++) {
+      GroupRecord record = unit.get(i);
+      ByteBuffer key = GroupRecordCodec.key(record);
+      ByteBuffer value = GroupRecordCodec.value(record).orElse(null);
+      if (i == 0) {
+        openLog().gather(key, value, GroupRecordCodec.headers(record), standsAlone);
+      } else {
+        openLog().gatherInSameBatch(key, value, GroupRecordCodec.headers(record));
+      }
+    }
   }
 
   private OffsetsLog openLog() {

@@ -2,6 +2,7 @@ package io.minikafka.coordinator;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Bytes;
+import io.minikafka.group.PagedCommit;
 import io.minikafka.group.RestoreOffsets;
 import io.minikafka.group.codec.GroupRecordCodec;
 import io.minikafka.group.record.CommittedOffset;
@@ -26,7 +27,7 @@ import java.util.UUID;
 public final class SavedTopicState {
   private final UUID topic;
   private final Map<String, Integer> kinds = new HashMap<>();
-  private final Map<GroupRecord.CommitKey, CommittedOffset> commits = new HashMap<>();
+  private final Map<GroupRecord.CommitKey, PagedCommit> commits = new HashMap<>();
   private final Map<GroupRecord.RedrivenKey, CommittedOffset> redriven = new HashMap<>();
   private final Map<GroupRecord.FailedKey, GroupRecord.FailedPage> failed = new HashMap<>();
   private final Map<String, Transaction> transactions = new HashMap<>();
@@ -52,8 +53,8 @@ public final class SavedTopicState {
 
   void apply(GroupRecord record) {
     switch (record) {
-      case GroupRecord.Commit(var key, var offset) when isOfTopic(key.partition()) ->
-          commits.put(key, offset);
+      case GroupRecord.Commit commit -> applyTo(commit.key(), record);
+      case GroupRecord.DeliveryPage page -> applyTo(page.key().commit(), record);
       case GroupRecord.Redriven(var key, var marks) when isOfTopic(key.partition()) ->
           redriven.put(key, marks);
       case GroupRecord.FailedPage page when isOfTopic(page.key().partition()) ->
@@ -63,12 +64,23 @@ public final class SavedTopicState {
           when value.partitions().stream().anyMatch(this::isOfTopic) ->
           transactions.put(value.id(), value);
       case GroupRecord.Transactional(var value) -> transactions.remove(value.id());
-      case GroupRecord.Tombstone(GroupRecord.CommitKey key) -> commits.remove(key);
+      case GroupRecord.Tombstone(GroupRecord.CommitKey key) -> applyTo(key, record);
+      case GroupRecord.Tombstone(GroupRecord.DeliveryPageKey key) -> applyTo(key.commit(), record);
       case GroupRecord.Tombstone(GroupRecord.GroupKey key) -> kinds.remove(key.group());
       case GroupRecord.Tombstone(GroupRecord.TransactionKey key) -> transactions.remove(key.id());
       case GroupRecord.Tombstone(GroupRecord.RedrivenKey key) -> redriven.remove(key);
       case GroupRecord.Tombstone(GroupRecord.FailedKey key) -> failed.remove(key);
       default -> {}
+    }
+  }
+
+  private void applyTo(GroupRecord.CommitKey key, GroupRecord record) {
+    if (isOfTopic(key.partition())) {
+      PagedCommit commit = commits.computeIfAbsent(key, _ -> new PagedCommit(key, null));
+      commit.apply(record);
+      if (commit.isEmpty()) {
+        commits.remove(key);
+      }
     }
   }
 
@@ -79,11 +91,14 @@ public final class SavedTopicState {
   /** Returns the committed offsets, under the restored topic's ID. */
   public List<RestoreOffsets.Saved> offsetsFor(UUID restored) {
     Map<String, RestoreOffsets.Saved> groups = new TreeMap<>();
-    commits.forEach((key, offset) ->
-        groups
-            .computeIfAbsent(key.group(), this::empty)
-            .offsets()
-            .put(new PartitionId(restored, key.partition().partition()), offset));
+    commits.forEach((key, commit) ->
+        commit
+            .repaired()
+            .ifPresent(offset ->
+                groups
+                    .computeIfAbsent(key.group(), this::empty)
+                    .offsets()
+                    .put(new PartitionId(restored, key.partition().partition()), offset)));
     redriven.forEach((key, marks) ->
         groups
             .computeIfAbsent(key.group(), this::empty)

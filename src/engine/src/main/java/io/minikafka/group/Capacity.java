@@ -61,9 +61,10 @@ public final class Capacity {
     return whyNoMemory(group, moreBytes).flatMap(message -> refuse(MAX_BYTES, message));
   }
 
-  /** Like {@link #checkMemory}, for a caller that refuses nothing, so no warning is logged. */
-  public boolean hasMemory(String group, long moreBytes) {
-    return whyNoMemory(group, moreBytes).isEmpty();
+  /** Whether at least this much memory is still free for new groups. No warning is logged. */
+  public boolean hasFreeForNewGroups(long bytes) {
+    long missing = table.bytes() + bytes - newGroupBytes();
+    return missing <= 0 || missing <= evictableBytes(evictable());
   }
 
   private Optional<String> whyNoMemory(String group, long moreBytes) {

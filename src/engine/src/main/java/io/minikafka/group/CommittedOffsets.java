@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 /**
  * The committed offsets of one group and the undo data of its last reset. It knows no members.
  * Unless a method says otherwise, a negative offset counts as no commit.
+ *
+ * <p>A share group's commit can continue in pages; see {@link PagedCommit}. The methods that return
+ * or store a commit join and split those, except {@link #head}.
  */
 public final class CommittedOffsets {
   // Written by apply only.
@@ -28,6 +31,11 @@ public final class CommittedOffsets {
   final Map<PartitionId, ResetOffset> resets = new TreeMap<>(CommittedOffsets::compare);
   private final Map<PartitionId, CommittedOffset> redriven =
       new TreeMap<>(CommittedOffsets::compare);
+
+  /** Only the partitions that have pages. */
+  private final Map<PartitionId, PagedCommit> paged = new TreeMap<>(CommittedOffsets::compare);
+
+  private int waitingRanges;
 
   public final FailedRecords failed;
 
@@ -51,17 +59,36 @@ public final class CommittedOffsets {
 
   /** Applies a commit or its tombstone and returns the change in memory use. */
   long apply(CommitKey key, GroupRecord record) {
-    int before = commits.size();
-    long growth =
-        record instanceof GroupRecord.Commit commit
-            ? Footprint.of(commit.value())
-                - Footprint.of(commits.put(key.partition(), commit.value()))
-            : -Footprint.of(commits.remove(key.partition()));
-    growth += (commits.size() - before) * Footprint.ofOffsetKey(group);
+    int sizeBefore = commits.size();
+    CommittedOffset after = record instanceof GroupRecord.Commit commit ? commit.value() : null;
+    CommittedOffset before =
+        after == null ? commits.remove(key.partition()) : commits.put(key.partition(), after);
+    long growth = Footprint.of(after) - Footprint.of(before);
+    growth += (commits.size() - sizeBefore) * Footprint.ofOffsetKey(group);
     bytes += growth;
-    if (record instanceof GroupRecord.Commit commit) {
-      lastCommitMs = Math.max(lastCommitMs, commit.value().committedAtMs());
+    if (before != null) {
+      waitingRanges -= PagedCommit.countWaiting(before.deliveries());
     }
+    if (after != null) {
+      waitingRanges += PagedCommit.countWaiting(after.deliveries());
+      lastCommitMs = Math.max(lastCommitMs, after.committedAtMs());
+    }
+    if (paged.containsKey(key.partition())) {
+      pages(key.partition()).apply(record);
+    }
+    return growth;
+  }
+
+  long apply(GroupRecord.DeliveryPageKey key, GroupRecord record) {
+    PartitionId partition = key.commit().partition();
+    PagedCommit pages = pages(partition);
+    long bytesBefore = pages.pageBytes();
+    int waitingBefore = pages.waitingCount();
+    pages.apply(record);
+    paged.compute(partition, (_, _) -> pages.hasPages() ? pages : null);
+    waitingRanges += pages.waitingCount() - waitingBefore;
+    long growth = pages.pageBytes() - bytesBefore;
+    bytes += growth;
     return growth;
   }
 
@@ -110,7 +137,11 @@ public final class CommittedOffsets {
   }
 
   boolean isEmpty() {
-    return commits.isEmpty() && resets.isEmpty() && redriven.isEmpty() && failed.isEmpty();
+    return commits.isEmpty()
+        && paged.isEmpty()
+        && resets.isEmpty()
+        && redriven.isEmpty()
+        && failed.isEmpty();
   }
 
   /** The change in memory use that a commit with this metadata would cause. */
@@ -126,7 +157,44 @@ public final class CommittedOffsets {
 
   /** Also returns a negative offset. */
   public Optional<CommittedOffset> stored(PartitionId partition) {
-    return Optional.ofNullable(commits.get(partition));
+    return paged.containsKey(partition)
+        ? pages(partition).joined()
+        : Optional.ofNullable(commits.get(partition));
+  }
+
+  /** The commit without the ranges of its pages. Unlike {@link #get}, it copies nothing. */
+  public Optional<CommittedOffset> head(PartitionId partition) {
+    return Optional.ofNullable(commits.get(partition)).filter(CommittedOffset::isPosition);
+  }
+
+  /** The partition's records as of now. Request them again after a write. */
+  public PagedCommit pages(PartitionId partition) {
+    PagedCommit pages = paged.get(partition);
+    return pages != null
+        ? pages
+        : new PagedCommit(new CommitKey(group, partition), commits.get(partition));
+  }
+
+  /** The number of ranges in all partitions that wait for a retry or a dead letter. */
+  public int waitingRanges() {
+    return waitingRanges;
+  }
+
+  /** The partitions with a committed offset, in order. */
+  public List<PartitionId> partitions() {
+    return positioned().toList();
+  }
+
+  /** Makes the pages consistent again if the offsets log has lost records to corruption. */
+  void repairPages(EventContext context) {
+    for (PartitionId id : List.copyOf(paged.keySet())) {
+      Optional<CommittedOffset> repaired = pages(id).repaired();
+      if (repaired.isEmpty()) {
+        delete(context, id);
+      } else if (!repaired.equals(stored(id))) {
+        commit(context, id, repaired.get());
+      }
+    }
   }
 
   private Stream<PartitionId> positioned() {
@@ -137,6 +205,7 @@ public final class CommittedOffsets {
 
   Map<PartitionId, CommittedOffset> positions() {
     Map<PartitionId, CommittedOffset> positions = new LinkedHashMap<>(commits);
+    paged.forEach((id, pages) -> pages.joined().ifPresent(whole -> positions.put(id, whole)));
     positions.values().removeIf(commit -> !commit.isPosition());
     return positions;
   }
@@ -151,7 +220,7 @@ public final class CommittedOffsets {
   }
 
   public List<FetchedOffset> fetchAll() {
-    return fetch(positioned().toList());
+    return fetch(partitions());
   }
 
   public void commit(
@@ -160,7 +229,11 @@ public final class CommittedOffsets {
   }
 
   public void commit(EventContext context, PartitionId partition, CommittedOffset value) {
-    context.write(new GroupRecord.Commit(new CommitKey(group, partition), value));
+    if (value.deliveries().isEmpty() && !paged.containsKey(partition)) {
+      context.write(new GroupRecord.Commit(new CommitKey(group, partition), value));
+    } else {
+      pages(partition).split(context, value).forEach(context::write);
+    }
   }
 
   public void saveReset(EventContext context, PartitionId partition, ResetOffset reset) {
@@ -168,6 +241,7 @@ public final class CommittedOffsets {
   }
 
   public void delete(EventContext context, PartitionId partition) {
+    pages(partition).pageRecords().forEach(page -> context.delete(page.key()));
     context.delete(new CommitKey(group, partition));
   }
 
@@ -190,6 +264,7 @@ public final class CommittedOffsets {
   void snapshot(List<GroupRecord> out) {
     commits.forEach(
         (id, value) -> out.add(new GroupRecord.Commit(new CommitKey(group, id), value)));
+    paged.values().forEach(pages -> out.addAll(pages.pageRecords()));
     resets.forEach((id, value) -> out.add(new GroupRecord.Reset(new ResetKey(group, id), value)));
     redriven.forEach((id, value) ->
         out.add(new GroupRecord.Redriven(new GroupRecord.RedrivenKey(group, id), value)));

@@ -77,6 +77,11 @@ public final class Footprint {
     return (long) DELIVERY_BYTES * ranges;
   }
 
+  /** Of this many pages of a {@link PagedCommit}, with this many ranges in all. */
+  static long ofPages(String group, int pages, int ranges) {
+    return pages * (COMMIT_BYTES + ofOffsetKey(group)) + ofDeliveries(ranges);
+  }
+
   public static long ofCommit(String metadata) {
     return COMMIT_BYTES + of(metadata);
   }

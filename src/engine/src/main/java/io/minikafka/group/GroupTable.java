@@ -113,6 +113,8 @@ public final class GroupTable {
         storedChanged(Footprint.ofConfig(name, config(name)) - before);
       }
       case GroupRecord.CommitKey key -> storedChanged(obtain(name).offsets.apply(key, record));
+      case GroupRecord.DeliveryPageKey key ->
+          storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.ResetKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.RedrivenKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.FailedKey key ->

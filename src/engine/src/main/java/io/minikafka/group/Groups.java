@@ -90,6 +90,7 @@ public final class Groups {
       context.write(new GroupRecord.Opening(table.opening + 1));
     }
     for (Group group : List.copyOf(table.groups.values())) {
+      group.offsets.repairPages(context);
       group.offsets.deleteIf(context, topics::isDeleted);
       group.open(context);
       table.reserve(group);
@@ -192,7 +193,7 @@ public final class Groups {
   /** Whether any group has a committed offset in the partition. */
   public boolean hasCommits(PartitionId partition) {
     return table.groups.values().stream()
-        .anyMatch(group -> group.offsets.get(partition).isPresent());
+        .anyMatch(group -> group.offsets.head(partition).isPresent());
   }
 
   /** The partitions in which a commit was beyond the end of the recovered or repaired log. */

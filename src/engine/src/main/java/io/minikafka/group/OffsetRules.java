@@ -86,7 +86,7 @@ public final class OffsetRules {
     UnaryOperator<CommittedOffset> clamp =
         commit -> commit.truncatedTo(opened.ends().endOf(commit.epoch()));
     for (Group group : List.copyOf(context.table.groups.values())) {
-      CommittedOffset was = group.offsets.commits.get(partition);
+      CommittedOffset was = group.offsets.stored(partition).orElse(null);
       if (was != null && !clamp.apply(was).equals(was)) {
         long end = opened.ends().endOf(was.epoch());
         group.offsets.commit(context, partition, clamp.apply(was).recommitted(context.wallMs));

@@ -99,7 +99,7 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
     saved.redriven.forEach((partition, marks) -> offsets.saveRedriven(context, partition, marks));
     saved.failed.forEach(context::write);
     saved.offsets.forEach((partition, offset) ->
-        offsets.commit(context, partition, offset.recommitted(context.wallMs)));
+        offsets.commit(context, partition, offset.withoutClaims().recommitted(context.wallMs)));
   }
 
   @Override

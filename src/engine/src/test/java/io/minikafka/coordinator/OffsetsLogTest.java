@@ -96,6 +96,24 @@ class OffsetsLogTest {
   }
 
   @Test
+  void recordsThatBelongTogetherOverflowTogether() throws IOException {
+    TestLog log = new TestLog();
+    ByteBuffer large = ByteBuffer.allocate(1 << 20);
+    for (int commit = 0; commit < 3; commit++) {
+      log.log.gather(TestLog.text("commit" + commit), large.duplicate(), List.of(), true);
+      for (int page = 0; page < 4; page++) {
+        log.log.gatherInSameBatch(TestLog.text("page" + page), large.duplicate(), List.of());
+      }
+    }
+    assertEquals(10, log.log.gatheredRecords());
+    var _ = log.log.append(outcomes::add);
+    log.store.force();
+    log.store.force();
+    assertEquals(2, log.store.batches.size());
+    assertEquals(15, replay(log).size());
+  }
+
+  @Test
   void anAppendCompletesWhenItIsDurable() {
     TestLog log = new TestLog();
     append(log, "a=1");

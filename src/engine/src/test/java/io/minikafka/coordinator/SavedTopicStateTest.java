@@ -43,6 +43,32 @@ class SavedTopicStateTest {
   }
 
   @Test
+  void pagesAreJoinedWithTheirCommit() {
+    var saved = new SavedTopicState(PARTITION.topicId());
+    var key = new GroupRecord.CommitKey("jobs", PARTITION);
+    var ranges =
+        List.of(
+            new DeliveredRange(5, 6, 1),
+            new DeliveredRange(6, 8, 255),
+            new DeliveredRange(8, 9, 2));
+    var commit = new CommittedOffset(5, 0, 0, "");
+    var deleted = new GroupRecord.DeliveryPageKey(key, 3);
+    saved.apply(new GroupRecord.DeliveryPage(deleted, List.of(new DeliveredRange(20, 30, 255))));
+    saved.apply(
+        new GroupRecord.DeliveryPage(
+            new GroupRecord.DeliveryPageKey(key, 1), ranges.subList(2, 3)));
+    saved.apply(new GroupRecord.Commit(key, commit.withDeliveries(ranges.subList(0, 1))));
+    saved.apply(
+        new GroupRecord.DeliveryPage(
+            new GroupRecord.DeliveryPageKey(key, 2), ranges.subList(1, 2)));
+    saved.apply(new GroupRecord.Tombstone(deleted));
+    var restored = new PartitionId(new UUID(3, 4), 0);
+    assertEquals(
+        Map.of(restored, commit.withDeliveries(ranges)),
+        saved.offsetsFor(restored.topicId()).getFirst().offsets());
+  }
+
+  @Test
   void aDeadLetterTopicKeepsItsRedriveOffsets() {
     var saved = new SavedTopicState(PARTITION.topicId());
     var marks = new CommittedOffset(5, 0, 0, "");

@@ -96,6 +96,29 @@ class GroupRecordCodecTest {
   }
 
   @Test
+  void pageWithAClaimHasTheseBytes() {
+    var page =
+        new GroupRecord.DeliveryPage(
+            new GroupRecord.DeliveryPageKey(new CommitKey("g", PARTITION), 2),
+            List.of(
+                new DeliveredRange(5, 6, 1)
+                    .withClaim(new DeliveredRange.Claim(PARTITION.topicId(), 9))));
+    assertEquals(
+        "16 00 01000000 67 000102030405060708090a0b0c0d0e0f 03000000 02000000",
+        key(page, 1, 1, 4, 1, 16, 4, 4));
+    assertEquals(
+        "01000000 0500000000000000 0600000000000000 01 00000000"
+            + " 01000000 00000000 000102030405060708090a0b0c0d0e0f 0900000000000000",
+        value(page, 4, 8, 8, 1, 4, 4, 4, 16, 8));
+    ByteBuffer key = GroupRecordCodec.key(page);
+    ByteBuffer value = GroupRecordCodec.value(page).orElseThrow();
+    assertEquals(page, GroupRecordCodec.read(GroupProtocols.ALL, key, Optional.of(value)));
+    refused(key, value.slice(0, 25));
+    refused(key, longer(value));
+    refused(key, value.duplicate().put(29, (byte) 1));
+  }
+
+  @Test
   void groupHasTheseBytes() {
     assertEquals("02 00 01000000 67", key(GROUP, 1, 1, 4, 1));
     assertEquals(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupProtocols;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.codec.GroupRecordCodec;
 import io.minikafka.group.config.GroupConfig;
@@ -59,6 +60,7 @@ final class ShareDriver {
   long logStart;
   long logEnd;
   long nowMs;
+  int format = FormatVersion.LATEST;
 
   // Deliberate faults.
   Predicate<GroupEvent> losesRecordsOf = _ -> false;
@@ -84,6 +86,7 @@ final class ShareDriver {
   void restart() {
     waiting.clear();
     groups = replay();
+    groups.useFormat(format);
     keep(groups.opened(topics(), Optional.empty(), nowMs * clockSpeed, nowMs), true);
   }
 
@@ -111,6 +114,7 @@ final class ShareDriver {
   }
 
   void tell(GroupEvent event) {
+    groups.useFormat(format);
     keep(groups.on(event, nowMs * clockSpeed, nowMs), !losesRecordsOf.test(event));
   }
 
@@ -192,6 +196,29 @@ final class ShareDriver {
             send);
     return new ShareRequest.Fetch(
         worker, acks.isEmpty() ? Map.of() : Map.of(PARTITION, acks), demand, false);
+  }
+
+  /** Takes one job as an HTTP worker does, in any group. */
+  ShareResponse.Outcome take(String group, UUID token) {
+    var fetch = request(Worker.withToken("http:ann:t", token), 1, 0, List.of());
+    var join = new ShareRequest.JoinAndFetch("t", fetch);
+    GroupResult result = ask(ticket -> new GroupEvent.Kafka(ticket, group, join)).resultNow();
+    return assertInstanceOf(ShareResponse.Fetched.class, result).outcome();
+  }
+
+  Optional<DeliveredRange> take(UUID token) {
+    var acquired = assertInstanceOf(ShareResponse.Acquired.class, take("g", token));
+    return acquired.ranges().getOrDefault(PARTITION, List.of()).stream().findFirst();
+  }
+
+  /** Returns false if the receipt is stale. */
+  boolean settle(long offset, UUID token, Acknowledgement.Action action) {
+    GroupResult result =
+        send(new ShareRequest.Settle(PARTITION, offset, token, action)).resultNow();
+    if (!result.equals(ShareRequest.Settle.STALE)) {
+      assertInstanceOf(GroupResult.Done.class, result);
+    }
+    return result instanceof GroupResult.Done;
   }
 
   void close(Worker worker) {

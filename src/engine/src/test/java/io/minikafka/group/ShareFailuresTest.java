@@ -105,7 +105,7 @@ class ShareFailuresTest {
       acknowledge(next, next + 1, Action.REJECT);
       acknowledge(next + 1, next + 100, Action.FINISH);
     }
-    assertEquals(40_000, (double) driver.groups.memoryBytes(), 500);
+    assertEquals(25_000, (double) driver.groups.memoryBytes(), 1_000);
     driver
         .send(new ShareRequest.DeadLettersWritten(PARTITION, List.of(new OffsetRange(0, next))))
         .resultNow();

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.result.GroupNews;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
@@ -105,6 +106,7 @@ class ShareSimulationTest {
 
   private static void simulate(Consumer<World> fault) {
     int exhausted = 0;
+    boolean paged = false;
     for (int seed = 0; seed < SEEDS; seed++) {
       var world = new World(Integer.getInteger("seed", seed), fault);
       try {
@@ -113,7 +115,9 @@ class ShareSimulationTest {
         throw new AssertionError("seed " + seed, e);
       }
       exhausted += world.exhausted;
+      paged |= world.driver.log.stream().anyMatch(GroupRecord.DeliveryPage.class::isInstance);
     }
+    assertTrue(paged, "the simulation never needed a page");
     assertTrue(exhausted > 0, "the simulation never reached the delivery limit");
   }
 

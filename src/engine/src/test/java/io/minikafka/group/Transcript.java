@@ -38,6 +38,7 @@ final class Transcript {
     lines.add(line);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod")
   private void say(String text, Object... values) {
     lines.add("  " + text.formatted(values));
   }
@@ -54,6 +55,7 @@ final class Transcript {
     switch (record) {
       case GroupRecord.Transactional _,
           GroupRecord.Config _,
+          GroupRecord.DeliveryPage _,
           GroupRecord.Redriven _,
           GroupRecord.FailedPage _ ->
           throw new AssertionError(record);
@@ -83,6 +85,7 @@ final class Transcript {
               switch (tombstone.key()) {
                 case GroupRecord.TransactionKey _,
                     GroupRecord.ConfigKey _,
+                    GroupRecord.DeliveryPageKey _,
                     GroupRecord.RedrivenKey _,
                     GroupRecord.FailedKey _ ->
                     throw new AssertionError(record);

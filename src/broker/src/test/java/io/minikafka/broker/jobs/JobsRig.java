@@ -75,6 +75,7 @@ final class JobsRig implements AutoCloseable {
     broker =
         new TestDataPlane(
             directory, FlushPolicy.NONE, limits, timers, Runnable::run, pool, UNOBSERVED);
+    broker.stores.meta().raiseToLatestFormat();
     topic = broker.create("t", partitions);
     data = broker.data;
     queues = restart();

@@ -56,7 +56,6 @@ class ReceiptSimulationTest {
   private enum End {
     SETTLED,
     EXPIRED,
-    RESTART,
     RESET,
     TOPIC_DELETED
   }
@@ -72,13 +71,16 @@ class ReceiptSimulationTest {
   void receiptChangesOnlyItsOwnAttempt() throws Exception {
     Set<End> tried = EnumSet.noneOf(End.class);
     int redriven = 0;
+    int settledAfterRestart = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
       World world = simulate(Integer.getInteger("seed", seed), Fault.NONE);
       tried.addAll(world.triedBesideALaterAttempt);
       redriven += world.redriven;
+      settledAfterRestart += world.settledAfterRestart;
     }
     assertEquals(EnumSet.allOf(End.class), tried, "kinds of stale receipts that were tried");
     assertTrue(redriven > 0, "no job was sent back");
+    assertTrue(settledAfterRestart > 0, "no receipt outlived a restart");
   }
 
   @Test
@@ -135,6 +137,8 @@ class ReceiptSimulationTest {
     final Map<Receipt, End> ended = new HashMap<>();
     final Set<End> triedBesideALaterAttempt = EnumSet.noneOf(End.class);
     int redriven;
+    int issuedBeforeRestart;
+    int settledAfterRestart;
     int sent;
     long nowMs;
 
@@ -227,6 +231,7 @@ class ReceiptSimulationTest {
         return;
       }
       assertEquals(BrokerError.NONE, error, "receipt of a current lock");
+      settledAfterRestart += receipts.indexOf(receipt) < issuedBeforeRestart ? 1 : 0;
       switch (action) {
         case RENEW -> row.lockedUntilMs = nowMs + LOCK_MS;
         case RELEASE -> release(row, End.SETTLED);
@@ -265,10 +270,8 @@ class ReceiptSimulationTest {
 
     void restart() throws Exception {
       rig.restart();
-      rows().forEach(row -> release(row, End.RESTART));
-      // A job whose last attempt ended with the restart fails at its partition's next change. The
-      // table fails it at once, and a changed config makes the group do so too.
-      rig.configure(GroupConfigKey.SHARE_RETRY_BACKOFF_MAX_MS, 1_000 + sent++);
+      rows().forEach(row -> row.lockedUntilMs = nowMs + LOCK_MS);
+      issuedBeforeRestart = receipts.size();
     }
 
     void reset(int partition) {

@@ -87,7 +87,8 @@ final class ResetRules {
               group
                   .offsets
                   .stored(partition)
-                  .map(old -> old.withLeaderEpoch(CommittedOffset.NO_LEADER_EPOCH)));
+                  .map(
+                      old -> old.withoutClaims().withLeaderEpoch(CommittedOffset.NO_LEADER_EPOCH)));
       group.offsets.saveReset(context, partition, undo);
       group.offsets.commit(context, partition, change.offset(), change.epoch(), change.metadata());
     }

@@ -1,6 +1,7 @@
 package io.minikafka.group.codec;
 
 import static io.minikafka.codec.Codecs.I64;
+import static io.minikafka.codec.Codecs.ID;
 import static io.minikafka.codec.Codecs.U32;
 import static io.minikafka.codec.Codecs.U64;
 import static io.minikafka.codec.Codecs.U8;
@@ -13,20 +14,23 @@ import io.minikafka.codec.Messages;
 import io.minikafka.codec.Sink;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.DeliveredRange.Claim;
 import io.minikafka.group.record.DeliveredRange.Failure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The delivery state of a share group in one partition. It ends the value that holds it.
  *
  * <pre>
  * list(u64 first, u64 end, u8 count), not empty
- * list(u32 index of a range, u8 failure, i64 releaseTime), left out if empty
+ * list(u32 index of a range, u8 failure, i64 releaseTime), left out if empty and last
+ * list(u32 index of a range, id token, i64 lockTime), left out if empty; since format 8
  * </pre>
  *
- * <p>A range's count is its number of deliveries, or 255 if it is finished. Locks are not stored.
+ * <p>A range's count is its number of deliveries, or 255 if it is finished.
  */
 final class DeliveriesCodec {
   /** By stored code. */
@@ -34,6 +38,8 @@ final class DeliveriesCodec {
       List.of(Failure.NONE, Failure.REJECTED, Failure.EXHAUSTED, Failure.DELETED);
 
   private record Wait(int index, int failure, long releasedAtMs) {}
+
+  private record Claimed(int index, UUID token, long sinceMs) {}
 
   private static final Codec<List<DeliveredRange>> RANGES =
       list(
@@ -49,27 +55,46 @@ final class DeliveriesCodec {
               field("index", U32, Wait::index),
               field("failure", U8, Wait::failure),
               field("releaseTime", I64, Wait::releasedAtMs)));
+  private static final Codec<List<Claimed>> CLAIMS =
+      list(
+          Messages.of(
+              Claimed::new,
+              field("index", U32, Claimed::index),
+              field("token", ID, Claimed::token),
+              field("lockTime", I64, Claimed::sinceMs)));
 
   private DeliveriesCodec() {}
 
   static void write(List<DeliveredRange> ranges, Sink out) {
     RANGES.write(ranges, out);
     List<Wait> waits = new ArrayList<>();
+    List<Claimed> claims = new ArrayList<>();
     for (int i = 0; i < ranges.size(); i++) {
       DeliveredRange range = ranges.get(i);
       if (range.isWaiting()) {
         waits.add(new Wait(i, FAILURES.indexOf(range.failure()), range.releasedAtMs()));
       }
+      if (range.claim() instanceof Claim(UUID token, long sinceMs)) {
+        claims.add(new Claimed(i, token, sinceMs));
+      }
     }
-    if (!waits.isEmpty()) {
+    if (!waits.isEmpty() || !claims.isEmpty()) {
       WAITS.write(waits, out);
+    }
+    if (!claims.isEmpty()) {
+      CLAIMS.write(claims, out);
     }
   }
 
   /** Returns the commit with the deliveries that fill the rest of the buffer. */
   static CommittedOffset read(CommittedOffset commit, ByteBuffer in) {
+    return commit.withDeliveries(read(check(commit, commit.isPosition(), "offset").offset(), in));
+  }
+
+  /** Reads the rest of the buffer, in which no range may begin below {@code start}. */
+  static List<DeliveredRange> read(long start, ByteBuffer in) {
     List<DeliveredRange> ranges = new ArrayList<>(RANGES.read(in));
-    long lowest = check(commit, commit.isPosition(), "offset").offset();
+    long lowest = start;
     for (DeliveredRange range : ranges) {
       check(
           range,
@@ -78,8 +103,8 @@ final class DeliveriesCodec {
       lowest = range.end();
     }
     if (in.hasRemaining()) {
-      List<Wait> waits = WAITS.readAll(in);
-      for (Wait wait : check(waits, !waits.isEmpty(), "waits")) {
+      List<Wait> waits = WAITS.read(in);
+      for (Wait wait : check(waits, !waits.isEmpty() || in.hasRemaining(), "waits")) {
         check(
             wait,
             wait.index >= 0 && wait.index < ranges.size() && wait.failure < FAILURES.size(),
@@ -95,6 +120,14 @@ final class DeliveriesCodec {
                 wait.releasedAtMs));
       }
     }
-    return commit.withDeliveries(check(ranges, !ranges.isEmpty(), "deliveries"));
+    if (in.hasRemaining()) {
+      List<Claimed> claims = CLAIMS.readAll(in);
+      for (Claimed one : check(claims, !claims.isEmpty(), "claims")) {
+        // The message must not show the token.
+        check(one.index, one.index >= 0 && one.index < ranges.size(), "claims");
+        ranges.set(one.index, ranges.get(one.index).withClaim(new Claim(one.token, one.sinceMs)));
+      }
+    }
+    return check(ranges, !ranges.isEmpty(), "deliveries");
   }
 }

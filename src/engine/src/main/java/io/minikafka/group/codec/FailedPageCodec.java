@@ -5,7 +5,6 @@ import static io.minikafka.group.codec.GroupRecordCodec.check;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.BufferSink;
-import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.FailedRange;
 import io.minikafka.group.record.GroupRecord;
@@ -61,10 +60,7 @@ final class FailedPageCodec {
   static FailedPage read(FailedKey key, ByteBuffer in) {
     long forgotten = U64.read(in);
     check(forgotten, forgotten >= 0, "forgotten");
-    List<DeliveredRange> stored =
-        in.hasRemaining()
-            ? DeliveriesCodec.read(new CommittedOffset(0, 0, 0, ""), in).deliveries()
-            : List.of();
+    List<DeliveredRange> stored = in.hasRemaining() ? DeliveriesCodec.read(0, in) : List.of();
     return new FailedPage(
         key, stored.stream().map(FailedPageCodec::fromStored).toList(), forgotten);
   }

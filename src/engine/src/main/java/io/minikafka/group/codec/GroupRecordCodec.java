@@ -20,6 +20,7 @@ import io.minikafka.group.config.GroupConfigCodec;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.GroupRecord;
 import io.minikafka.group.record.GroupRecord.CommitKey;
+import io.minikafka.group.record.GroupRecord.DeliveryPageKey;
 import io.minikafka.group.record.GroupRecord.GroupKey;
 import io.minikafka.group.record.GroupRecord.MemberKey;
 import io.minikafka.group.record.GroupRecord.OpeningKey;
@@ -47,6 +48,7 @@ import java.util.Optional;
  *  10 transaction  str id; the value is in TransactionCodec
  *  20 config   str group
  *  21 redriven str group, id topic, u32 partition; also failed records, see FailedPageCodec
+ *  22 page     str group, id topic, u32 partition, u32 page
  * value  of
  *   1 commit   i64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
  *              or, in a share group, i32 -1 and deliveries
@@ -59,6 +61,7 @@ import java.util.Optional;
  *   8 share    ShareMemberRecord
  *  20 config   list(str name, str value); more in headers, see GroupConfigCodec
  *  21 redriven u64 offset, optional deliveries
+ *  22 page     deliveries
  * deliveries   DeliveriesCodec
  * </pre>
  *
@@ -82,6 +85,7 @@ public final class GroupRecordCodec {
   private static final int TRANSACTION = 10;
   private static final int CONFIG = 20;
   private static final int REDRIVEN = 21;
+  private static final int DELIVERY_PAGE = 22;
 
   public static final Codec<PartitionId> PARTITION =
       Messages.of(
@@ -94,6 +98,12 @@ public final class GroupRecordCodec {
           CommitKey::new,
           field("group", STR, CommitKey::group),
           field("partition", PARTITION, CommitKey::partition));
+
+  private static final Codec<DeliveryPageKey> DELIVERY_PAGE_KEY =
+      Messages.of(
+          DeliveryPageKey::new,
+          field("commit", COMMIT_KEY, DeliveryPageKey::commit),
+          field("page", U32, DeliveryPageKey::page));
 
   private static final Codec<GroupKey> GROUP_KEY =
       Messages.of(GroupKey::new, field("group", STR, GroupKey::group));
@@ -143,6 +153,7 @@ public final class GroupRecordCodec {
     switch (record.key()) {
       case GroupRecord.TransactionKey key -> STR.write(key.id(), begin(out, TRANSACTION));
       case CommitKey key -> COMMIT_KEY.write(key, begin(out, COMMIT));
+      case DeliveryPageKey key -> DELIVERY_PAGE_KEY.write(key, begin(out, DELIVERY_PAGE));
       case GroupKey key -> GROUP_KEY.write(key, begin(out, GROUP));
       case MemberKey key -> {
         STR.write(key.group(), begin(out, key.type()));
@@ -210,6 +221,11 @@ public final class GroupRecordCodec {
         }
         yield Optional.of(out.toBuffer());
       }
+      case GroupRecord.DeliveryPage page -> {
+        BufferSink out = new BufferSink(1024);
+        DeliveriesCodec.write(page.ranges(), out);
+        yield Optional.of(out.toBuffer());
+      }
       case GroupRecord.FailedPage page -> Optional.of(FailedPageCodec.value(page));
       case GroupRecord.Tombstone tombstone -> Optional.empty();
     };
@@ -253,6 +269,10 @@ public final class GroupRecordCodec {
     return switch (type) {
       case TRANSACTION -> new GroupRecord.TransactionKey(STR.readAll(in));
       case COMMIT -> COMMIT_KEY.readAll(in);
+      case DELIVERY_PAGE -> {
+        DeliveryPageKey key = DELIVERY_PAGE_KEY.readAll(in);
+        yield check(key, key.page() > 0, "page");
+      }
       case GROUP -> GROUP_KEY.readAll(in);
       case CONFIG -> new GroupRecord.ConfigKey(STR.readAll(in));
       case OPENING -> {
@@ -307,6 +327,7 @@ public final class GroupRecordCodec {
           new GroupRecord.Config(config, GroupConfigCodec.VALUES.readAll(in));
       case OpeningKey opening -> new GroupRecord.Opening(U64.readAll(in));
       case ResetKey reset -> new GroupRecord.Reset(reset, readReset(in));
+      case DeliveryPageKey page -> new GroupRecord.DeliveryPage(page, DeliveriesCodec.read(0, in));
       case GroupRecord.FailedKey failed -> FailedPageCodec.read(failed, in);
       case GroupRecord.RedrivenKey redriven -> {
         var value = new CommittedOffset(U64.read(in), 0, 0, "");

@@ -1,6 +1,10 @@
 package io.minikafka.group.record;
 
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -61,6 +65,45 @@ public record CommittedOffset(
   public CommittedOffset withDeliveries(List<DeliveredRange> changed) {
     return new CommittedOffset(
         offset, epoch, committedAtMs, metadata, leaderEpoch, List.copyOf(changed));
+  }
+
+  /** The same state, in which no receipt works any more. */
+  public CommittedOffset withoutClaims() {
+    return withDeliveries(
+        DeliveredRange.merged(deliveries.stream().map(range -> range.withClaim(null)).toList()));
+  }
+
+  /** Merges the deliveries, and moves the offset past the finished records at their start. */
+  public CommittedOffset normalized() {
+    List<DeliveredRange> ranges = DeliveredRange.merged(deliveries);
+    boolean advances =
+        !ranges.isEmpty()
+            && ranges.getFirst().first() == offset
+            && ranges.getFirst().count() == DeliveredRange.FINISHED;
+    long start = advances ? ranges.removeFirst().end() : offset;
+    return new CommittedOffset(
+        start, epoch, committedAtMs, metadata, leaderEpoch, List.copyOf(ranges));
+  }
+
+  /**
+   * Gives the offsets that have no range yet their state in {@code others}. Where those overlap,
+   * the earlier element wins.
+   */
+  public CommittedOffset filledWith(List<DeliveredRange> others) {
+    NavigableMap<Long, DeliveredRange> filled = new TreeMap<>();
+    deliveries.forEach(range -> filled.put(range.first(), range));
+    for (DeliveredRange range : others) {
+      for (long at = Math.max(offset, range.first()); at < range.end(); ) {
+        Map.Entry<Long, DeliveredRange> below = filled.floorEntry(at);
+        if (below != null && below.getValue().end() > at) {
+          at = below.getValue().end();
+        } else {
+          long next = Objects.requireNonNullElse(filled.higherKey(at), Long.MAX_VALUE);
+          filled.put(at, range.withOffsets(at, Math.min(next, range.end())));
+        }
+      }
+    }
+    return withDeliveries(List.copyOf(filled.values())).normalized();
   }
 
   public CommittedOffset withLeaderEpoch(int changed) {

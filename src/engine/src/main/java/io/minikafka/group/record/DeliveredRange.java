@@ -1,6 +1,10 @@
 package io.minikafka.group.record;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive offsets that are in the same state in a share group.
@@ -9,8 +13,10 @@ import java.util.Locale;
  * @param count the number of deliveries, or {@link #FINISHED}
  * @param failure unless it is NONE, the records wait for their dead letters
  * @param releasedAtMs the wall clock time at which their retry delay began; 0 without a delay
+ * @param claim set while an HTTP worker has them locked
  */
-public record DeliveredRange(long first, long end, int count, Failure failure, long releasedAtMs) {
+public record DeliveredRange(
+    long first, long end, int count, Failure failure, long releasedAtMs, @Nullable Claim claim) {
   /** Not delivered again: accepted, dropped, in the dead-letter topic, or without a record. */
   public static final int FINISHED = 255;
 
@@ -27,6 +33,18 @@ public record DeliveredRange(long first, long end, int count, Failure failure, l
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /**
+   * The stored part of an HTTP worker's lock. It has no deadline, so a renewal writes nothing.
+   *
+   * @param token the secret in the worker's receipt
+   * @param sinceMs the wall clock time at which the worker took the records
+   */
+  public record Claim(UUID token, long sinceMs) {}
+
+  public DeliveredRange(long first, long end, int count, Failure failure, long releasedAtMs) {
+    this(first, end, count, failure, releasedAtMs, null);
   }
 
   public DeliveredRange(long first, long end, int count) {
@@ -51,6 +69,22 @@ public record DeliveredRange(long first, long end, int count, Failure failure, l
 
   /** Other offsets in the same state. */
   public DeliveredRange withOffsets(long newFirst, long newEnd) {
-    return new DeliveredRange(newFirst, newEnd, count, failure, releasedAtMs);
+    return new DeliveredRange(newFirst, newEnd, count, failure, releasedAtMs, claim);
+  }
+
+  public DeliveredRange withClaim(@Nullable Claim changed) {
+    return new DeliveredRange(first, end, count, failure, releasedAtMs, changed);
+  }
+
+  /** Joins the adjacent ranges that are in the same state. The list must be ascending. */
+  public static List<DeliveredRange> merged(List<DeliveredRange> ranges) {
+    List<DeliveredRange> merged = new ArrayList<>(ranges.size());
+    for (DeliveredRange range : ranges) {
+      boolean continues =
+          !merged.isEmpty()
+              && merged.getLast().equals(range.withOffsets(merged.getLast().first, range.first));
+      merged.add(continues ? range.withOffsets(merged.removeLast().first, range.end) : range);
+    }
+    return merged;
   }
 }

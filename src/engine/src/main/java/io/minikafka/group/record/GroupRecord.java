@@ -156,6 +156,21 @@ public sealed interface GroupRecord {
     }
   }
 
+  /** Key type 22. Pages are numbered from 1. */
+  record DeliveryPageKey(CommitKey commit, int page) implements Key {
+    @Override
+    public String group() {
+      return commit.group();
+    }
+  }
+
+  /** Ranges that do not fit in a share group's commit; see {@code PagedCommit}. Never empty. */
+  record DeliveryPage(DeliveryPageKey key, List<DeliveredRange> ranges) implements GroupRecord {
+    public DeliveryPage {
+      ranges = List.copyOf(ranges);
+    }
+  }
+
   /** The key has no state any more: a null value in the log. */
   record Tombstone(Key key) implements GroupRecord {}
 }

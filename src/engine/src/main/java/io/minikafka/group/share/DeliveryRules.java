@@ -2,16 +2,14 @@ package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.EventContext;
-import io.minikafka.group.FailedRecords;
-import io.minikafka.group.Footprint;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
-import io.minikafka.group.record.FailedRange;
-import io.minikafka.group.result.GroupNews;
+import io.minikafka.group.record.DeliveredRange.Claim;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.group.result.GroupResult.Refused;
 import io.minikafka.group.share.RecordLocks.Lock;
+import io.minikafka.group.share.RecordLocks.LockedRange;
 import io.minikafka.group.share.ShareRequest.Adjustment;
 import io.minikafka.group.share.ShareRequest.Demand;
 import io.minikafka.group.share.ShareResponse.Acquired;
@@ -23,24 +21,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Acquires, acknowledges and releases the records of one group. Every response waits until the
- * changes of its event are durable in the offsets log, so a confirmed acknowledgement and a
- * delivery count survive a crash [I41].
+ * changes of its event are durable in the offsets log, so a confirmed acknowledgement, a delivery
+ * count and an HTTP worker's lock survive a crash [I41].
  */
 final class DeliveryRules {
-  /** A partition with at most this many ranges may use the memory that is reserved for members. */
-  private static final int FEW_RANGES = 32;
-
-  /**
-   * A partition delivers no new records while this many of its ranges wait for a retry or a dead
-   * letter, because every change rewrites all its ranges.
-   */
-  static final int MAX_WAITING_RANGES = 5_000;
-
   private static final String NOT_HELD = "The member holds no records of this partition.";
 
   private static final String NO_RENEWAL = "The group has share.renew.acknowledge.enable=false.";
@@ -48,14 +38,18 @@ final class DeliveryRules {
   private final EventContext context;
   private final ShareGroup group;
   private final GroupConfig config;
+  private final DeliveryStore store;
+  private final FairShare fairShare;
 
   DeliveryRules(EventContext context, ShareGroup group) {
     this.context = context;
     this.group = context.begin(group);
     this.config = context.table.config(group.name);
+    this.store = new DeliveryStore(context, group);
+    this.fairShare = new FairShare(context.capacity, group);
     // Drop the locks of partitions whose offsets were deleted. The code that deletes offsets does
     // not know about locks.
-    group.locks.removeIf(id -> group.offsets.get(id).isEmpty());
+    group.locks.removeIf(id -> group.offsets.head(id).isEmpty());
   }
 
   static ShareResponse withoutGroup(ShareRequest.Fetch request, GroupConfig config) {
@@ -91,18 +85,26 @@ final class DeliveryRules {
   }
 
   private Optional<String> acknowledge(PartitionId id, List<Acknowledgement> list, Worker worker) {
-    if (group.offsets.get(id).isEmpty()) {
+    if (group.offsets.head(id).isEmpty()) {
       return Optional.of(NOT_HELD);
     }
     if (list.stream().anyMatch(one -> one.action() == Acknowledgement.Action.RENEW)
         && !config.shareRenewEnabled()) {
       return Optional.of(NO_RENEWAL);
     }
-    SharePartition partition = load(id);
-    group.changed.add(id);
+    var offsets = list.stream().map(one -> new OffsetRange(one.first(), one.end())).toList();
+    return acknowledge(id, store.load(id, OffsetRange.spanning(offsets)), list, worker);
+  }
+
+  private Optional<String> acknowledge(
+      PartitionId id, SharePartition partition, List<Acknowledgement> list, Worker worker) {
+    recheck(id, partition);
     return partition
         .acknowledge(list, lock(worker, SendState.SENT))
-        .or(() -> saveIfItFits(id, partition));
+        .or(() -> {
+          partition.applyFailures();
+          return store.saveIfItFits(id, partition);
+        });
   }
 
   /**
@@ -111,11 +113,13 @@ final class DeliveryRules {
    */
   GroupResult settle(ShareRequest.Settle request) {
     PartitionId id = request.partition();
+    if (group.offsets.head(id).isEmpty()) {
+      return ShareRequest.Settle.STALE;
+    }
+    SharePartition partition = store.load(id, OffsetRange.of(request.offset()));
     Worker holder =
-        group
-            .offsets
-            .get(id)
-            .flatMap(_ -> load(id).holder(request.offset()))
+        partition
+            .holder(request.offset())
             .filter(worker -> request.token().equals(worker.token()))
             .orElse(null);
     if (holder == null) {
@@ -126,7 +130,7 @@ final class DeliveryRules {
     }
     group.onActivity(holder, context.nowMs);
     var one = new Acknowledgement(request.offset(), request.offset() + 1, request.action());
-    return acknowledge(id, List.of(one), holder)
+    return acknowledge(id, partition, List.of(one), holder)
         .<GroupResult>map(full -> new Refused(BrokerError.LIMIT_REACHED, full))
         .orElseGet(GroupResult.Done::new);
   }
@@ -148,24 +152,30 @@ final class DeliveryRules {
     Outcome ifNone = Acquired.NOTHING;
     int wanted = demand.maxRecords();
     for (PartitionId id : partitions) {
-      CommittedOffset stored = group.offsets.get(id).orElse(null);
+      CommittedOffset stored = group.offsets.head(id).orElse(null);
       LogBounds log = demand.logs().apply(id).orElse(null);
       if (stored == null || log == null || stored.offset() >= end(log)) {
         continue;
       }
-      SharePartition partition = load(id);
-      partition.failBelow(log.start());
-      partition.applyFailures();
+      if (!fairShare.allowsLock()) {
+        // A Kafka worker waits, as it does at the lock limit. HTTP workers would get a 204.
+        ifNone = worker.hasToken() ? new LimitReached(FairShare.TOO_MANY_LOCKS) : ifNone;
+        break;
+      }
+      boolean takesNew = fairShare.allowsNewJob(id);
+      SharePartition partition = store.loadAvailable(id, log.start(), wanted, takesNew);
       List<DeliveredRange> ranges =
-          partition.acquire(lock(worker, demand.send()), end(log), wanted, takesNew(stored));
+          partition.acquire(lock(worker, demand.send()), end(log), wanted, takesNew);
       boolean suspect = !ranges.isEmpty() && partition.isSuspect(ranges.getFirst().count() - 1);
       if (suspect && !acquired.isEmpty()) {
         continue;
       }
-      Optional<String> full = saveIfItFits(id, partition);
+      Optional<String> full = store.saveIfItFits(id, partition);
       if (full.isPresent()) {
         ifNone = new LimitReached(full.get());
-      } else if (!ranges.isEmpty()) {
+      } else if (ranges.isEmpty()) {
+        store.watchSleepingPages(id);
+      } else {
         acquired.put(id, ranges);
         wanted -= (int) ranges.stream().mapToLong(DeliveredRange::length).sum();
       }
@@ -174,21 +184,6 @@ final class DeliveryRules {
       }
     }
     return acquired.isEmpty() ? ifNone : new Acquired(acquired);
-  }
-
-  /**
-   * Whether the partition may deliver records for the first time. Each new record may end up
-   * waiting for a retry or a dead letter, and waiting records must not use up the memory that
-   * acknowledgements and other groups need.
-   */
-  private boolean takesNew(CommittedOffset stored) {
-    if (stored.deliveries().size() <= FEW_RANGES) {
-      return true;
-    }
-    long waiting = stored.deliveries().stream().filter(DeliveredRange::isWaiting).count();
-    return waiting <= FEW_RANGES
-        || (waiting < MAX_WAITING_RANGES
-            && context.capacity.hasMemory(group.name, context.table.limits.maxBytes() / 3));
   }
 
   private long end(LogBounds log) {
@@ -202,29 +197,36 @@ final class DeliveryRules {
   Map<PartitionId, OffsetRange> adjust(ShareRequest.Adjust request) {
     Worker worker = request.worker();
     Map<PartitionId, OffsetRange> acquired = new HashMap<>();
-    // Ignore the partitions in which the worker has no lock, because its report for them may
-    // predate an offset reset.
-    for (PartitionId id : group.locks.partitionsWith(lock -> lock.worker().equals(worker))) {
+    for (PartitionId id : group.locks.partitions()) {
       Adjustment adjustment = request.partitions().get(id);
-      if (adjustment == null) {
+      // Ignore the partitions in which the worker has no lock, because its report for them may
+      // predate an offset reset.
+      if (adjustment == null
+          || group.locks.matching(id, lock -> lock.worker().equals(worker)).isEmpty()) {
         continue;
       }
-      SharePartition partition = load(id);
+      SharePartition partition = store.load(id, adjustment.offsets());
       adjustment.absent().forEach(range -> partition.skip(range, worker));
       adjustment.unsent().forEach(range -> partition.unsend(range, worker));
       adjustment
           .restOfBatch()
           .flatMap(rest -> partition.extendLock(rest, worker))
           .ifPresent(range -> acquired.put(id, range));
-      save(id, partition);
-      recheck(id);
+      store.save(id, partition);
+      recheck(id, partition);
     }
     return acquired;
   }
 
   void release(Predicate<Lock> which) {
-    for (PartitionId id : group.locks.partitionsWith(which)) {
-      change(id, partition -> partition.release(which));
+    for (PartitionId id : group.locks.partitions()) {
+      long releasedTo = 0;
+      for (LockedRange range : group.locks.matching(id, which)) {
+        if (range.end() > releasedTo) {
+          var offsets = new OffsetRange(range.first(), range.end());
+          releasedTo = change(id, offsets, partition -> partition.release(which));
+        }
+      }
     }
   }
 
@@ -232,23 +234,31 @@ final class DeliveryRules {
    * Applies the delivery limit, the retry delay and the dead-letter topic to unfinished records.
    */
   void applyConfig() {
-    for (var offset : group.offsets.fetchAll()) {
-      change(offset.partition(), _ -> {});
-    }
+    group.offsets.partitions().forEach(id -> change(id, OffsetRange.ALL, _ -> {}));
   }
 
   void finishFailed(PartitionId id, List<OffsetRange> ranges) {
-    if (group.offsets.get(id).isPresent()) {
-      change(id, partition -> ranges.forEach(partition::finishFailed));
+    if (group.offsets.head(id).isPresent()) {
+      ranges.forEach(range -> change(id, range, partition -> partition.finishFailed(range)));
     }
   }
 
-  /** Makes a change that the memory limit cannot refuse. */
-  void change(PartitionId id, Consumer<SharePartition> change) {
-    SharePartition partition = load(id);
+  /**
+   * Makes a change that the memory limit cannot refuse, in the pages with these offsets. Returns
+   * the offset at which those pages ended.
+   */
+  long change(PartitionId id, OffsetRange offsets, Consumer<SharePartition> change) {
+    SharePartition partition = store.load(id, offsets);
     change.accept(partition);
     partition.applyFailures();
-    save(id, partition);
+    store.save(id, partition);
+    recheck(id, partition);
+    return partition.window.end;
+  }
+
+  /** Follows each change that can make a record available, which may not have written its page. */
+  private void recheck(PartitionId id, SharePartition changed) {
+    changed.window.wake();
     recheck(id);
   }
 
@@ -281,82 +291,9 @@ final class DeliveryRules {
   }
 
   private Lock lock(Worker worker, SendState send) {
-    return new Lock(worker, context.nowMs + config.shareLockMs(), send);
-  }
-
-  private CommittedOffset stored(PartitionId id) {
-    return group.offsets.get(id).orElseThrow();
-  }
-
-  private SharePartition load(PartitionId id) {
-    return new SharePartition(stored(id), group.locks.of(id), config, context.wallMs);
-  }
-
-  /**
-   * Saves the partition if it fits in memory. Otherwise saves nothing, and returns a message that
-   * names the limit.
-   */
-  private Optional<String> saveIfItFits(PartitionId id, SharePartition partition) {
-    partition.applyFailures();
-    int ranges = partition.deliveries().size();
-    int moreRanges = ranges - stored(id).deliveries().size();
-    long growth =
-        Footprint.ofDeliveries(moreRanges)
-            + RecordLocks.bytes(partition.locks())
-            - RecordLocks.bytes(group.locks.of(id));
-    Optional<Refused> full =
-        ranges <= FEW_RANGES || moreRanges <= 0
-            ? context.capacity.checkMembers(group.name, growth)
-            : context.capacity.checkMemory(group.name, growth);
-    if (full.isEmpty()) {
-      save(id, partition);
-    }
-    return full.map(Refused::message);
-  }
-
-  private void save(PartitionId id, SharePartition partition) {
-    long start = partition.startOffset();
-    List<DeliveredRange> deliveries = partition.deliveries();
-    CommittedOffset before = stored(id);
-    if (start != before.offset() || !deliveries.equals(before.deliveries())) {
-      var after = new CommittedOffset(start, 0, context.wallMs, "").withDeliveries(deliveries);
-      group.offsets.commit(context, id, after);
-      if (after.count(DeliveredRange::awaitsDeadLetter)
-          > before.count(DeliveredRange::awaitsDeadLetter)) {
-        context.tell(new GroupNews.DeadLettersDue(group.name));
-      }
-    }
-    deliveries.stream()
-        .filter(DeliveredRange::awaitsRetry)
-        .mapToLong(partition::delayLeftMs)
-        .min()
-        .ifPresent(inMs -> group.retries.schedule(context, id, inMs));
-    saveFailures(id, partition);
-    group.locks.put(id, partition.locks());
-    context.table.reserve(group);
-    for (OffsetRange range : partition.exhausted()) {
-      context.tell(
-          new GroupNews.OutOfAttempts(
-              group.name, context.table.topics.nameOf(id), id, range.first(), range.end()));
-    }
-    if (!partition.dropped().isEmpty()) {
-      context.tell(
-          new GroupNews.Dropped(
-              group.name, context.table.topics.nameOf(id), id, partition.dropped()));
-    }
-  }
-
-  private void saveFailures(PartitionId id, SharePartition partition) {
-    FailedRecords failed = group.offsets.failed;
-    // After an offset reset, a record that failed is delivered again.
-    partition.acquired().forEach(range -> failed.remove(context, id, range.first(), range.end()));
-    for (DeliveredRange range : partition.dropped()) {
-      if (range.failure() != DeliveredRange.Failure.DELETED) {
-        failed.add(
-            context,
-            id,
-            new FailedRange(range.first(), range.end(), range.failure(), context.wallMs));
-      }
-    }
+    UUID token = worker.token();
+    Claim claim =
+        token != null && context.table.hasQueueFormat() ? new Claim(token, context.wallMs) : null;
+    return new Lock(worker, context.nowMs + config.shareLockMs(), send, claim);
   }
 }

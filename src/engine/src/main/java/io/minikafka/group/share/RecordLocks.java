@@ -4,46 +4,65 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.Deadlines;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.Timed;
+import io.minikafka.group.record.DeliveredRange.Claim;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locks on the records that the members of one group have acquired and not yet acknowledged.
  */
 final class RecordLocks extends Timed {
-  private static final int PARTITION_BYTES = 120;
-  private static final int RANGE_BYTES = 90;
+  private static final int PARTITION_BYTES = 180;
+  private static final int RANGE_BYTES = 130;
 
-  record Lock(Worker worker, long deadlineMs, SendState send) {
+  /**
+   * @param claim what is stored of the lock; null if a restart ends it
+   */
+  record Lock(Worker worker, long deadlineMs, SendState send, @Nullable Claim claim) {
     Lock until(long atMs) {
-      return new Lock(worker, atMs, send);
+      return new Lock(worker, atMs, send, claim);
+    }
+
+    /** Keeps the claim, so that a renewal writes nothing. */
+    Lock renewedAs(Lock next) {
+      return claim == null ? next : new Lock(next.worker, next.deadlineMs, next.send, claim);
     }
   }
 
+  /** It lies within one stored range, and therefore within one page. */
   record LockedRange(long first, long end, Lock lock) {}
+
+  /** The locks of one partition; at least one. */
+  private static final class Held {
+    final NavigableMap<Long, LockedRange> byFirst = new TreeMap<>();
+    long count;
+  }
 
   private final ShareGroup group;
   private final Deadlines deadlines;
-
-  /** Each list is ascending and not empty. */
-  private final Map<PartitionId, List<LockedRange>> byPartition = new LinkedHashMap<>();
-
+  private final Map<PartitionId, Held> byPartition = new LinkedHashMap<>();
   private long bytes;
+
+  /** No lock ends before this time. Only {@link #expire} looks at all locks to raise it. */
+  private long earliestDeadlineMs = Long.MAX_VALUE;
 
   RecordLocks(ShareGroup group, Deadlines deadlines) {
     this.group = group;
     this.deadlines = deadlines;
   }
 
-  static long bytes(List<LockedRange> ranges) {
-    long bytes = ranges.isEmpty() ? 0 : PARTITION_BYTES;
+  private static long bytes(List<LockedRange> ranges) {
+    long bytes = 0;
     for (LockedRange range : ranges) {
       bytes += RANGE_BYTES + range.lock.worker.tokenBytes();
     }
@@ -51,21 +70,58 @@ final class RecordLocks extends Timed {
   }
 
   long bytes() {
-    return bytes;
+    return bytes + (long) PARTITION_BYTES * byPartition.size();
   }
 
-  List<LockedRange> of(PartitionId partition) {
-    return byPartition.getOrDefault(partition, List.of());
+  static long count(List<LockedRange> ranges) {
+    long count = 0;
+    for (LockedRange range : ranges) {
+      count += range.end - range.first;
+    }
+    return count;
   }
 
-  void put(PartitionId partition, List<LockedRange> ranges) {
-    bytes += bytes(ranges) - bytes(of(partition));
-    if (ranges.isEmpty()) {
+  /** The number of locked records. */
+  long count(PartitionId partition) {
+    Held held = byPartition.get(partition);
+    return held == null ? 0 : held.count;
+  }
+
+  /** The ranges that begin at the offsets from {@code first} to before {@code end}. */
+  List<LockedRange> within(PartitionId partition, long first, long end) {
+    Held held = byPartition.get(partition);
+    return held == null ? List.of() : List.copyOf(held.byFirst.subMap(first, end).values());
+  }
+
+  List<LockedRange> matching(PartitionId partition, Predicate<Lock> which) {
+    return ranges(partition).filter(range -> which.test(range.lock)).toList();
+  }
+
+  /** The change in memory use that {@link #replace} would cause, or a little more. */
+  long growth(PartitionId partition, long first, long end, List<LockedRange> ranges) {
+    boolean isFirst = !ranges.isEmpty() && !byPartition.containsKey(partition);
+    return bytes(ranges) - bytes(within(partition, first, end)) + (isFirst ? PARTITION_BYTES : 0);
+  }
+
+  /** Replaces the ranges {@link #within} these offsets. */
+  void replace(PartitionId partition, long first, long end, List<LockedRange> ranges) {
+    List<LockedRange> old = within(partition, first, end);
+    if (old.equals(ranges)) {
+      return;
+    }
+    Held held = byPartition.computeIfAbsent(partition, _ -> new Held());
+    held.byFirst.subMap(first, end).clear();
+    for (LockedRange range : ranges) {
+      held.byFirst.put(range.first, range);
+      earliestDeadlineMs = Math.min(earliestDeadlineMs, range.lock.deadlineMs);
+    }
+    held.count += count(ranges) - count(old);
+    bytes += bytes(ranges) - bytes(old);
+    if (held.byFirst.isEmpty()) {
       byPartition.remove(partition);
-    } else {
-      byPartition.put(partition, ranges);
     }
     if (byPartition.isEmpty()) {
+      earliestDeadlineMs = Long.MAX_VALUE;
       deadlines.forget(this);
     } else {
       deadlines.watch(this);
@@ -73,57 +129,61 @@ final class RecordLocks extends Timed {
   }
 
   void removeIf(Predicate<PartitionId> which) {
-    byPartition.keySet().stream().filter(which).toList().forEach(id -> put(id, List.of()));
+    partitions().stream().filter(which).forEach(id -> replace(id, 0, Long.MAX_VALUE, List.of()));
   }
 
-  /** The partitions that have a matching lock. */
-  List<PartitionId> partitionsWith(Predicate<Lock> which) {
-    return byPartition.keySet().stream()
-        .filter(id -> of(id).stream().map(LockedRange::lock).anyMatch(which))
-        .toList();
+  /** The partitions that have a lock. */
+  List<PartitionId> partitions() {
+    return List.copyOf(byPartition.keySet());
+  }
+
+  private Stream<LockedRange> ranges(PartitionId partition) {
+    Held held = byPartition.get(partition);
+    return held == null ? Stream.empty() : held.byFirst.values().stream();
+  }
+
+  private Stream<Lock> all() {
+    return byPartition.keySet().stream().flatMap(this::ranges).map(LockedRange::lock);
   }
 
   Stream<Worker> holders() {
-    return byPartition.values().stream().flatMap(List::stream).map(range -> range.lock.worker);
+    return all().map(Lock::worker);
   }
 
   Map<PartitionId, Long> counts() {
     Map<PartitionId, Long> counts = new HashMap<>();
-    byPartition.forEach((id, ranges) ->
-        counts.put(id, ranges.stream().mapToLong(one -> one.end - one.first).sum()));
+    byPartition.forEach((id, held) -> counts.put(id, held.count));
     return counts;
   }
 
   Map<String, Set<PartitionId>> partitionsByMember() {
     Map<String, Set<PartitionId>> partitions = new HashMap<>();
-    for (PartitionId id : byPartition.keySet()) {
-      for (LockedRange range : of(id)) {
+    byPartition.forEach((id, held) -> {
+      for (LockedRange range : held.byFirst.values()) {
         partitions.computeIfAbsent(range.lock.worker.member(), _ -> new LinkedHashSet<>()).add(id);
       }
-    }
+    });
     return partitions;
   }
 
   void extend(long byMs) {
-    replace(lock -> lock.until(lock.deadlineMs + byMs));
+    moveDeadlines(lock -> lock.deadlineMs + byMs);
   }
 
-  private void replace(UnaryOperator<Lock> change) {
-    byPartition.replaceAll((_, ranges) ->
-        ranges.stream()
-            .map(one -> new LockedRange(one.first, one.end, change.apply(one.lock)))
-            .toList());
+  private void moveDeadlines(ToLongFunction<Lock> deadline) {
+    for (Held held : byPartition.values()) {
+      held.byFirst.replaceAll((_, old) -> {
+        long atMs = deadline.applyAsLong(old.lock);
+        return atMs == old.lock.deadlineMs
+            ? old
+            : new LockedRange(old.first, old.end, old.lock.until(atMs));
+      });
+    }
   }
 
   @Override
   protected long wakeAtMs() {
-    long nextMs = Long.MAX_VALUE;
-    for (List<LockedRange> ranges : byPartition.values()) {
-      for (LockedRange range : ranges) {
-        nextMs = Math.min(nextMs, range.lock.deadlineMs);
-      }
-    }
-    return nextMs;
+    return earliestDeadlineMs;
   }
 
   @Override
@@ -131,11 +191,12 @@ final class RecordLocks extends Timed {
     // A lock's timeout counts from when the records were sent. If the broker delayed the response,
     // extend the lock, provided that its member is still in the group.
     int lockMs = context.table.config(group.name).shareLockMs();
-    replace(lock ->
+    moveDeadlines(lock ->
         lock.deadlineMs <= context.nowMs && group.member(lock.worker.member()) != null
-            ? lock.until(lock.send.lockStartMs(context.nowMs) + lockMs)
-            : lock);
+            ? lock.send.lockStartMs(context.nowMs) + lockMs
+            : lock.deadlineMs);
     new DeliveryRules(context, group).release(lock -> lock.deadlineMs <= context.nowMs);
+    earliestDeadlineMs = all().mapToLong(Lock::deadlineMs).min().orElse(Long.MAX_VALUE);
     deadlines.watch(this);
   }
 }

@@ -4,8 +4,8 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.Checks;
 import io.minikafka.group.EventContext;
 import io.minikafka.group.Footprint;
-import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.record.CommittedOffset;
+import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
 import java.util.List;
@@ -20,11 +20,8 @@ import java.util.Set;
  * no letter to mark; its position is removed instead.
  */
 final class RedriveRules {
-  /**
-   * Limits the ranges of marked letters too, because every change rewrites all of them, as it does
-   * in a partition that the group reads.
-   */
-  private static final int MAX_RANGES = DeliveryRules.MAX_WAITING_RANGES;
+  /** Limits the ranges of marked letters too, because every change rewrites all of them. */
+  private static final int MAX_RANGES = FairShare.MAX_WAITING_RANGES;
 
   private static final GroupResult MOVED =
       new GroupResult.Refused(
@@ -55,6 +52,7 @@ final class RedriveRules {
         .forEach((id, ranges) ->
             delivery.change(
                 id,
+                OffsetRange.spanning(ranges),
                 partition ->
                     ranges.forEach(range -> partition.reopen(range.first(), range.end()))));
     return new GroupResult.Done();
@@ -71,8 +69,11 @@ final class RedriveRules {
     var delivery = new DeliveryRules(context, group);
     request
         .records()
-        .forEach(
-            (id, ranges) -> delivery.change(id, partition -> reopenFailed(id, ranges, partition)));
+        .forEach((id, ranges) ->
+            delivery.change(
+                id,
+                OffsetRange.spanning(ranges),
+                partition -> reopenFailed(id, ranges, partition)));
     return new GroupResult.Done();
   }
 
@@ -87,7 +88,7 @@ final class RedriveRules {
   }
 
   private boolean hasOffsets(Set<PartitionId> partitions) {
-    return partitions.stream().allMatch(id -> group.offsets.get(id).isPresent());
+    return partitions.stream().allMatch(id -> group.offsets.head(id).isPresent());
   }
 
   /**
@@ -97,9 +98,10 @@ final class RedriveRules {
   private CommittedOffset marks(ShareRequest.Redrive request) {
     CommittedOffset before =
         group.offsets.redriven().getOrDefault(request.letters(), new CommittedOffset(0, 0, 0, ""));
-    var marks = new SharePartition(before, List.of(), GroupConfig.DEFAULT, context.wallMs);
-    request.done().forEach(marks::finish);
-    return new CommittedOffset(marks.startOffset(), 0, 0, "").withDeliveries(marks.deliveries());
+    return before.filledWith(
+        request.done().stream()
+            .map(done -> new DeliveredRange(done.first(), done.end(), DeliveredRange.FINISHED))
+            .toList());
   }
 
   private Optional<GroupResult.Refused> checkLimits(
@@ -119,7 +121,7 @@ final class RedriveRules {
       Map<PartitionId, List<OffsetRange>> reopened, long otherGrowth) {
     long growth = otherGrowth;
     for (var entry : reopened.entrySet()) {
-      if (group.offsets.get(entry.getKey()).orElseThrow().deliveries().size() >= MAX_RANGES) {
+      if (group.offsets.pages(entry.getKey()).rangeCount() >= MAX_RANGES) {
         return Checks.refuse(
             BrokerError.LIMIT_REACHED,
             "%s has too many unfinished records; repeat this when the workers have caught up"

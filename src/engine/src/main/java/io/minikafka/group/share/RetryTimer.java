@@ -17,12 +17,16 @@ final class RetryTimer extends Timed {
   }
 
   /**
-   * Sets the time of the partition's next retry. Every attempt to acquire from a partition with
-   * delayed records calls this again, so the timer needs no stored state to survive a restart.
+   * Notes a retry that is due in the partition at this time, unless that is {@link Long#MAX_VALUE}.
+   * Every attempt to acquire from a partition with delayed records calls this again, so the timer
+   * needs no stored state to survive a restart.
    */
-  void schedule(EventContext context, PartitionId partition, long inMs) {
-    dueAtMs.put(partition, context.nowMs + inMs);
-    nextMs = Math.min(nextMs, context.nowMs + inMs);
+  void schedule(EventContext context, PartitionId partition, long atMs) {
+    if (atMs == Long.MAX_VALUE) {
+      return;
+    }
+    dueAtMs.merge(partition, atMs, Math::min);
+    nextMs = Math.min(nextMs, atMs);
     context.table.deadlines.watch(this);
   }
 

@@ -76,6 +76,15 @@ final class ShareGroup extends Group {
     return members.get(id);
   }
 
+  /** A member that stands for the topic's HTTP workers; empty if there is none. */
+  String httpMember(String topic) {
+    return members().stream()
+        .filter(member -> member.isHttp() && member.topics().contains(topic))
+        .map(ShareMember::id)
+        .findFirst()
+        .orElse("");
+  }
+
   void save(EventContext context, ShareMember member) {
     context.write(recordOf(member));
   }
@@ -138,7 +147,9 @@ final class ShareGroup extends Group {
     members.keySet().forEach(id -> renew(id, context.nowMs));
     replayed.addAll(members.keySet());
     new StartOffsets(context, this).startAddedPartitions();
-    // The restart may have ended a record's last attempt. Fail that record now, so that it gets its
+    offsets.partitions().forEach(new DeliveryStore(context, this)::restoreLocks);
+    // The restart may have ended a Kafka worker's last attempt. Fail its record now, so that it
+    // gets its
     // dead letter even if no worker returns.
     if (!table.config(name).deadLetterTopic().isEmpty()) {
       new DeliveryRules(context, this).applyConfig();
@@ -177,7 +188,9 @@ final class ShareGroup extends Group {
   @Override
   protected void fence(EventContext context, Set<PartitionId> partitions, String reason) {
     context.begin(this);
-    locks.removeIf(partitions::contains);
+    var store = new DeliveryStore(context, this);
+    locks.removeIf(id -> offsets.head(id).isEmpty());
+    locks.partitions().stream().filter(partitions::contains).forEach(store::dropLocks);
     changed.addAll(partitions);
     if (isInUse()) {
       nextEpoch(context, reason);
@@ -237,7 +250,7 @@ final class ShareGroup extends Group {
 
   @Override
   protected Optional<String> lingeringMembers() {
-    return members().stream().anyMatch(member -> member.clientId().equals(ShareMember.HTTP_CLIENT))
+    return members().stream().anyMatch(ShareMember::isHttp)
         ? Optional.of(
             "HTTP workers leave %d s after their last request or lock"
                 .formatted(table.config(name).shareSessionMs() / 1000))

@@ -18,6 +18,10 @@ public record ShareMember(
     topics = List.copyOf(topics);
   }
 
+  boolean isHttp() {
+    return clientId.equals(HTTP_CLIENT);
+  }
+
   long heapBytes() {
     return Footprint.ofMember(topics)
         + 2L * (id.length() + rack.length() + clientId.length() + host.length());

@@ -1,11 +1,15 @@
 package io.minikafka.group.share;
 
-import static io.minikafka.group.record.DeliveredRange.FINISHED;
-
+import io.minikafka.group.PagedCommit.Window;
 import io.minikafka.group.config.GroupConfig;
-import io.minikafka.group.record.CommittedOffset;
 import io.minikafka.group.record.DeliveredRange;
 import io.minikafka.group.record.DeliveredRange.Failure;
+import io.minikafka.group.share.JobState.Failed;
+import io.minikafka.group.share.JobState.Finished;
+import io.minikafka.group.share.JobState.Queued;
+import io.minikafka.group.share.JobState.Retrying;
+import io.minikafka.group.share.JobState.Running;
+import io.minikafka.group.share.JobState.Waiting;
 import io.minikafka.group.share.RecordLocks.Lock;
 import io.minikafka.group.share.RecordLocks.LockedRange;
 import java.util.ArrayList;
@@ -14,10 +18,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The delivery state of one partition in a share group. Workers finish records in any order, so one
@@ -30,142 +34,81 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * Offsets  Deliveries  State
- * 102      1           available
- * 103-104  1           locked by A
+ * 102      1           waiting
+ * 103-104  1           running, locked by A
  * 105-109              finished
- * 110-     0           available
+ * 110-     0           waiting
  * }</pre>
  *
- * <p>A delivery is counted when the record is acquired. Locks are not stored, so ending a lock, by
- * a release or a crash, does not in itself need a write. A record that waits for a retry or for its
- * dead letter is not available, and does not count as in flight.
+ * <p>A delivery is counted when the record is acquired. A Kafka worker's lock is not stored, so
+ * ending it does not in itself need a write. A record that waits for a retry or for its dead letter
+ * does not count as in flight. {@link JobState} lists the states and their transitions.
  *
- * <p>An instance is a working copy. The caller stores the result or discards it, which makes each
- * change atomic.
+ * <p>An instance is a working copy of a few pages, and ignores all other offsets. The caller stores
+ * the result or discards it, which makes each change atomic.
  */
 final class SharePartition {
   /**
    * A fetch reads all its ranges in a partition with one read, which includes the offsets between
    * them. {@link #acquire} therefore stops once it has skipped more than this many.
    */
-  private static final int MAX_SKIPPED_OFFSETS = 1000;
+  static final int MAX_SKIPPED_OFFSETS = 1000;
 
-  /**
-   * Release times are rounded up to a multiple of the retry delay divided by this number, so that
-   * adjacent records get the same time and merge into one range.
-   */
-  private static final int DELAY_STEPS = 8;
+  /** Consecutive offsets in the same state. */
+  private record Run(long first, long end, JobState state) {}
 
-  private record State(int count, @Nullable Lock lock, Failure failure, long releasedAtMs) {
-    static final State NEW = new State(0, null);
-    static final State DONE = new State(FINISHED, null);
+  final Window window;
 
-    State(int count, @Nullable Lock lock) {
-      this(count, lock, Failure.NONE, 0);
-    }
-
-    /** Whether the record is available now, or will be after its retry delay. */
-    boolean isQueued() {
-      return lock == null && count != FINISHED && failure == Failure.NONE;
-    }
-
-    boolean isAvailable() {
-      return isQueued() && releasedAtMs == 0;
-    }
-
-    boolean isInFlight() {
-      return lock != null || (count > 0 && isAvailable());
-    }
-
-    State failed(Failure why) {
-      return new State(count, null, why, 0);
-    }
-
-    boolean isLockedBy(Worker worker) {
-      return lock != null && lock.worker().equals(worker);
-    }
-  }
-
-  private record Run(long first, long end, State state) {
-    DeliveredRange toRange() {
-      return new DeliveredRange(first, end, state.count, state.failure, state.releasedAtMs);
-    }
-  }
-
-  /**
-   * The states by offset. Each applies from its key up to the next key. The first key is the start
-   * offset.
-   */
-  private final NavigableMap<Long, State> states = new TreeMap<>();
+  /** The states by offset. Each applies from its key up to the next key, or the window's end. */
+  private final NavigableMap<Long, JobState> states = new TreeMap<>();
 
   private final List<DeliveredRange> acquired = new ArrayList<>();
   private final List<OffsetRange> exhausted = new ArrayList<>();
   private final List<DeliveredRange> dropped = new ArrayList<>();
   private final GroupConfig config;
+  private final RetryDelay delay;
   private final int deliveryLimit;
-  private final long wallMs;
 
-  SharePartition(CommittedOffset stored, List<LockedRange> locks, GroupConfig config, long wallMs) {
+  /** The partition's lock limit, less the locks outside the window. */
+  private final long maxLocks;
+
+  /**
+   * @param locks those in the window
+   * @param lockCount the number of locked records in the whole partition
+   */
+  SharePartition(
+      Window window, List<LockedRange> locks, long lockCount, GroupConfig config, long wallMs) {
+    this.window = window;
     this.config = config;
+    this.delay = new RetryDelay(config, wallMs);
     this.deliveryLimit = config.shareDeliveryLimit();
-    this.wallMs = wallMs;
-    states.put(stored.offset(), State.NEW);
-    for (DeliveredRange range : stored.deliveries()) {
-      states.put(
-          range.first(),
-          new State(
-              range.count(),
-              null,
-              range.failure(),
-              delayLeftMs(range) > 0 ? range.releasedAtMs() : 0));
-      states.put(range.end(), State.NEW);
+    this.maxLocks = config.shareMaxRecordLocks() - lockCount + RecordLocks.count(locks);
+    states.put(window.start, Waiting.NEW);
+    for (DeliveredRange range : window.ranges) {
+      states.put(range.first(), JobState.of(range, delay));
+      states.put(range.end(), Waiting.NEW);
     }
     for (LockedRange range : locks) {
       // A truncation of the log removes delivery counts. Drop the locks on those offsets too.
       update(
           range.first(),
           range.end(),
-          old -> old.count == 0 ? old : new State(old.count, range.lock()));
+          old -> old.attempts() == 0 ? old : new Running(old.attempts(), range.lock()));
     }
-  }
-
-  /** The remaining retry delay of the range, or 0 if it has none. */
-  long delayLeftMs(DeliveredRange range) {
-    if (!range.awaitsRetry()) {
-      return 0;
-    }
-    long delayMs = config.shareRetryDelayMs(range.count());
-    long elapsedMs = wallMs - range.releasedAtMs();
-    // A clock that was set far back must not hold the record until it has caught up.
-    return elapsedMs < -delayMs ? 0 : Math.max(0, delayMs - elapsedMs);
-  }
-
-  private State released(State old) {
-    long delayMs = config.shareRetryDelayMs(old.count);
-    long stepMs = Math.max(1, delayMs / DELAY_STEPS);
-    return new State(
-        old.count, null, Failure.NONE, delayMs == 0 ? 0 : (wallMs / stepMs + 1) * stepMs);
   }
 
   /** Applies all acknowledgements, or returns why this copy must be discarded. */
   Optional<String> acknowledge(List<Acknowledgement> acknowledgements, Lock renewed) {
     for (Acknowledgement one : acknowledgements) {
       // As in Kafka, offsets below the start are ignored: they are never delivered again.
-      for (Map.Entry<Long, State> entry : slice(one.first(), one.end()).entrySet()) {
-        State old = entry.getValue();
-        if (old.lock == null || !renewed.worker().mayAcknowledgeFor(old.lock.worker())) {
+      for (Map.Entry<Long, JobState> entry : slice(one.first(), one.end()).entrySet()) {
+        if (!(entry.getValue() instanceof Running running
+            && renewed.worker().mayAcknowledgeFor(running.lock().worker()))) {
           return Optional.of(
               "The member does not hold offset %d. Its lock may have expired."
                   .formatted(entry.getKey()));
         }
-        entry.setValue(
-            switch (one.action()) {
-              case FINISH -> State.DONE;
-              case REJECT -> old.failed(Failure.REJECTED);
-              case RELEASE -> released(old);
-              case RENEW -> new State(old.count, renewed);
-              case RETURN -> new State(old.count - 1, null);
-            });
+        entry.setValue(running.acknowledge(one.action(), renewed, delay));
       }
     }
     return Optional.empty();
@@ -173,19 +116,22 @@ final class SharePartition {
 
   /** The worker that has the offset locked, if any. */
   Optional<Worker> holder(long offset) {
-    return Optional.ofNullable(states.floorEntry(offset))
-        .map(entry -> entry.getValue().lock)
-        .map(Lock::worker);
+    return lockAt(offset).map(Lock::worker);
+  }
+
+  private Optional<Lock> lockAt(long offset) {
+    Map.Entry<Long, JobState> entry = states.floorEntry(offset);
+    return entry != null && entry.getValue() instanceof Running running
+        ? Optional.of(running.lock())
+        : Optional.empty();
   }
 
   /** Releases the matching locks. If the records were never sent, their delivery does not count. */
   void release(Predicate<Lock> which) {
-    states.replaceAll((_, old) -> {
-      if (old.lock == null || !which.test(old.lock)) {
-        return old;
-      }
-      return old.lock.send().isSent() ? released(old) : new State(old.count - 1, null);
-    });
+    states.replaceAll((_, old) ->
+        old instanceof Running running && which.test(running.lock())
+            ? running.loseLock(delay)
+            : old);
   }
 
   /** Unlocks the worker's records that the response left out. Their delivery does not count. */
@@ -193,7 +139,8 @@ final class SharePartition {
     update(
         range.first(),
         range.end(),
-        old -> old.isLockedBy(worker) ? new State(old.count - 1, null) : old);
+        old ->
+            old instanceof Running running && old.isLockedBy(worker) ? running.undoAttempt() : old);
   }
 
   /** Finishes offsets that have no record, except those that another worker will acknowledge. */
@@ -201,7 +148,7 @@ final class SharePartition {
     update(
         range.first(),
         range.end(),
-        old -> old.isQueued() || old.isLockedBy(worker) ? State.DONE : old);
+        old -> old instanceof Queued || old.isLockedBy(worker) ? Finished.STATE : old);
   }
 
   /**
@@ -209,7 +156,7 @@ final class SharePartition {
    * accept.
    */
   void failBelow(long logStart) {
-    update(0, logStart, old -> old.isQueued() ? old.failed(Failure.DELETED) : old);
+    update(0, logStart, old -> old instanceof Queued ? old.fail(Failure.DELETED) : old);
   }
 
   /**
@@ -218,37 +165,54 @@ final class SharePartition {
    */
   void applyFailures() {
     for (Run run : runs()) {
-      boolean isExhausted = run.state.isQueued() && run.state.count >= deliveryLimit;
-      State state = isExhausted ? run.state.failed(Failure.EXHAUSTED) : run.state;
+      boolean isExhausted = run.state instanceof Queued && run.state.attempts() >= deliveryLimit;
+      JobState state = isExhausted ? run.state.fail(Failure.EXHAUSTED) : run.state;
       if (isExhausted) {
         exhausted.add(new OffsetRange(run.first, run.end));
         update(run.first, run.end, _ -> state);
       }
       // Records that were deleted before their first delivery get no dead letter. Such a backlog
       // can have millions of offsets, and nothing is left to copy.
-      if (state.failure != Failure.NONE
-          && (state.count == 0 || config.deadLetterTopic().isEmpty())) {
-        dropped.add(new Run(run.first, run.end, state).toRange());
-        finish(new OffsetRange(run.first, run.end));
+      if (state instanceof Failed
+          && (state.attempts() == 0 || config.deadLetterTopic().isEmpty())) {
+        dropped.add(state.toRange(run.first, run.end));
+        update(run.first, run.end, _ -> Finished.STATE);
       }
     }
   }
 
-  void finish(OffsetRange range) {
-    update(range.first(), range.end(), _ -> State.DONE);
-  }
-
   /** Finishes records whose dead letters are durable, unless a reset has queued them again. */
   void finishFailed(OffsetRange range) {
-    update(range.first(), range.end(), old -> old.failure == Failure.NONE ? old : State.DONE);
+    update(range.first(), range.end(), old -> old instanceof Failed ? Finished.STATE : old);
   }
 
   /** Gives the finished records all their attempts again. Any other record is left as it is. */
   void reopen(long first, long end) {
-    if (first < states.firstKey()) {
-      states.put(first, State.DONE);
+    if (first < states.firstKey() && first >= window.first) {
+      states.put(first, Finished.STATE);
     }
-    update(first, end, old -> old.count == FINISHED ? State.NEW : old);
+    update(first, end, old -> old instanceof Finished ? Waiting.NEW : old);
+  }
+
+  /** The lowest offset that is available. See {@link #acquire} for {@code takesNew}. */
+  OptionalLong firstAvailable(boolean takesNew) {
+    for (Run run : runs()) {
+      if (run.state instanceof Waiting(int attempts) && (takesNew || attempts > 0)) {
+        return OptionalLong.of(run.first);
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  /** The time until the first retry delay ends; empty if no record is retrying. */
+  OptionalLong nextRetryInMs() {
+    long inMs = Long.MAX_VALUE;
+    for (JobState state : states.values()) {
+      if (state instanceof Retrying(int attempts, long releasedAtMs)) {
+        inMs = Math.min(inMs, delay.leftMs(attempts, releasedAtMs));
+      }
+    }
+    return inMs == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(inMs);
   }
 
   /**
@@ -259,27 +223,28 @@ final class SharePartition {
    */
   List<DeliveredRange> acquire(Lock lock, long logEnd, int maxRecords, boolean takesNew) {
     List<DeliveredRange> locked = new ArrayList<>();
-    int maxLocks = config.shareMaxRecordLocks();
     // The lock limit also applies to retries, because more of them than it allows can become due
     // together.
-    long wanted = Math.clamp(maxLocks - count(state -> state.lock != null), 0, maxRecords);
-    long free = takesNew ? maxLocks - count(State::isInFlight) : 0;
+    long wanted = Math.clamp(maxLocks - count(Running.class::isInstance), 0, maxRecords);
+    long free = takesNew ? maxLocks - countInFlight() : 0;
     long skipped = 0;
     for (Run run : runs()) {
       if (wanted == 0 || run.first >= logEnd || skipped > MAX_SKIPPED_OFFSETS) {
         break;
       }
-      int count = run.state.count;
+      int count = run.state.attempts();
       long length = Math.min(run.end, logEnd) - run.first;
-      if (!run.state.isAvailable() || (count == 0 && free <= 0)) {
+      if (!(run.state instanceof Waiting waiting) || (count == 0 && free <= 0)) {
         skipped += locked.isEmpty() ? 0 : length;
       } else if (isSuspect(count)) {
         return locked.isEmpty()
-            ? List.of(lock(run, Math.min(wanted, suspectLength(count, length)), lock))
+            ? List.of(
+                start(
+                    run.first, Math.min(wanted, suspectLength(count, length)), waiting.take(lock)))
             : locked;
       } else {
         long taken = Math.min(length, count == 0 ? Math.min(wanted, free) : wanted);
-        locked.add(lock(run, taken, lock));
+        locked.add(start(run.first, taken, waiting.take(lock)));
         wanted -= taken;
         free -= count == 0 ? taken : 0;
       }
@@ -294,16 +259,16 @@ final class SharePartition {
    * @return the newly locked offsets, if any
    */
   Optional<OffsetRange> extendLock(OffsetRange range, Worker worker) {
-    Map.Entry<Long, State> before = states.lowerEntry(range.first());
-    Lock lock = before == null ? null : before.getValue().lock;
+    Lock lock = lockAt(range.first() - 1).orElse(null);
     if (lock == null || !lock.worker().equals(worker)) {
       return Optional.empty();
     }
-    long free = config.shareMaxRecordLocks() - count(State::isInFlight);
+    long free = maxLocks - countInFlight();
     for (Run run : runs()) {
-      if (run.first == range.first() && run.state.equals(State.NEW) && free > 0) {
+      if (run.first == range.first() && run.state.equals(Waiting.NEW) && free > 0) {
         long length = Math.min(free, Math.min(run.end, range.end()) - run.first);
-        return Optional.of(new OffsetRange(run.first, lock(run, length, lock).end()));
+        long end = start(run.first, length, Waiting.NEW.take(lock)).end();
+        return Optional.of(new OffsetRange(run.first, end));
       }
     }
     return Optional.empty();
@@ -331,14 +296,20 @@ final class SharePartition {
         : Math.max(1, length >> (count - firstSuspectCount() + 1));
   }
 
-  private DeliveredRange lock(Run run, long length, Lock lock) {
-    var range = new DeliveredRange(run.first, run.first + length, run.state.count + 1);
-    update(range.first(), range.end(), _ -> new State(range.count(), lock));
+  private DeliveredRange start(long first, long length, Running running) {
+    var range = new DeliveredRange(first, first + length, running.attempts());
+    update(range.first(), range.end(), _ -> running);
     acquired.add(range);
     return range;
   }
 
-  private long count(Predicate<State> which) {
+  /** Earlier pages have no retry that is due, because those are acquired first. */
+  private long countInFlight() {
+    return count(
+        state -> state instanceof Running || (state instanceof Waiting && state.attempts() > 0));
+  }
+
+  private long count(Predicate<JobState> which) {
     long count = 0;
     for (Run run : runs()) {
       count += which.test(run.state) ? run.end - run.first : 0;
@@ -346,39 +317,30 @@ final class SharePartition {
     return count;
   }
 
-  /** The first offset that is not finished. */
-  long startOffset() {
-    Run first = runs().getFirst();
-    return first.state.count == FINISHED ? first.end : first.first;
+  /** The window's start, unless {@link #reopen} has lowered it. */
+  long start() {
+    return states.firstKey();
   }
 
-  /** The ranges from {@link #startOffset} on. */
+  /** The ranges to store from {@link #start} on. */
   List<DeliveredRange> deliveries() {
     List<DeliveredRange> ranges = new ArrayList<>();
-    long start = startOffset();
     for (Run run : runs()) {
-      int count = run.state.count;
-      if (count == 0 || run.first < start) {
-        continue;
+      if (run.state.attempts() > 0) {
+        ranges.add(run.state.toRange(run.first, run.end));
       }
-      DeliveredRange range = run.toRange();
-      boolean continues =
-          !ranges.isEmpty()
-              && ranges.getLast().equals(range.withOffsets(ranges.getLast().first(), run.first));
-      ranges.add(continues ? range.withOffsets(ranges.removeLast().first(), run.end) : range);
     }
-    return List.copyOf(ranges);
+    return DeliveredRange.merged(ranges);
   }
 
   List<LockedRange> locks() {
     List<LockedRange> ranges = new ArrayList<>();
     for (Run run : runs()) {
-      Lock lock = run.state.lock;
-      if (lock != null) {
-        ranges.add(new LockedRange(run.first, run.end, lock));
+      if (run.state instanceof Running running) {
+        ranges.add(new LockedRange(run.first, run.end, running.lock()));
       }
     }
-    return List.copyOf(ranges);
+    return ranges;
   }
 
   /** The offsets that were locked in this working copy. */
@@ -395,40 +357,39 @@ final class SharePartition {
     return exhausted;
   }
 
-  /**
-   * The longest ranges of offsets with equal states, in order. The last range was never delivered,
-   * and has no end.
-   */
+  /** The longest runs, in order. */
   private List<Run> runs() {
     List<Run> runs = new ArrayList<>();
     long first = states.firstKey();
-    State state = Objects.requireNonNull(states.get(first));
-    for (Map.Entry<Long, State> next : states.entrySet()) {
+    JobState state = Objects.requireNonNull(states.get(first));
+    for (Map.Entry<Long, JobState> next : states.entrySet()) {
       if (!next.getValue().equals(state)) {
         runs.add(new Run(first, next.getKey(), state));
         first = next.getKey();
         state = next.getValue();
       }
     }
-    runs.add(new Run(first, Long.MAX_VALUE, state));
+    if (first < window.end) {
+      runs.add(new Run(first, window.end, state));
+    }
     return runs;
   }
 
-  private void update(long first, long end, UnaryOperator<State> change) {
+  private void update(long first, long end, UnaryOperator<JobState> change) {
     slice(first, end).replaceAll((_, old) -> change.apply(old));
   }
 
-  /**
-   * A live view of the states of exactly these offsets. It omits the offsets below the first key.
-   */
-  private Map<Long, State> slice(long first, long end) {
-    split(first);
-    split(end);
-    return states.subMap(first, end);
+  /** A live view of the states of exactly these offsets, as far as this copy has them. */
+  private Map<Long, JobState> slice(long first, long end) {
+    long from = Math.min(first, window.end);
+    long to = Math.min(end, window.end);
+    split(from);
+    split(to);
+    return states.subMap(from, to);
   }
 
   private void split(long offset) {
-    Map.Entry<Long, State> containing = states.floorEntry(offset);
+    Map.Entry<Long, JobState> containing = states.floorEntry(offset);
     if (containing != null) {
       states.put(offset, containing.getValue());
     }

@@ -37,13 +37,13 @@ public enum ShareProtocol implements GroupProtocol {
 
   /** A partition in which records wait for their dead letters. Immutable. */
   public record Failures(
-      String group, GroupConfig config, PartitionId partition, CommittedOffset state) {
+      String group, GroupConfig config, PartitionId partition, List<DeliveredRange> due) {
     public Stream<DeliveredRange> ranges() {
-      return state.deliveries().stream().filter(DeliveredRange::awaitsDeadLetter);
+      return due.stream();
     }
 
     public long count() {
-      return state.count(DeliveredRange::awaitsDeadLetter);
+      return ranges().mapToLong(DeliveredRange::length).sum();
     }
   }
 
@@ -53,13 +53,13 @@ public enum ShareProtocol implements GroupProtocol {
         .findAll(ShareGroup.class)
         .filter(group -> !groups.config(group.name).deadLetterTopic().isEmpty())
         .flatMap(group ->
-            group.offsets.fetchAll().stream()
-                .map(one ->
+            group.offsets.partitions().stream()
+                .map(id ->
                     new Failures(
                         group.name,
                         groups.config(group.name),
-                        one.partition(),
-                        one.commit().orElseThrow())))
+                        id,
+                        group.offsets.pages(id).awaitingDeadLetters())))
         .filter(failures -> failures.count() > 0)
         .toList();
   }

@@ -6,6 +6,7 @@ import io.minikafka.group.GroupEvent.Effect;
 import io.minikafka.group.KafkaRequest;
 import io.minikafka.group.result.GroupResult;
 import io.minikafka.result.BrokerError;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +62,7 @@ public sealed interface ShareRequest extends KafkaRequest {
     public static final GroupResult.Refused STALE =
         new GroupResult.Refused(
             BrokerError.NOT_OWNER,
-            "The receipt's lock has ended: it was settled, it expired, or the broker restarted");
+            "The receipt's lock has ended: it was settled, it expired, or the group was reset");
   }
 
   /**
@@ -96,7 +97,15 @@ public sealed interface ShareRequest extends KafkaRequest {
    *     worker wants them too
    */
   record Adjustment(
-      List<OffsetRange> absent, List<OffsetRange> unsent, Optional<OffsetRange> restOfBatch) {}
+      List<OffsetRange> absent, List<OffsetRange> unsent, Optional<OffsetRange> restOfBatch) {
+    /** The offsets that it concerns, including the one before the rest of the batch. */
+    OffsetRange offsets() {
+      List<OffsetRange> all = new ArrayList<>(absent);
+      all.addAll(unsent);
+      restOfBatch.ifPresent(rest -> all.add(new OffsetRange(rest.first() - 1, rest.end())));
+      return OffsetRange.spanning(all);
+    }
+  }
 
   /** Reports that the dead letters of these records are durable. */
   record DeadLettersWritten(PartitionId partition, List<OffsetRange> ranges)

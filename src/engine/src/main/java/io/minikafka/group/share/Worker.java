@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A Kafka client's worker is a member on one connection, and its locks end when that connection
  * closes. HTTP workers have no lasting connection, and share a member. Each of their fetches is
  * therefore a worker of its own, which a random token identifies. The token exists only in that
- * fetch's lock, so it is void once the lock has ended for any reason.
+ * fetch's lock and its stored claim, so it is void once the lock has ended for any reason.
  */
 public record Worker(String member, long connection, @Nullable UUID token) {
-  /** The heap of a worker, its token and its lock, which no other locked range shares. */
-  private static final int TOKEN_BYTES = 160;
+  /**
+   * The heap of a worker, its token, its lock and its claim, which no other locked range shares.
+   */
+  private static final int TOKEN_BYTES = 190;
 
   public Worker(String member, long connection) {
     this(member, connection, null);

@@ -474,14 +474,16 @@ class WorkerTest {
   }
 
   @Test
-  void restartEndsLocksButKeepsAcknowledgements() {
+  void restartKeepsLocksAndAcknowledgements() {
     send("accepted");
     send("locked");
     assertEquals(204, worker.settle(worker.take(), "accept"));
     HttpResponse<String> locked = worker.take();
     broker.restart();
+    assertEquals(List.of(), worker.drain());
+    assertEquals(204, worker.settle(locked, "return"));
     assertEquals(410, worker.settle(locked, "accept"));
-    assertEquals(List.of("locked#2"), worker.drain());
+    assertEquals(List.of("locked#1"), worker.drain());
   }
 
   @Test

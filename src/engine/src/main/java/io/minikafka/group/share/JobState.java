@@ -1,0 +1,120 @@
+package io.minikafka.group.share;
+
+import io.minikafka.group.record.DeliveredRange;
+import io.minikafka.group.record.DeliveredRange.Failure;
+import io.minikafka.group.share.Acknowledgement.Action;
+import io.minikafka.group.share.RecordLocks.Lock;
+
+/**
+ * The state of a job, which is one record in one share group, and all its transitions. Immutable.
+ *
+ * <pre>{@code
+ * From               When                                    To
+ * Waiting            a worker takes it                       Running, with one more attempt
+ * Running            it is accepted                          Finished
+ *                    it is rejected                          Failed
+ *                    it is released, or its lock ends        Retrying; Waiting without a delay
+ *                    it is returned, or was never sent       Waiting, with the attempt undone
+ *                    its lock is renewed                     Running
+ * Retrying           its delay ends                          Waiting
+ * Waiting, Retrying  no attempt is left, or it is deleted    Failed
+ *                    its offset has no record                Finished
+ * Failed             its dead letter is durable, or not due  Finished
+ * Finished           an operator redrives it                 Waiting, with all its attempts
+ * }</pre>
+ */
+sealed interface JobState {
+  /** The number of deliveries so far, or {@link DeliveredRange#FINISHED}. */
+  int attempts();
+
+  /** A worker will get the job, now or after its retry delay. */
+  sealed interface Queued extends JobState {}
+
+  /** The job is available. Without an attempt, it needs no stored range. */
+  record Waiting(int attempts) implements Queued {
+    static final Waiting NEW = new Waiting(0);
+
+    Running take(Lock lock) {
+      return new Running(attempts + 1, lock);
+    }
+  }
+
+  record Running(int attempts, Lock lock) implements JobState {
+    /** Only a renewal uses {@code renewed}. */
+    JobState acknowledge(Action action, Lock renewed, RetryDelay delay) {
+      return switch (action) {
+        case FINISH -> Finished.STATE;
+        case REJECT -> fail(Failure.REJECTED);
+        case RELEASE -> release(delay);
+        case RETURN -> undoAttempt();
+        case RENEW -> new Running(attempts, lock.renewedAs(renewed));
+      };
+    }
+
+    /** The lock has timed out, or its connection has closed. */
+    JobState loseLock(RetryDelay delay) {
+      return lock.send().isSent() ? release(delay) : undoAttempt();
+    }
+
+    Waiting undoAttempt() {
+      return new Waiting(attempts - 1);
+    }
+
+    private Queued release(RetryDelay delay) {
+      return queued(attempts, delay.releaseTime(attempts), delay);
+    }
+  }
+
+  /** The job's retry delay began at this wall clock time, and has not ended. */
+  record Retrying(int attempts, long releasedAtMs) implements Queued {}
+
+  /** The job waits for its dead letter. */
+  record Failed(int attempts, Failure reason) implements JobState {}
+
+  /** The job is not delivered again: accepted, dropped, in the dead-letter topic, or absent. */
+  record Finished() implements JobState {
+    static final Finished STATE = new Finished();
+
+    @Override
+    public int attempts() {
+      return DeliveredRange.FINISHED;
+    }
+  }
+
+  default Failed fail(Failure reason) {
+    return new Failed(attempts(), reason);
+  }
+
+  default boolean isLockedBy(Worker worker) {
+    return this instanceof Running running && running.lock.worker().equals(worker);
+  }
+
+  /** The state of a stored range that has no lock. */
+  static JobState of(DeliveredRange range, RetryDelay delay) {
+    if (range.count() == DeliveredRange.FINISHED) {
+      return Finished.STATE;
+    }
+    return range.awaitsDeadLetter()
+        ? new Failed(range.count(), range.failure())
+        : queued(range.count(), range.releasedAtMs(), delay);
+  }
+
+  private static Queued queued(int attempts, long releasedAtMs, RetryDelay delay) {
+    return delay.leftMs(attempts, releasedAtMs) > 0
+        ? new Retrying(attempts, releasedAtMs)
+        : new Waiting(attempts);
+  }
+
+  /** The stored form. A lock without a claim is not part of it. */
+  default DeliveredRange toRange(long first, long end) {
+    return switch (this) {
+      case Waiting _, Finished _ -> new DeliveredRange(first, end, attempts());
+      case Running(int attempts, Lock lock) ->
+          new DeliveredRange(first, end, attempts, Failure.NONE, 0, lock.claim());
+      case Retrying(int attempts, long releasedAtMs) ->
+          new DeliveredRange(first, end, attempts, Failure.NONE, releasedAtMs);
+      case Failed(int attempts, Failure reason) ->
+          new DeliveredRange(first, end, attempts, reason, 0);
+    };
+  }
+}
