@@ -3,13 +3,26 @@
 # A failed install is only a warning: the tests that need the program are skipped.
 tools=${MINIKAFKA_TOOLS:-${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/minikafka-tools}
 
-install_debian() {
+apt_get() {
   local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq)
-  [ "$(dpkg-query -W -f '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" != installed ] || return 0
   [ "$(id -u)" -eq 0 ] || apt=(sudo -n "${apt[@]}")
-  "${apt[@]}" update
-  "${apt[@]}" install --no-install-recommends "$@"
+  "${apt[@]}" "$@"
 }
+
+install_debian() {
+  [ "$(dpkg-query -W -f '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" != installed ] || return 0
+  apt_get update
+  apt_get install --no-install-recommends "$@"
+}
+
+# Runs none of a package's scripts, and does not install its dependencies.
+install_unpacked() (
+  [ "$(cat "$tools/unpacked/packages" 2>/dev/null)" != "$*" ] || return 0
+  mkdir -p "$tools/unpacked" && cd "$tools/unpacked" || return
+  apt-get -qq download "$@" || { apt_get update && apt-get -qq download "$@"; } || return
+  for package in ./*.deb; do dpkg-deb -x "$package" . && rm "$package" || return; done
+  echo "$*" >packages
+)
 
 install_conda() {
   [ "$(cat "$tools/conda/packages" 2>/dev/null)" != "$*" ] || return 0
@@ -20,11 +33,11 @@ install_npm() {
   npm install --prefix "$tools/npm" --no-audit --no-fund --loglevel=error "$@"
 }
 
-for registry in debian conda npm; do
+for registry in debian unpacked conda npm; do
   packages=$(awk -v registry="$registry" '$1 == registry { printf "%s ", $2 }' .ci/tools.txt)
   # shellcheck disable=SC2086 # one word per package
   [ -z "$packages" ] || "install_$registry" $packages \
     || echo "WARNING: cannot install ${packages}from $registry; tests that need them may be skipped" >&2
 done
-export PATH="$PATH:$tools/conda/bin:$tools/npm/node_modules/.bin"
+export PATH="$PATH:$tools/unpacked/usr/sbin:$tools/conda/bin:$tools/npm/node_modules/.bin"
 export NODE_PATH="$tools/npm/node_modules${NODE_PATH:+:$NODE_PATH}"
