@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.minikafka.broker.records.scan.RawRecord;
 import io.minikafka.record.Header;
+import io.minikafka.result.Echo;
 import io.vertx.core.MultiMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +35,31 @@ final class JobHeaders {
   /** For the encoded key and headers together. Node refuses a response with 17 KB of headers. */
   static final int MAX_BYTES = 8 << 10;
 
-  /** What a worker needs to read a webhook and to verify its signature. */
-  private static final List<String> KEPT =
-      List.of("content-type", "traceparent", "x-hub-signature-256", "stripe-signature");
+  /**
+   * What a worker needs to read a webhook and to verify it. Other headers are dropped, because
+   * gateways add their logins and the client's address.
+   */
+  private static final Pattern KEPT =
+      Pattern.compile(
+          "^(content-type|content-encoding|traceparent)$"
+              + "|^(ce|svix|paddle|(x-)?shopify|x-(github|gitlab|slack|twilio))-"
+              + "|signature|hmac|timestamp|event|webhook");
 
-  private static final List<String> KEPT_PREFIXES = List.of("webhook-", "x-github-");
+  /**
+   * The exceptions to {@link #KEPT}: names that suggest a credential, the signatures of gateways
+   * (oauth2-proxy's begins with gap), and the broker's own. Not every key is a credential:
+   * x-event-key is an event's type.
+   */
+  private static final Pattern NOT_KEPT =
+      Pattern.compile(
+          "token|secret|passw|credential|cookie|jwt|auth(oriz|entic|\\b)"
+              + "|(api|access|auth|hmac|private|signing|subscription|webhook)[-_]?key(?![-_]?id)"
+              + "|proxy|^gap-|^minikafka-");
+
+  private static final Pattern LOGIN = Pattern.compile("(?i)(basic|bearer) \\S+");
+
+  /** An HTTP token without the asterisk, which would look like a wildcard. */
+  private static final Pattern NAME = Pattern.compile("[\\w!#$%&'+.^`|~-]+");
 
   /** Credentials. A standby's signature of the client's identity is one too. */
   private static final List<String> NEVER_KEPT =
@@ -52,6 +74,11 @@ final class JobHeaders {
    */
   static List<Header> ofRequest(MultiMap http, List<String> alsoKept) {
     for (String name : alsoKept) {
+      if (!NAME.matcher(name).matches()) {
+        throw JobError.badRequest(
+            "'header' takes one header's name, not '%s'; repeat the parameter for each header"
+                .formatted(Echo.of(name)));
+      }
       if (NEVER_KEPT.contains(name.toLowerCase(Locale.ROOT))) {
         throw JobError.badRequest(
             "The header '%s' is a credential, which is never stored".formatted(name));
@@ -61,17 +88,17 @@ final class JobHeaders {
     http.getAll(HEADERS).forEach(form -> headers.addAll(FormEncoding.decodePairs(form)));
     for (Map.Entry<String, String> header : http) {
       String name = header.getKey().toLowerCase(Locale.ROOT);
-      if (isKept(name, alsoKept)) {
+      if (isKept(name, header.getValue()) || alsoKept.stream().anyMatch(name::equalsIgnoreCase)) {
         headers.add(Header.of(name, header.getValue().getBytes(ISO_8859_1)));
       }
     }
     return headers;
   }
 
-  private static boolean isKept(String name, List<String> alsoKept) {
-    return KEPT.contains(name)
-        || KEPT_PREFIXES.stream().anyMatch(name::startsWith)
-        || alsoKept.stream().anyMatch(name::equalsIgnoreCase);
+  private static boolean isKept(String name, String value) {
+    return KEPT.matcher(name).find()
+        && !NOT_KEPT.matcher(name).find()
+        && !LOGIN.matcher(value).matches();
   }
 
   /** Returns the response headers that describe a record: all but those of its delivery. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends records to a broker without security. */
@@ -231,6 +233,69 @@ class SendTest {
         "content-type=application%2Fjson&stripe-signature=t%3D1%2Cv1%3D2&traceparent=00&webhook-id=w"
             + "&x-github-event=push&x-hub-signature-256=s&x-shop=mine",
         described("mails", server.post(MAILS + named, "{}", headers)).get(JobHeaders.HEADERS));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Content-Encoding",
+        "Ce-Type",
+        "Ce-Partitionkey",
+        "Ce-Authtype",
+        "X-Shopify-Topic",
+        "Svix-Id",
+        "Paddle-Signature",
+        "X-Slack-Retry-Num",
+        "X-Twilio-Signature",
+        "X-Gitlab-Instance",
+        "Linear-Signature",
+        "X-Content-Hmac",
+        "X-Zm-Request-Timestamp",
+        "X-Event-Key",
+        "X-Webhook-Key-Id",
+        "X-Github-Author"
+      })
+  void keepsWhatASenderSaysOfItsEvent(String name) {
+    assertEquals(
+        name.toLowerCase(Locale.ROOT) + "=v",
+        described("mails", server.post(MAILS, "{}", name, "v")).get(JobHeaders.HEADERS));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "X-Gitlab-Token, v",
+    "X-GitHub-Token, v",
+    "Webhook-Secret, v",
+    "Webhook-Authorization, v",
+    "X-Webhook-Auth, v",
+    "X-Webhook-Key, v",
+    "X-Webhook-Password, v",
+    "X-Event-Api-Key, v",
+    "X-Event-ApiKey, v",
+    "X-Shopify-Access-Token, v",
+    "X-Vercel-Proxy-Signature, v",
+    "Gap-Signature, v",
+    "X-Webhook-Login, Bearer v",
+    "X-Amzn-Oidc-Data, v",
+    "Cf-Access-Jwt-Assertion, v",
+    "X-Forwarded-For, 192.0.2.1",
+    "Minikafka-Timestamp, 1",
+    "Accept-Encoding, gzip",
+    "Sec-Fetch-Mode, cors",
+    "User-Agent, curl"
+  })
+  void keepsACredentialOrAnotherHeaderOnlyIfItIsNamed(String name, String value) {
+    assertFalse(
+        described("mails", server.post(MAILS, "{}", name, value)).contains(JobHeaders.HEADERS));
+    assertTrue(
+        described("mails", server.post(MAILS + "?header=" + name, "{}", name, value))
+            .contains(JobHeaders.HEADERS));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a,b", "ce-*", "", "a+b", "a:", "%C3%A9"})
+  void refusesToKeepWhatIsNotOneHeadersName(String name) {
+    assertError(400, "one header's name", server.post(MAILS + "?header=" + name, "{}"));
   }
 
   @Test
