@@ -2,8 +2,10 @@ package io.minikafka.frontend.http;
 
 import io.minikafka.net.http.OpenCalls;
 import io.quarkus.vertx.http.runtime.filters.Filters;
+import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -11,7 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Tells {@link OpenCalls} the size and the end of each request, on any route. Runs on event loops.
+ * Admits the requests of all routes, and tells {@link OpenCalls} the size and the end of each. Runs
+ * on event loops.
  */
 @ApplicationScoped
 public class CallAdmission {
@@ -49,7 +52,25 @@ public class CallAdmission {
     if (OpenCalls.of(request)
         .map(calls -> calls.admit(routing.response().streamId(), bytes))
         .orElse(true)) {
+      checkBodyHeaders(routing);
+    }
+  }
+
+  /** The HTTP server applies neither rule, and a standby does not forward these headers. */
+  private static void checkBodyHeaders(RoutingContext routing) {
+    MultiMap headers = routing.request().headers();
+    if (routing.request().version() == HttpVersion.HTTP_1_0) {
+      // Such a client would take "100 Continue" for the response.
+      headers.remove(HttpHeaders.EXPECT);
+    }
+    if (headers.getAll(HttpHeaders.TRANSFER_ENCODING).stream()
+        .allMatch("chunked"::equalsIgnoreCase)) {
       routing.next();
+    } else {
+      // The body would be stored still encoded, with nothing to say so.
+      routing.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+      JobPaths.refuse(
+          routing, 400, "Transfer-Encoding must be chunked; name a compression in Content-Encoding");
     }
   }
 

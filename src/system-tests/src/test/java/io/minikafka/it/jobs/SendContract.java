@@ -71,6 +71,34 @@ abstract class SendContract {
   }
 
   @Test
+  void http10IsNotToldToContinue() throws IOException {
+    String rest = " HTTP/1.0\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n{";
+    for (String path : List.of(PATH, "/subjects/s/versions")) {
+      try (Socket socket = open("POST " + path + rest)) {
+        String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+        assertTrue(response.startsWith(path.equals(PATH) ? "HTTP/1.0 200" : "HTTP/1.0 4"), response);
+      }
+    }
+  }
+
+  @Test
+  void onlyTheTransferCodingChunkedIsAccepted() throws IOException {
+    String request =
+        "POST %s HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: %s\r\n\r\n1\r\nj\r\n0\r\n\r\n";
+    for (String coding : List.of("gzip, chunked", "gzip\r\nTransfer-Encoding: chunked")) {
+      try (Socket socket = open(request.formatted(PATH, coding))) {
+        assertResponse(socket, 400, "{\"message\":\"Transfer-Encoding must be chunked");
+      }
+    }
+    try (Socket socket = open(request.formatted(PATH, "gzip"))) {
+      assertResponse(socket, 400, "\r\n\r\n");
+    }
+    try (Socket socket = open(request.formatted(PATH, "Chunked"))) {
+      assertResponse(socket, 200, "offset");
+    }
+  }
+
+  @Test
   void aReboundHostNameIsRefused() throws IOException {
     try (Socket socket = open(PATH, "rebound.example.com", 0)) {
       assertResponse(socket, 403, "{\"message\":");
@@ -101,12 +129,15 @@ abstract class SendContract {
 
   /** Sends the headers of a POST. */
   Socket open(String path, String host, int bodyBytes) throws IOException {
+    return open(
+        "POST %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\n\r\n"
+            .formatted(path, host, bodyBytes));
+  }
+
+  Socket open(String text) throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), httpPort());
     socket.setSoTimeout(60_000);
-    String head =
-        "POST %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\n\r\n"
-            .formatted(path, host, bodyBytes);
-    socket.getOutputStream().write(head.getBytes(UTF_8));
+    socket.getOutputStream().write(text.getBytes(UTF_8));
     return socket;
   }
 
