@@ -3,8 +3,8 @@ info:
   title: minikafka jobs
   version: "1"
   description: >-
-    Sends records and works off jobs. Every error has a JSON body with a message.
-    A request with an Origin header is refused.
+    Sends records and works off jobs. An error has a JSON body with a message, unless the HTTP server
+    cannot parse the request: that gives 414, 431 or 400 without a body. A request with an Origin header is refused.
 servers:
   - url: http://localhost:8080
 security:
@@ -19,9 +19,12 @@ paths:
       operationId: send
       summary: Append the body as one record
       description: >-
-        Needs write on the topic, and on a schedule's target. The record also keeps the HTTP headers
-        content-type, traceparent, webhook-*, x-github-*, x-hub-signature-256 and stripe-signature,
-        with lower-case names.
+        Needs write on the topic, and on a schedule's target. The record also keeps these HTTP headers,
+        with lower-case names: content-type, content-encoding, traceparent, ce-*, paddle-*, shopify-*,
+        svix-*, x-github-*, x-gitlab-*, x-shopify-*, x-slack-*, x-twilio-*, and names that contain
+        event, hmac, signature, timestamp or webhook. It omits those that suggest a credential, such as
+        a name with token, secret, password, api-key or proxy, or a Basic or Bearer value.
+        The only transfer coding is chunked.
       parameters:
         - $ref: "#/components/parameters/topic"
         - name: key
@@ -38,7 +41,9 @@ paths:
           schema: {type: boolean, default: false}
         - name: header
           in: query
-          description: Further HTTP headers to keep. Credentials and cookies are refused.
+          description: >-
+            The name of a further HTTP header to keep, even one that suggests a credential.
+            Authorization, Proxy-Authorization, Cookie, lists and wildcards are refused.
           schema: {type: array, items: {type: string}}
         - name: Minikafka-Headers
           in: header
@@ -63,9 +68,12 @@ paths:
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/UnknownTopic"}
+        "405": {$ref: "#/components/responses/NotPost"}
         "408": {$ref: "#/components/responses/SlowBody"}
         "413": {$ref: "#/components/responses/TooLarge"}
+        "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/groups/{group}/topics/{topic}/next:
@@ -121,8 +129,11 @@ paths:
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/UnknownTopic"}
+        "405": {$ref: "#/components/responses/NotPost"}
         "409": {$ref: "#/components/responses/Conflict"}
+        "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/receipts/{receipt}/accept:
@@ -136,8 +147,11 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "405": {$ref: "#/components/responses/NotPost"}
         "410": {$ref: "#/components/responses/Gone"}
+        "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/receipts/{receipt}/release:
@@ -151,8 +165,11 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "405": {$ref: "#/components/responses/NotPost"}
         "410": {$ref: "#/components/responses/Gone"}
+        "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/receipts/{receipt}/reject:
@@ -166,8 +183,11 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "405": {$ref: "#/components/responses/NotPost"}
         "410": {$ref: "#/components/responses/Gone"}
+        "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/receipts/{receipt}/renew:
@@ -181,9 +201,12 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "405": {$ref: "#/components/responses/NotPost"}
         "409": {$ref: "#/components/responses/Conflict"}
         "410": {$ref: "#/components/responses/Gone"}
+        "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /v1/receipts/{receipt}/return:
@@ -197,8 +220,11 @@ paths:
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "405": {$ref: "#/components/responses/NotPost"}
         "410": {$ref: "#/components/responses/Gone"}
+        "414": {$ref: "#/components/responses/LongUrl"}
         "429": {$ref: "#/components/responses/TooMany"}
+        "431": {$ref: "#/components/responses/LargeHeaders"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
 components:
@@ -224,7 +250,9 @@ components:
     Changed:
       description: This request has changed this attempt.
     Invalid:
-      description: A parameter or the receipt is invalid, or the topic refuses the record.
+      description: >-
+        A parameter, the transfer coding or the receipt is invalid, or the topic refuses the record.
+        There is no body if the request is not valid HTTP, as with a URL that is not percent-encoded.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Unauthenticated:
       description: The login is missing or wrong.
@@ -235,6 +263,14 @@ components:
     UnknownTopic:
       description: The topic does not exist.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    NotPost:
+      description: The method is not POST.
+      headers: {Allow: {schema: {type: string, const: POST}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    LongUrl:
+      description: The request line exceeds 14 KiB in HTTP/1.
+    LargeHeaders:
+      description: The headers exceed 20 KiB in HTTP/1, or 64 KiB in HTTP/2.
     SlowBody:
       description: The body did not arrive in time. Nothing is stored.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}

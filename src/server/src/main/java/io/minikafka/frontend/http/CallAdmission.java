@@ -70,7 +70,9 @@ public class CallAdmission {
       // The body would be stored still encoded, with nothing to say so.
       routing.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
       JobPaths.refuse(
-          routing, 400, "Transfer-Encoding must be chunked; name a compression in Content-Encoding");
+          routing,
+          400,
+          "Transfer-Encoding must be chunked; name a compression in Content-Encoding");
     }
   }
 

@@ -61,6 +61,15 @@ class OpenApiTest {
     assertEquals(route.parameters(), parameters(path, "query"));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void hasTheErrorsThatEveryRouteCanReturn(JobRoute route) {
+    Set<String> statuses = names(api.get("paths").get(route.template()).at("/post/responses"));
+    assertTrue(
+        statuses.containsAll(Set.of("400", "401", "403", "405", "414", "429", "431", "503")),
+        statuses::toString);
+  }
+
   @Test
   void hasEveryHeaderOfAJob() throws IllegalAccessException {
     Set<Object> headers = new HashSet<>();

@@ -1,21 +1,15 @@
 package io.minikafka.it.jobs;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.minikafka.interop.clients.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The workers that the manual prints. */
 enum PageWorker {
   PYTHON("python3", "worker.py"),
   NODE("node", "worker.mjs");
-
-  private static final Path PAGE = Path.of("docs/develop/http.md");
 
   private final String interpreter;
   private final String file;
@@ -33,11 +27,7 @@ enum PageWorker {
   ProcessBuilder save(Path dir, String url, String login, UnaryOperator<String> edit)
       throws IOException, InterruptedException {
     Program program = Program.installed(interpreter, "--version");
-    Matcher block =
-        Pattern.compile("`%s`:\n\n```\\w+\n(.*?)```".formatted(file), Pattern.DOTALL)
-            .matcher(Files.readString(PAGE));
-    assertTrue(block.find(), () -> PAGE + " has no " + file);
-    String source = edit.apply(block.group(1).replace("http://localhost:8080", url));
+    String source = edit.apply(HttpPage.program(file).replace("http://localhost:8080", url));
     Path saved = Files.writeString(dir.resolve(file), source);
     var command = new ProcessBuilder(program.with(saved.toString()).command());
     command.environment().put("LOGIN", login);

@@ -76,7 +76,8 @@ abstract class SendContract {
     for (String path : List.of(PATH, "/subjects/s/versions")) {
       try (Socket socket = open("POST " + path + rest)) {
         String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
-        assertTrue(response.startsWith(path.equals(PATH) ? "HTTP/1.0 200" : "HTTP/1.0 4"), response);
+        assertTrue(
+            response.startsWith(path.equals(PATH) ? "HTTP/1.0 200" : "HTTP/1.0 4"), response);
       }
     }
   }

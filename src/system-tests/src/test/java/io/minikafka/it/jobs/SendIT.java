@@ -1,5 +1,6 @@
 package io.minikafka.it.jobs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,6 +52,17 @@ class SendIT extends SendContract {
       try (Socket socket = open(path, "localhost", 0)) {
         assertResponse(socket, 400, "\r\n\r\n");
       }
+    }
+  }
+
+  /** The OpenAPI file lists these without a body. */
+  @Test
+  void anOversizedHeadIsRefusedBeforeItIsRouted() throws IOException {
+    try (Socket socket = open(PATH, "h".repeat(21 << 10), 0)) {
+      assertResponse(socket, 431, "content-length: 0");
+    }
+    try (Socket socket = open(PATH + "?key=" + "k".repeat(14 << 10), "localhost", 0)) {
+      assertEquals("HTTP/1.0 414", new String(socket.getInputStream().readNBytes(12), UTF_8));
     }
   }
 

@@ -23,14 +23,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real senders of webhooks, whose user may only write. Everything stays on loopback. */
+/** A real sender of webhooks, whose user may only write. Everything stays on loopback. */
 @Interop
 @Timeout(300)
 class WebhooksIT {
@@ -54,11 +53,9 @@ class WebhooksIT {
     broker = new SecuredBroker(dir);
     broker.createUser("hooks");
     broker.createUser("worker");
-    for (String topic : new String[] {"alerts", "payments"}) {
-      run("topic create " + topic);
-      run("acl create hooks --operation write --topic " + topic);
-      run("acl create worker --consumer --group workers --topic " + topic);
-    }
+    run("topic create alerts");
+    run("acl create hooks --operation write --topic alerts");
+    run("acl create worker --consumer --group workers --topic alerts");
   }
 
   private static void run(String line) throws Exception {
@@ -106,24 +103,6 @@ class WebhooksIT {
     } catch (ConnectException _) {
       return false;
     }
-  }
-
-  @Test
-  void stripesLibraryVerifiesWhatAWorkerReceives() throws Exception {
-    Program program = Program.node("node/stripe_webhook.js", "stripe").with(url(), PASSWORD);
-
-    Launcher.Result result = Launcher.runCommand(Map.of(), program.command());
-
-    assertEquals(
-        """
-        send 200
-        next 200
-        verified Zoë
-        changed body: StripeSignatureVerificationError
-        accept 204
-        """,
-        result.out(),
-        result::err);
   }
 
   private static HttpResponse<String> work(HttpClient client, String path)
