@@ -3,6 +3,7 @@ package io.minikafka.net;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;
+import io.minikafka.net.socket.HandshakeGate;
 import io.minikafka.security.login.Authentication;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -37,7 +38,10 @@ final class Opening implements FrameDecoder.Rules {
   private final ConnectionLimit.Slot slot;
   private final Connection connection;
 
-  /** Counted from the first timeout check, without time in which the broker was stalled. */
+  /**
+   * Counted from the first timeout check, without time in which the broker was stalled or the
+   * handshake waited for its turn.
+   */
   private long ageMs;
 
   private RelayHandshake.@Nullable Addresses relayed;
@@ -97,6 +101,10 @@ final class Opening implements FrameDecoder.Rules {
     var tls = new TlsHandler(engine, this::onTlsFailure);
     socket
         .pipeline()
+        .addBefore(
+            socket.name(),
+            "tls-gate",
+            new HandshakeGate(() -> connection.session().caller().host()))
         .addBefore(socket.name(), "tls", tls)
         .addBefore(socket.name(), "tls-writer", writer);
     // Some clients close their socket only after the response to their close_notify.
@@ -226,6 +234,9 @@ final class Opening implements FrameDecoder.Rules {
 
   /** Returns why the connection must close, if its handshake or login is overdue. */
   Optional<CloseReason> check(long intervalMs) {
+    if (HandshakeGate.isWaiting(socket.pipeline())) {
+      return Optional.empty();
+    }
     TlsHandler tls = socket.pipeline().get(TlsHandler.class);
     if (tls != null && tls.isHandshakeOverdue(ageMs)) {
       return Optional.of(CloseReason.TLS_FAILED);

@@ -105,6 +105,10 @@ final class WireClient implements Closeable {
     }
   }
 
+  boolean hasInput() throws IOException {
+    return tcp.getInputStream().available() > 0;
+  }
+
   Socket socket() {
     return socket;
   }

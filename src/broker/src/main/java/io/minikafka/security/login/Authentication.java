@@ -3,7 +3,6 @@ package io.minikafka.security.login;
 import io.minikafka.caller.UserGroups;
 import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.Authenticate;
-import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -44,10 +43,11 @@ public final class Authentication {
   private String protocol = "";
   private boolean closed;
 
+  /** Each exchange has its own, so that re-authentications leave no callbacks behind. */
+  private CompletableFuture<Void> over = new CompletableFuture<>();
+
   /** The exchange that waits for the client's next SASL token, or null if none is expected. */
   private @Nullable Exchange exchange;
-
-  private @Nullable CompletableFuture<Result<SaslExchange.Step>> evaluating;
 
   private interface Exchange {
     CompletableFuture<Result<SaslExchange.Step>> evaluate(byte[] token);
@@ -138,7 +138,8 @@ public final class Authentication {
     }
     this.protocol = protocol;
     this.mechanism = mechanism;
-    var source = new Authenticator.Source(protocol, host, policy.excludedUsers());
+    over = new CompletableFuture<>();
+    var source = new Authenticator.Source(protocol, host, policy.excludedUsers(), over);
     exchange =
         mechanism.equals(Authenticate.OAUTHBEARER)
             ? new OAuthBearerExchange(authenticator.orElseThrow(), source)::evaluate
@@ -153,15 +154,12 @@ public final class Authentication {
   public CompletableFuture<Result<Bytes>> evaluate(byte[] token) {
     Exchange current = Objects.requireNonNull(exchange);
     exchange = null;
-    var result = current.evaluate(token);
-    evaluating = result;
-    return result.thenApplyAsync(done -> done.flatMap(step -> advance(current, step)), loop);
+    return current
+        .evaluate(token)
+        .thenApplyAsync(done -> done.flatMap(step -> advance(current, step)), loop);
   }
 
   private Result<Bytes> advance(Exchange current, SaslExchange.Step step) {
-    // The completed future would keep the token's own copy of its groups in memory, in addition to
-    // the shared copy from ConnectionGroups.
-    evaluating = null;
     Login verified = step.login();
     if (verified == null) {
       exchange = current;
@@ -201,10 +199,7 @@ public final class Authentication {
 
   public void close() {
     closed = true;
+    over.complete(null);
     unsubscribe.run();
-    if (evaluating != null) {
-      // A delayed response must not keep the connection in memory.
-      evaluating.complete(Result.refused(BrokerError.UNAUTHENTICATED, "The connection is closed"));
-    }
   }
 }

@@ -6,9 +6,11 @@ import io.minikafka.audit.Audit;
 import io.minikafka.audit.AuditAction;
 import io.minikafka.caller.Caller;
 import io.minikafka.caller.UserGroups;
+import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.Authenticate;
 import io.minikafka.protocol.Scram;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.store.SecurityDependencies;
@@ -22,10 +24,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
@@ -56,7 +58,7 @@ public final class Authenticator {
   private final long maxReauthMs;
   final ConnectionGroups connectionGroups =
       new ConnectionGroups(Runtime.getRuntime().maxMemory() / 32);
-  private final HashQueue hashing;
+  private final LoginQueue hashing;
   private final FailureDelays delays = new FailureDelays();
   private final byte[] fingerprintKey = Scram.random();
   private final byte[] decoyKey = Scram.random();
@@ -67,10 +69,16 @@ public final class Authenticator {
    *
    * @param protocol kafka, native, grpc, registry or http
    * @param excludedUsers the users whose passwords are not valid on that listener
+   * @param over completes when the client has left, which ends its attempt
    */
-  public record Source(String protocol, String host, Set<String> excludedUsers) {
+  public record Source(
+      String protocol, String host, Set<String> excludedUsers, CompletableFuture<Void> over) {
+    public Source(String protocol, String host, CompletableFuture<Void> over) {
+      this(protocol, host, Set.of(), over);
+    }
+
     public Source(String protocol, String host) {
-      this(protocol, host, Set.of());
+      this(protocol, host, new CompletableFuture<>());
     }
   }
 
@@ -89,7 +97,7 @@ public final class Authenticator {
     timers = dependencies.timers();
     observer = dependencies.observer();
     audit = dependencies.audit();
-    hashing = new HashQueue(dependencies.hasher());
+    hashing = new LoginQueue(dependencies.hasher());
   }
 
   /** The SASL mechanisms of a secured broker. */
@@ -172,24 +180,40 @@ public final class Authenticator {
   /** Checks a plaintext password, from SASL PLAIN or HTTP Basic authentication. */
   public CompletableFuture<Result<Login>> password(Source source, String name, String password) {
     if (name.length() > User.MAX_NAME_CHARS || User.passwordError(password).isPresent()) {
-      return conclude(source, name, invalidCredentials(""));
+      return untilOver(source, conclude(source, name, null, invalidCredentials("")));
     }
     byte[] fingerprint = Scram.SHA_256.hmac(fingerprintKey, name + ":" + password);
     Optional<Login> known =
         users.login(name).filter(login -> MessageDigest.isEqual(fingerprint, login.verified));
-    var checked = new CompletableFuture<Result<Login>>();
-    if (known.isPresent()) {
-      checked.complete(Result.done(known.get()));
-    } else if (!hashing.offer(
-        source.host(), () -> checked.complete(verify(name, password, fingerprint)))) {
-      checked.complete(tooManyAttempts());
-    }
-    // Return a copy, so that a caller that cancels it cannot prevent a failure from being recorded.
-    return checked.thenCompose(result -> conclude(source, name, result)).copy();
+    CompletableFuture<Result<Login>> checked =
+        known.isPresent()
+            ? CompletableFuture.completedFuture(Result.done(known.get()))
+            : inTurn(source, name, () -> verify(name, password, fingerprint));
+    return untilOver(
+        source,
+        checked.thenCompose(result -> conclude(source, name, Bytes.of(fingerprint), result)));
   }
 
-  static Result<Login> tooManyAttempts() {
-    return Result.refused(BrokerError.THROTTLED, "Too many authentication attempts; retry");
+  private <T> CompletableFuture<T> inTurn(Source source, String name, Supplier<T> check) {
+    CompletableFuture<T> turn = hashing.submit(source.host(), name, check);
+    var _ = source.over().thenRun(() -> turn.cancel(false));
+    return turn;
+  }
+
+  /**
+   * Completes early if the client leaves, so that a delayed response keeps nothing of it in memory.
+   */
+  static CompletableFuture<Result<Login>> untilOver(
+      Source source, CompletableFuture<Result<Login>> verdict) {
+    Result<Login> unchecked =
+        Result.refused(BrokerError.THROTTLED, "The credentials were not checked; retry");
+    var result =
+        verdict.exceptionallyCompose(failure ->
+            Futures.cause(failure) instanceof CancellationException
+                ? CompletableFuture.completedFuture(unchecked)
+                : CompletableFuture.failedFuture(failure));
+    var _ = source.over().thenRun(() -> result.complete(unchecked));
+    return result;
   }
 
   /** Checks an OAuth access token. Failures are not delayed, since tokens cannot be guessed. */
@@ -198,22 +222,17 @@ public final class Authenticator {
       return Result.refusedFuture(
           refuse(source, "Bearer tokens need minikafka.security.oauth-jwks-url on the broker"));
     }
-    Executor hasher =
-        check -> {
-          if (!hashing.offer(source.host(), tokens.get().queueSlots(token), check)) {
-            throw new RejectedExecutionException();
-          }
-        };
-    return tokens
-        .get()
-        .verify(token, hasher)
-        .thenApply(result -> {
-          if (result instanceof Result.Refused<Login>(Refusal refusal)) {
-            report(source, "", refusal);
-          }
-          return result;
-        })
-        .copy();
+    return untilOver(
+        source,
+        tokens
+            .get()
+            .verify(token, check -> inTurn(source, "", check))
+            .thenApply(result -> {
+              if (result instanceof Result.Refused<Login>(Refusal refusal)) {
+                report(source, "", refusal);
+              }
+              return result;
+            }));
   }
 
   /**
@@ -271,8 +290,11 @@ public final class Authenticator {
   /**
    * Records the result of an attempt, and returns it after the delay that {@link FailureDelays}
    * imposes.
+   *
+   * @param fingerprint identifies the password; null for SCRAM, which does not reveal it
    */
-  CompletableFuture<Result<Login>> conclude(Source source, String name, Result<Login> checked) {
+  CompletableFuture<Result<Login>> conclude(
+      Source source, String name, @Nullable Bytes fingerprint, Result<Login> checked) {
     Result<Login> result = source.excludedUsers().contains(name) ? invalidCredentials("") : checked;
     if (result instanceof Result.Refused<Login>(Refusal refusal)) {
       // An unknown name is not logged, because it may be a password in the wrong field.
@@ -281,7 +303,8 @@ public final class Authenticator {
       report(source, known, Refusal.of(refusal.error(), refusal.message() + who));
     }
     long delayMs =
-        delays.delayMs(source.host(), name, result instanceof Result.Done, timers.nanoTime());
+        delays.delayMs(
+            source.host(), name, fingerprint, result instanceof Result.Done, timers.nanoTime());
     if (delayMs == 0) {
       return CompletableFuture.completedFuture(result);
     }

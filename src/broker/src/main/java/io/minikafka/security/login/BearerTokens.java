@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /**
  * Verifies the OAuth access tokens of one issuer. Any thread; never blocks.
@@ -31,11 +30,23 @@ public final class BearerTokens {
    */
   private static final int MAX_QUEUED_LONG_TOKENS = 8;
 
+  /**
+   * The part of a token that waits for the hasher without a limit, because the limits of its
+   * connection or call cover it. A flood of attempts therefore never refuses an ordinary token.
+   */
+  private static final int ORDINARY_CHARS = 8 << 10;
+
   private final Options options;
   private final SigningKeys keys;
   private final InstantSource clock;
   private final Timers timers;
   private final Semaphore charsAwaitingKeys;
+  private final Semaphore charsAwaitingHasher;
+
+  /** Runs the parsing and the signature check in their turn. */
+  interface Hasher {
+    CompletableFuture<Optional<Result<Login>>> submit(Supplier<Optional<Result<Login>>> check);
+  }
 
   /**
    * What a token must claim.
@@ -58,6 +69,7 @@ public final class BearerTokens {
     this.clock = clock;
     this.timers = timers;
     this.charsAwaitingKeys = new Semaphore(MAX_QUEUED_LONG_TOKENS * options.maxChars());
+    this.charsAwaitingHasher = new Semaphore(MAX_QUEUED_LONG_TOKENS * options.maxChars());
   }
 
   /**
@@ -66,19 +78,6 @@ public final class BearerTokens {
    */
   public static int maxChars(long heapBytes) {
     return (int) Math.min(heapBytes / 64 / MAX_QUEUED_LONG_TOKENS, MAX_MESSAGE_BYTES);
-  }
-
-  /**
-   * The number of slots that a token takes in the {@link HashQueue}. A waiting check keeps its
-   * token in memory, so a longer token takes more slots, and the queue's limit also limits that
-   * memory.
-   *
-   * <p>A short token takes 1 of the queue's 1,024 slots, and a token of the maximum length takes
-   * 129. That is within the 256 slots of one host, so any host can queue such a token.
-   */
-  int queueSlots(String token) {
-    long chars = Math.min(token.length(), options.maxChars());
-    return 1 + (int) (chars * HashQueue.MAX_WAITING / MAX_QUEUED_LONG_TOKENS / options.maxChars());
   }
 
   /** The groups of a token that lacks the claim. */
@@ -93,10 +92,8 @@ public final class BearerTokens {
   /**
    * Verifies a token. The error is THROTTLED if the token could not be checked, so that the client
    * retries.
-   *
-   * @param hasher runs the parsing and the signature check. It rejects work when it is busy.
    */
-  CompletableFuture<Result<Login>> verify(String token, Executor hasher) {
+  CompletableFuture<Result<Login>> verify(String token, Hasher hasher) {
     if (token.length() > options.maxChars()) {
       return CompletableFuture.completedFuture(
           Jwt.refused(
@@ -110,16 +107,16 @@ public final class BearerTokens {
                 : afterRefresh(token, hasher));
   }
 
-  private CompletableFuture<Result<Login>> afterRefresh(String token, Executor hasher) {
+  private CompletableFuture<Result<Login>> afterRefresh(String token, Hasher hasher) {
     if (!charsAwaitingKeys.tryAcquire(token.length())) {
-      return CompletableFuture.completedFuture(Authenticator.tooManyAttempts());
+      return CompletableFuture.completedFuture(tooManyAttempts());
     }
     return keys.refresh()
         .map(refreshed ->
             refreshed
                 .thenCompose(_ -> attempt(token, hasher))
                 .thenApply(verdict -> verdict.orElseGet(this::unknownKey)))
-        .orElseGet(() -> CompletableFuture.completedFuture(Authenticator.tooManyAttempts()))
+        .orElseGet(() -> CompletableFuture.completedFuture(tooManyAttempts()))
         .whenComplete((_, _) -> charsAwaitingKeys.release(token.length()));
   }
 
@@ -131,12 +128,17 @@ public final class BearerTokens {
         : Jwt.refused("is not signed with a key that the issuer publishes");
   }
 
-  private CompletableFuture<Optional<Result<Login>>> attempt(String token, Executor hasher) {
-    try {
-      return CompletableFuture.supplyAsync(() -> check(token), hasher);
-    } catch (RejectedExecutionException busy) {
-      return CompletableFuture.completedFuture(Optional.of(Authenticator.tooManyAttempts()));
-    }
+  private CompletableFuture<Optional<Result<Login>>> attempt(String token, Hasher hasher) {
+    int chars = Math.max(0, token.length() - ORDINARY_CHARS);
+    return charsAwaitingHasher.tryAcquire(chars)
+        ? hasher
+            .submit(() -> check(token))
+            .whenComplete((_, _) -> charsAwaitingHasher.release(chars))
+        : CompletableFuture.completedFuture(Optional.of(tooManyAttempts()));
+  }
+
+  private static Result<Login> tooManyAttempts() {
+    return Result.refused(BrokerError.THROTTLED, "Too many authentication attempts; retry");
   }
 
   /** Empty if the token may be signed with a key that is not known yet. */

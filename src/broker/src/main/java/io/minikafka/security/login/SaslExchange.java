@@ -112,7 +112,8 @@ final class SaslExchange {
     Result<Login> result =
         valid ? Result.done(sent.login) : Authenticator.invalidCredentials(" for " + mechanism);
     return finish(
-        authenticator.conclude(source, sent.login.principal(), result),
+        Authenticator.untilOver(
+            source, authenticator.conclude(source, sent.login.principal(), null, result)),
         "v="
             + Scram.base64(credential.scram().hmac(credential.serverKey().toArray(), authMessage)));
   }

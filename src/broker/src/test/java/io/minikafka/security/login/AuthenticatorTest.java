@@ -28,14 +28,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +52,7 @@ class AuthenticatorTest {
   private final MetaStore meta = new FakeStores().meta();
   private final Security security = TestSecurity.of(true, meta, timers);
   private final Users users = security.users();
+  private final Queue<Runnable> hasherTasks = new ArrayDeque<>();
 
   @BeforeEach
   void createAlice() {
@@ -192,12 +197,7 @@ class AuthenticatorTest {
           hashes.incrementAndGet();
           task.run();
         };
-    var dependencies =
-        new SecurityDependencies(
-            meta, Runnable::run, hasher, timers, new EngineObserver() {}, _ -> Optional.empty());
-    var authenticator =
-        new Authenticator(
-            users, false, UnaryOperator.identity(), 0, Optional.empty(), dependencies);
+    Authenticator authenticator = hashingOn(hasher);
     var source = new Authenticator.Source("http", "h");
 
     for (int request = 0; request < 3; request++) {
@@ -207,16 +207,73 @@ class AuthenticatorTest {
   }
 
   @Test
-  void oneHostCannotFillTheHashQueue() {
-    List<Runnable> tasks = new ArrayList<>();
-    List<String> order = new ArrayList<>();
-    HashQueue queue = new HashQueue(tasks::add);
-    for (int i = 0; i <= HashQueue.MAX_PER_HOST; i++) {
-      assertEquals(i < HashQueue.MAX_PER_HOST, queue.offer("busy", () -> order.add("busy")));
+  void aFloodOfWrongPasswordsIsQueuedAndOthersTakeTurnsWithIt() {
+    users.create(Caller.BROKER, "bob", "secret", false).join();
+    users.create(Caller.BROKER, "carol", "secret", false).join();
+    Authenticator authenticator = hashingOn(hasherTasks::add);
+    var proxy = new Authenticator.Source("http", "proxy");
+    var flood =
+        Stream.generate(() -> authenticator.password(proxy, "alice", "old")).limit(2000).toList();
+
+    var sameHost = authenticator.password(proxy, "bob", "secret");
+    var otherHost =
+        authenticator.password(new Authenticator.Source("http", "h"), "carol", "secret");
+    for (int turn = 0; turn < 3; turn++) {
+      hasherTasks.remove().run();
     }
-    assertTrue(queue.offer("good", () -> order.add("good")));
-    tasks.forEach(Runnable::run);
-    assertEquals(1, order.indexOf("good"));
+
+    assertEquals("bob", TestAcls.done(sameHost.resultNow()).principal());
+    assertEquals("carol", TestAcls.done(otherHost.resultNow()).principal());
+    timers.advanceMs(2000);
+    assertEquals(1, flood.stream().filter(CompletableFuture::isDone).count());
+  }
+
+  @Test
+  void theAttemptOfAClientThatHasLeftEndsWithoutACheck() {
+    Authenticator authenticator = hashingOn(hasherTasks::add);
+    var over = new CompletableFuture<Void>();
+    var left = authenticator.password(new Authenticator.Source("http", "h", over), "alice", "old");
+    var next = authenticator.password(new Authenticator.Source("http", "h"), "alice", "secret");
+
+    over.complete(null);
+    hasherTasks.remove().run();
+
+    assertInstanceOf(Result.Refused.class, left.resultNow());
+    assertInstanceOf(Result.Done.class, next.resultNow());
+    assertEquals(0, hasherTasks.size());
+  }
+
+  @Test
+  void anAttemptEndsIfTheHasherHasStopped() {
+    Authenticator authenticator =
+        hashingOn(_ -> {
+          throw new RejectedExecutionException();
+        });
+    for (int i = 0; i < 2; i++) {
+      var attempt =
+          authenticator.password(new Authenticator.Source("http", "h"), "alice", "secret");
+      assertInstanceOf(Result.Refused.class, attempt.resultNow());
+    }
+  }
+
+  @Test
+  void repeatingAnOutdatedPasswordDoesNotDelayTheCurrentOne() {
+    assertInstanceOf(Result.Refused.class, after(100, "alice", "old"));
+    assertInstanceOf(Result.Done.class, after(200, "alice", "secret"));
+    for (long delayMs : new long[] {200, 400, 800, 1600, 2000}) {
+      assertInstanceOf(Result.Refused.class, after(delayMs, "alice", "old"));
+      assertTrue(attempt("h", "alice", "secret").isDone());
+    }
+    assertInstanceOf(Result.Refused.class, after(100, "alice", "a guess"));
+    assertInstanceOf(Result.Done.class, after(200, "alice", "secret"));
+  }
+
+  private Authenticator hashingOn(Executor hasher) {
+    var dependencies =
+        new SecurityDependencies(
+            meta, Runnable::run, hasher, timers, new EngineObserver() {}, _ -> Optional.empty());
+    return new Authenticator(
+        users, false, UnaryOperator.identity(), 0, Optional.empty(), dependencies);
   }
 
   @Test

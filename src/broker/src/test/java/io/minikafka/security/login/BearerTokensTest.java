@@ -395,7 +395,8 @@ class BearerTokensTest {
     assertEquals(BrokerError.THROTTLED, refusal(results.getLast()).error());
     var other =
         security.authenticator().token(new Authenticator.Source("grpc", "b"), KEY.sign(claims()));
-    queued.subList(0, 2).forEach(Runnable::run);
+    queued.removeFirst().run();
+    queued.removeFirst().run();
     assertEquals("alice", value(other).principal());
   }
 

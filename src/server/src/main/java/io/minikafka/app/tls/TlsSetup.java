@@ -133,6 +133,8 @@ public class TlsSetup implements HttpServerOptionsCustomizer {
       // Not REQUIRED: probes, Prometheus and clients with a password have no certificate.
       options.setClientAuth(ClientAuth.REQUEST);
     }
+    // The request timeout covers the handshake, and leaves out the wait for its turn.
+    options.setSslHandshakeTimeout(0);
     files.ifPresent(loaded -> RotatingSslContext.install(options, loaded::createSSLContext));
   }
 }

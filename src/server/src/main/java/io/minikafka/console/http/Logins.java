@@ -55,7 +55,7 @@ final class Logins {
 
   /** A session takes precedence over a client certificate. Empty if the visitor must log in. */
   Optional<Identity> identify(Exchange exchange) {
-    return session(exchange).or(() -> channels.identify(exchange.request));
+    return session(exchange).or(() -> channels.identify(exchange.request, exchange.over));
   }
 
   /** May renew the session, and fails if the provider is then unavailable. */
@@ -94,7 +94,10 @@ final class Logins {
   Response logIn(Exchange exchange, Url url) throws IOException {
     var done = new Response.Redirect(destination(url.get("next")), "");
     if (!hasSession(exchange)
-        && channels.identify(exchange.request).filter(Identity::isAnonymous).isPresent()) {
+        && channels
+            .identify(exchange.request, exchange.over)
+            .filter(Identity::isAnonymous)
+            .isPresent()) {
       return done;
     }
     if (!exchange.isPost()) {
@@ -103,7 +106,8 @@ final class Logins {
     Map<String, String> form = Request.decode(exchange.readBody(MAX_FORM_BYTES));
     String user = form.getOrDefault("user", "");
     try {
-      Identity identity = channels.logIn(exchange.request, user, form.getOrDefault("password", ""));
+      Identity identity =
+          channels.logIn(exchange.request, exchange.over, user, form.getOrDefault("password", ""));
       closeSession(exchange);
       exchange.setCookie(COOKIE, sessions.open(identity.name(), identity), cookieSeconds);
       channels.recordLogin(identity, exchange.request);

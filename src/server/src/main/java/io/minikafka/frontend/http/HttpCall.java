@@ -38,7 +38,7 @@ public abstract class HttpCall<E extends RuntimeException> {
   /** Null if security is disabled. */
   private @Nullable Login login;
 
-  private boolean over;
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
 
   /**
    * @param protocol the API's name in the log and the audit trail
@@ -66,7 +66,7 @@ public abstract class HttpCall<E extends RuntimeException> {
   }
 
   protected void onEnded() {
-    over = true;
+    over.complete(null);
   }
 
   /** Refuses the request unless the broker is serving. */
@@ -90,7 +90,7 @@ public abstract class HttpCall<E extends RuntimeException> {
       return;
     }
     await(
-        RequestHeaders.authenticate(request(), client, protocol, security.authenticator()),
+        RequestHeaders.authenticate(request(), client, protocol, security.authenticator(), over),
         result -> {
           Login user =
               switch (result) {
@@ -143,7 +143,7 @@ public abstract class HttpCall<E extends RuntimeException> {
 
   /** Whether the response has ended or the client has disconnected. */
   public final boolean isOver() {
-    return over || response().ended();
+    return over.isDone() || response().ended();
   }
 
   /**

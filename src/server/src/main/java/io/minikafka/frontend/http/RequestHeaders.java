@@ -48,9 +48,9 @@ public final class RequestHeaders {
       HttpServerRequest request,
       ClientOrigin client,
       String protocol,
-      Authenticator authenticator) {
-
-    var source = new Authenticator.Source(protocol, client.host());
+      Authenticator authenticator,
+      CompletableFuture<Void> over) {
+    var source = new Authenticator.Source(protocol, client.host(), over);
     String header = request.getHeader("authorization");
     if (header == null) {
       return CompletableFuture.completedFuture(

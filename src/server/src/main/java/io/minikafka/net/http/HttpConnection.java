@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.minikafka.Timers;
 import io.minikafka.net.http.HttpConnections.State;
+import io.minikafka.net.socket.HandshakeGate;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -18,6 +19,7 @@ import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -138,6 +140,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     if (tls != null) {
       SocketAddress peer = ctx.channel().remoteAddress();
       tls.handshakeFuture().addListener(done -> connections.handshakeEnded(peer, done.cause()));
+      String host = peer instanceof InetSocketAddress ip ? ip.getAddress().getHostAddress() : "";
+      ctx.pipeline().addFirst(new HandshakeGate(() -> host));
       // handlerRemoved() adds this handler again after the TLS handler. There the handshake does
       // not look like a request and a response.
       ctx.pipeline().remove(this);
@@ -280,6 +284,9 @@ final class HttpConnection extends ChannelDuplexHandler {
     updateState(ctx);
     HttpSettings settings = connections.settings();
     long now = connections.timers().nanoTime();
+    if (HandshakeGate.isWaiting(ctx.pipeline())) {
+      awaitRequest();
+    }
     boolean unread = isSendBlocked(ctx);
     stalled = unread && now - sentNanos >= MILLISECONDS.toNanos(MAX_CHECK_INTERVAL_MS);
     if (unread && now - sentNanos >= MILLISECONDS.toNanos(settings.sendTimeoutMs())) {

@@ -5,7 +5,6 @@ import io.minikafka.Timers;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.time.LogRateLimiter;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
@@ -209,7 +208,7 @@ public final class HttpConnections {
    * probe does.
    */
   void handshakeEnded(@Nullable SocketAddress peer, @Nullable Throwable failure) {
-    if (failure instanceof SSLException && !(failure instanceof SslHandshakeTimeoutException)) {
+    if (failure instanceof SSLException) {
       warn(
           "tls",
           "A TLS handshake on the HTTP port failed (client %s). %s"

@@ -1,7 +1,4 @@
-/**
- * Keeps the unread input of a peer that has disconnected, for the data port and the relays. Runs on
- * event loops.
- */
+/** Handlers at the start of a pipeline, which several ports share. They run on event loops. */
 @NullMarked
 package io.minikafka.net.socket;
 

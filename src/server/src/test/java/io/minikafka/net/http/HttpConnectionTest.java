@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.net.BufferLeaks;
+import io.minikafka.net.ClientHellos;
+import io.minikafka.security.TestCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,13 +21,18 @@ import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Who may stay connected to the HTTP port, and for how long. */
 @ExtendWith(BufferLeaks.class)
@@ -111,6 +118,27 @@ class HttpConnectionTest {
   private int open(List<EmbeddedChannel> some) {
     run();
     return (int) some.stream().filter(EmbeddedChannel::isActive).count();
+  }
+
+  @Test
+  void aHandshakeWaitsForItsTurnAndOnlyTheTimeAfterItCounts(@TempDir Path dir) throws Exception {
+    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
+    SSLContext tls = ca.issue("broker", 1).context(ca);
+    SSLEngine engine = tls.createSSLEngine();
+    engine.setUseClientMode(false);
+    var channel = new EmbeddedChannel(new HttpConnection(all), new SslHandler(engine));
+    opened.add(channel);
+    run();
+
+    channel.pipeline().fireChannelRead(Unpooled.wrappedBuffer(ClientHellos.of(tls, "h2")));
+    timers.advanceMs(2 * REQUEST_TIMEOUT_MS);
+    assertTrue(channel.outboundMessages().isEmpty());
+
+    run();
+    assertFalse(channel.outboundMessages().isEmpty());
+    assertEquals(List.of(), closed);
+    advanceMs(REQUEST_TIMEOUT_MS + 1000);
+    assertFalse(channel.isActive());
   }
 
   @Test

@@ -56,7 +56,8 @@ public class CallAuthentication {
                     request,
                     ClientOrigin.of(request, broker).orElseThrow(),
                     "grpc",
-                    controls.security().authenticator()));
+                    controls.security().authenticator(),
+                    HttpExchange.current().over()));
       }
     }
   }
@@ -75,7 +76,6 @@ public class CallAuthentication {
   private static void await(RoutingContext routing, CompletableFuture<Result<Login>> checking) {
     Context loop = Vertx.currentContext();
     CompletableFuture<Void> over = HttpExchange.current().over();
-    var _ = over.thenRun(() -> checking.cancel(false));
     var _ =
         checking.thenAccept(result ->
             loop.runOnContext(_ -> {

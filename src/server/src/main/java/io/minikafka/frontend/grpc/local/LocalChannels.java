@@ -75,7 +75,7 @@ public class LocalChannels {
    * The identity in a request's bearer token, which an authenticating proxy may add, or in its
    * client certificate. Empty if the request needs a password.
    */
-  public Optional<Identity> identify(HttpServerRequest request) {
+  public Optional<Identity> identify(HttpServerRequest request, CompletableFuture<Void> over) {
     if (!broker.requiresAuthentication()) {
       return Optional.of(Identity.ANONYMOUS);
     }
@@ -83,13 +83,15 @@ public class LocalChannels {
     return header.regionMatches(true, 0, BEARER, 0, BEARER.length())
         ? Optional.of(
             await(
-                authenticator().token(source(request), header.substring(BEARER.length()).strip())))
+                authenticator()
+                    .token(source(request, over), header.substring(BEARER.length()).strip())))
         : client(request).subject().flatMap(authenticator()::certificateSubject).map(Identity::new);
   }
 
   /** Checks a password. Failures are delayed, counted and logged like those of a gRPC call. */
-  public Identity logIn(HttpServerRequest request, String user, String password) {
-    return await(authenticator().password(source(request), user, password));
+  public Identity logIn(
+      HttpServerRequest request, CompletableFuture<Void> over, String user, String password) {
+    return await(authenticator().password(source(request, over), user, password));
   }
 
   /** The identity of an account that the console's identity provider has authenticated. */
@@ -108,7 +110,7 @@ public class LocalChannels {
 
   /** Counts and logs a failure that the console has detected itself. */
   public void reportFailedLogin(HttpServerRequest request, String message) {
-    var _ = authenticator().refuse(source(request), message);
+    var _ = authenticator().refuse(source(request, new CompletableFuture<>()), message);
   }
 
   /** Waits for the audit event, as the next method does. */
@@ -151,8 +153,8 @@ public class LocalChannels {
     return ClientOrigin.of(request, broker).orElseThrow();
   }
 
-  private Authenticator.Source source(HttpServerRequest request) {
-    return new Authenticator.Source("grpc", client(request).host());
+  private Authenticator.Source source(HttpServerRequest request, CompletableFuture<Void> over) {
+    return new Authenticator.Source("grpc", client(request).host(), over);
   }
 
   private static Identity await(CompletableFuture<Result<Login>> check) {
