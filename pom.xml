@@ -60,35 +60,23 @@
     <it.leak.detection>simple</it.leak.detection>
     <!-- Short tests end before C2 has paid for the processor that it takes. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <!-- true: @Slow tests run, and @Scaled tests run their long form. -->
+    <!-- true: @Scaled tests run their long form. -->
     <long>false</long>
-    <interop>false</interop>
-    <chaos>false</chaos>
 
-    <!-- Those that boot Quarkus, and those whose threads race. -->
-    <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HealthAndMetrics|Race|Races|Stress))Test.class]</tests.apart>
-    <!-- The unit tests that a plain verify leaves to -Pextended: simulations, races, the tests of the gRPC
-         services, those that run Helm or a shell, and other slow ones. Surefire allows no space after the comma. -->
-    <unit.extended>${tests.apart},%regex[(?x) io/minikafka/(
-        .*(Simulation|Crash|Fuzz|Properties|NegativeControls|Cost)
-      | (sim|deploy|it|log/recoverypoint|cli/importer)/.*
-      | (bookkeeper|bucket/s3|build|log/remote|log/repair)/.*
-      | app/[^/]*
-      | frontend/kafka/.*/(CommittedReads|ConsumerGroup|MinikafkaScenarios|UnusedState)
-      | limit/SharedLimits
-      | net/(DisconnectedProducers|GroupBadInput|LeakedConnections|TlsHalfFrames|TlsProviders)
-      | security/(DataPortAuthentication|Reauthentication|acl/SubjectAcls)
-      | undo/(ConsumersAfterLoss|Erasure|OffsetGap|.*Restore.*|RunningClients)
-      | .*/(BrokenIndex|ColdReads|CommandLineContract|CommandTree|CorruptSwap|DeadLetterQueues|DiskModel|FlippedBit
-          |GroupVersion0|Interleavings|MillionCommits|RecoveryCleanStart|RecoveryCorruption|Refill|RegistryStorage
-          |RequestTimeouts|Retention|RetentionHold|Utf8)
-      )Test.class]</unit.extended>
-    <unit.included>*Test</unit.included>
-    <unit.excluded>${unit.extended}</unit.excluded>
-    <!-- The process tests of a plain verify. -->
-    <it.quick>FileSurvivesKillIT,GroupResetIT,KafkaClientIT</it.quick>
-    <it.included>${it.quick}</it.included>
-    <it.excluded>none</it.excluded>
+    <!-- The annotations in io.minikafka.suite tag the tests, and the profiles below select tags. An empty
+         property does not filter. -Dtest and -Dit.test run whole classes, without these filters. -->
+    <unit.included/>
+    <unit.excluded>extended</unit.excluded>
+    <it.included>quick</it.included>
+    <it.excluded/>
+    <!-- The unit tests that run in a JVM of their own. A plain verify leaves them out. -->
+    <apart.included>racing | io.quarkus.test.junit.QuarkusTest</apart.included>
+    <apart.skip>true</apart.skip>
+    <!-- The profiles long, interop and chaos each empty one of these. The other long tests must be named. -->
+    <slow.excluded>slow</slow.excluded>
+    <interop.excluded>interop</interop.excluded>
+    <chaos.excluded>chaos</chaos.excluded>
+    <long.excluded>${slow.excluded},${interop.excluded},${chaos.excluded},upgrade,shipped,fuzz,measurement</long.excluded>
 
     <!-- To upgrade Quarkus:
          1. Remove each override below, and the pins in src/broker-parent/pom.xml, that the new BOM makes needless.
@@ -306,6 +294,7 @@
               <io.netty.leakDetection.acquireAndReleaseOnly>true</io.netty.leakDetection.acquireAndReleaseOnly>
               <test.fork>${surefire.forkNumber}</test.fork>
               <long>${long}</long>
+              <test.filtered>true</test.filtered>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -323,8 +312,7 @@
               <it.client.jar>${dist.directory}/minikafka-${project.version}-client.jar</it.client.jar>
               <it.artifact.prefix>${dist.directory}/minikafka-${project.version}</it.artifact.prefix>
               <long>${long}</long>
-              <interop>${interop}</interop>
-              <chaos>${chaos}</chaos>
+              <test.filtered>true</test.filtered>
               <io.netty.leakDetection.level>${it.leak.detection}</io.netty.leakDetection.level>
             </systemPropertyVariables>
             <!-- What most of these start is over before C2 has done anything for it; Launcher.AS_SHIPPED is for the others. -->
@@ -343,11 +331,8 @@
             </environmentVariables>
             <excludedEnvironmentVariables>${locale.variables}</excludedEnvironmentVariables>
             <includes>
-              <include>${it.included}</include>
+              <include>*IT</include>
             </includes>
-            <excludes>
-              <exclude>${it.excluded}</exclude>
-            </excludes>
             <!-- The long ones do not come last, so that all forks end together. -->
             <forkCount>${it.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
@@ -451,6 +436,11 @@
         <plugins>
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>*Test</include>
+              </includes>
+            </configuration>
             <executions>
               <execution>
                 <id>default-test</id>
@@ -459,13 +449,12 @@
                   <forkCount>${unit.forks}</forkCount>
                   <runOrder>${unit.order}</runOrder>
                   <argLine>@{argLine} ${jvm.flags} ${test.flags} ${test.jvm} ${test.jit}</argLine>
-                  <includes>
-                    <include>${unit.included}</include>
-                  </includes>
-                  <excludes>
-                    <exclude>${tests.apart}</exclude>
-                    <exclude>${unit.excluded}</exclude>
-                  </excludes>
+                  <groups>${unit.included}</groups>
+                  <excludedGroups>${unit.excluded},${apart.included},${long.excluded}</excludedGroups>
+                  <systemPropertyVariables>
+                    <!-- Otherwise Quarkus builds its application as soon as JUnit loads a @QuarkusTest to read its tags. -->
+                    <prod.mode.tests>true</prod.mode.tests>
+                  </systemPropertyVariables>
                 </configuration>
               </execution>
               <execution>
@@ -474,13 +463,9 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <skip>${unit.skip}</skip>
-                  <includes>
-                    <include>${tests.apart}</include>
-                  </includes>
-                  <excludes>
-                    <exclude>${unit.excluded}</exclude>
-                  </excludes>
+                  <skip>${apart.skip}</skip>
+                  <groups>${apart.included}</groups>
+                  <excludedGroups>${long.excluded}</excludedGroups>
                 </configuration>
               </execution>
             </executions>
@@ -488,14 +473,37 @@
         </plugins>
       </build>
     </profile>
+    <!-- The process tests, unless -Dit.test names them. -->
+    <profile>
+      <id>process-tests</id>
+      <activation>
+        <property>
+          <name>!it.test</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <groups>${it.included}</groups>
+                <excludedGroups>${it.excluded},${long.excluded}</excludedGroups>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- The format check, Error Prone, and exactly the default tests that a plain verify leaves out. -->
     <profile>
       <id>extended</id>
       <properties>
-        <unit.included>${unit.extended}</unit.included>
-        <unit.excluded>none</unit.excluded>
-        <it.included>*IT</it.included>
-        <it.excluded>${it.quick}</it.excluded>
+        <unit.included>extended</unit.included>
+        <unit.excluded/>
+        <apart.skip>${unit.skip}</apart.skip>
+        <it.included/>
+        <it.excluded>quick</it.excluded>
         <lint.skip>false</lint.skip>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
@@ -504,8 +512,9 @@
     <profile>
       <id>all</id>
       <properties>
-        <unit.excluded>none</unit.excluded>
-        <it.included>*IT</it.included>
+        <unit.excluded/>
+        <apart.skip>${unit.skip}</apart.skip>
+        <it.included/>
         <lint.skip>false</lint.skip>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
@@ -520,8 +529,9 @@
       </activation>
       <properties>
         <unit.skip>${is.other.module}</unit.skip>
-        <unit.excluded>none</unit.excluded>
-        <it.included>*IT</it.included>
+        <unit.excluded/>
+        <apart.skip>${unit.skip}</apart.skip>
+        <it.included/>
         <lint.skip>true</lint.skip>
       </properties>
       <build>
@@ -574,8 +584,10 @@
       <id>long</id>
       <properties>
         <long>true</long>
-        <unit.excluded>none</unit.excluded>
-        <it.included>*IT</it.included>
+        <slow.excluded/>
+        <unit.excluded/>
+        <apart.skip>${unit.skip}</apart.skip>
+        <it.included/>
         <test.jit/>
       </properties>
     </profile>
@@ -583,9 +595,10 @@
     <profile>
       <id>interop</id>
       <properties>
-        <interop>true</interop>
-        <unit.excluded>none</unit.excluded>
-        <it.included>*IT</it.included>
+        <interop.excluded/>
+        <unit.excluded/>
+        <apart.skip>${unit.skip}</apart.skip>
+        <it.included/>
         <it.forks>2</it.forks>
         <!-- TlsBackPressureIT checks for leaked buffers. -->
         <it.leak.detection>paranoid</it.leak.detection>
@@ -595,9 +608,10 @@
     <profile>
       <id>chaos</id>
       <properties>
-        <chaos>true</chaos>
-        <unit.excluded>none</unit.excluded>
-        <it.included>*IT</it.included>
+        <chaos.excluded/>
+        <unit.excluded/>
+        <apart.skip>${unit.skip}</apart.skip>
+        <it.included/>
         <it.forks>1</it.forks>
         <test.jit/>
       </properties>

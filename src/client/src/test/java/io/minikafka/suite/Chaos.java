@@ -5,11 +5,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A long process test with faults, heavy load or a cluster. It runs with {@code -Pchaos}. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("chaos")
-@EnabledIfSystemProperty(named = "chaos", matches = "true", disabledReason = "needs -Pchaos")
+@ExtendWith(LongTestCondition.class)
 public @interface Chaos {}

@@ -9,5 +9,5 @@ import org.junit.jupiter.api.Tag;
 /** A test that takes its size from {@link Scale}. A release also runs its long form. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@Tag("long")
+@Tag("scaled")
 public @interface Scaled {}

@@ -7,7 +7,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** A test that also starts the last release, which must be built with {@code -Pcluster}. */
+/**
+ * A test that also starts the last release, which must be built with {@code -Pcluster}. It runs
+ * only when {@code -Dit.test} names it.
+ */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("upgrade")

@@ -1,16 +1,19 @@
 package io.minikafka.suite;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ReleaseCoverageTest {
   private static final Pattern OWN_SWITCH =
       Pattern.compile(
-          "@(En|Dis)abledIf(SystemProperty|EnvironmentVariable)"
+          "@Disabled\\b|@(En|Dis)abledIf(SystemProperty|EnvironmentVariable)"
               + "|(getBoolean|getProperty)\\(\"(chaos|interop|long)\"");
 
   /** By path below {@code io/minikafka}, without this package. */
@@ -37,14 +40,8 @@ class ReleaseCoverageTest {
   @Test
   void longTestsUseTheAnnotationsOfThisPackage() {
     assertEquals(
-        Set.of(
-            // Jazzer fuzzes one test per JVM, so each has a part of its own.
-            "frontend/kafka/RequestFuzzTest.java",
-            "kafkabatch/BatchFuzzTest.java",
-            // Measurements.
-            "it/smallpod/ScheduleRateIT.java",
-            "it/smallpod/SearchRateIT.java"),
-        filesWith(OWN_SWITCH.asPredicate()),
+        Set.of(),
+        filesWith(OWN_SWITCH.asPredicate().and(source -> !source.contains("@Measurement"))),
         "use @Chaos, @Interop, @Upgrade, @Slow or @Scaled");
   }
 
@@ -54,6 +51,60 @@ class ReleaseCoverageTest {
         Set.of(),
         filesWith(source -> source.contains("Scale.of(") && !source.contains("@Scaled")),
         "add @Scaled");
+  }
+
+  @Test
+  void tagsFitTheKindOfTest() {
+    Set<String> unit = filesWith(Pattern.compile("(?m)^@(Extended|Racing)$").asPredicate());
+    unit.removeIf(file -> !file.endsWith("IT.java"));
+    assertEquals(Set.of(), unit, "@Extended and @Racing have no effect on an *IT");
+    Set<String> process = filesWith(Pattern.compile("(?m)^@Quick$").asPredicate());
+    process.removeIf(file -> !file.endsWith("Test.java"));
+    assertEquals(Set.of(), process, "@Quick has no effect on a *Test");
+  }
+
+  @Test
+  void onlyTestToolsSkipsForAProgramThatCiInstalls() {
+    assertEquals(
+        Set.of(),
+        filesWith(Pattern.compile("(assume\\w+|abort)\\(.*tools\\.txt").asPredicate()),
+        "use TestTools");
+  }
+
+  /** A part with several names would still pass if one of them were outdated. */
+  @Test
+  void everyNameInAPartMatchesATest() throws IOException {
+    List<String> names = namesInParts();
+    assertTrue(names.contains("SimulationTest"), names::toString);
+    assertEquals(List.of(), names.stream().filter(name -> filesNamed(name).isEmpty()).toList());
+  }
+
+  /** Jazzer fuzzes one test per JVM, so no part picks up new ones. */
+  @Test
+  void everyFuzzerHasAPart() throws IOException {
+    Set<String> fuzzers = filesWith(Pattern.compile("@Fuzz\\b").asPredicate());
+    for (String name : namesInParts()) {
+      if (name.contains("#")) {
+        fuzzers.removeAll(filesNamed(name));
+      }
+    }
+    assertEquals(Set.of(), fuzzers);
+  }
+
+  private static List<String> namesInParts() throws IOException {
+    return Files.readAllLines(Path.of(".ci/release")).stream()
+        .dropWhile(line -> !line.equals("parts='"))
+        .takeWhile(line -> !line.equals("'"))
+        .flatMap(line -> Stream.of(line.split("[ ,]+")).skip(2))
+        .toList();
+  }
+
+  /** The name is a pattern of Failsafe, such as {@code Tls*IT} or {@code SmallPodIT#large*}. */
+  private static List<String> filesNamed(String name) {
+    String file = ".*/" + name.replaceFirst("#.*", "").replace("*", "\\w*") + "\\.java";
+    return sources.keySet().stream()
+        .filter(path -> ("/io/minikafka/" + path).matches(file))
+        .toList();
   }
 
   private static Set<String> filesWith(Predicate<String> condition) {

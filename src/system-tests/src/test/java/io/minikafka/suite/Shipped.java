@@ -10,7 +10,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /**
  * A test that follows the manual under Docker, with the built archives and images. It pulls base
  * images, replaces this version's local images, and publishes the examples' ports on loopback, so
- * it runs only with {@code -Dshipped=true}.
+ * it runs only when named, with {@code -Dshipped=true}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
